@@ -20,8 +20,14 @@ public final class FeatureLevel {
     /** The image may hold keyed tables. Also enables the commands, election rules and formats introduced with them. */
     public static final int METADATA_TABLES = 4;
 
+    /** Topic states, imports and replicated arrival times, which restore and the mirror need. */
+    public static final int TOPIC_STATES = 5;
+
+    /** Kafka endpoints in the image, Kafka groups in the offsets topic, and the topic configs added with them. */
+    public static final int KAFKA_PROTOCOL = 5;
+
     /** The highest level that this software supports. */
-    public static final int LATEST = METADATA_TABLES;
+    public static final int LATEST = TOPIC_STATES;
 
     private FeatureLevel() {}
 
