@@ -17,7 +17,12 @@
     <module>engine</module>
     <module>client</module>
     <module>diagnostics</module>
+    <module>backup</module>
+    <module>backup-stores</module>
+    <module>mirror</module>
+    <module>kafka</module>
     <module>testkit</module>
+    <module>integration-tests</module>
     <module>cli</module>
     <module>charts</module>
     <module>benchmarks</module>
@@ -95,6 +100,10 @@
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-diagnostics</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-backup</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-backup-stores</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-mirror</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-kafka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-charts</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>

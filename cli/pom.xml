@@ -15,6 +15,9 @@
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-client</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-diagnostics</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-engine</artifactId></dependency>
+    <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-backup</artifactId></dependency>
+    <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-mirror</artifactId></dependency>
+    <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-kafka</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>

@@ -7,6 +7,8 @@
   <dependencies>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-client</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-engine</artifactId></dependency>
+    <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-mirror</artifactId></dependency>
+    <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-kafka</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-metadata-quorum</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
