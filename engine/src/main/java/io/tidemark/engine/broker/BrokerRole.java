@@ -145,8 +145,22 @@ final class BrokerRole {
         engine.onDamage(log.topicId(), log.partition(), detail);
     }
 
-    GrpcServer.Services services() {
+    /** Creates the gRPC services and opens the extensions. Call once. */
+    GrpcServer.Services services(BrokerExtensions extensions) throws StartupException {
         parts.metrics().watch(parts.loops().memory());
+        BrokerContext context = context();
+        DataPath shared = context.dataPath();
+        return new GrpcServer.Services(
+                        List.of(
+                                new ProduceService(shared, settings, context.producerIds(), parts.clock()),
+                                new FetchService(shared),
+                                new GroupService(context.groups()),
+                                new ReplicaFetchService(shared)),
+                        List.of(new AdminService(new AdminRequests(context.admin()))))
+                .withDirect(extensions.open(context));
+    }
+
+    private BrokerContext context() {
         DataPath shared = new DataPath(
                 engine.directory(),
                 parts.metadata()::image,
@@ -165,14 +179,18 @@ final class BrokerRole {
                 config.explicitTopicDefaults(),
                 this::snapshot,
                 shared.authorizer());
-        return new GrpcServer.Services(
-                List.of(
-                        new ProduceService(shared, settings, new ProducerIds(parts.metadata()), parts.clock()),
-                        new FetchService(shared),
-                        new GroupService(new GroupRequests(
-                                groups, config.groups(), parts.metadata()::image, parts.clock(), admin.authorizer())),
-                        new ReplicaFetchService(shared)),
-                List.of(new AdminService(new AdminRequests(admin))));
+        return new BrokerContext(
+                config,
+                identity,
+                parts.metadata(),
+                shared,
+                settings,
+                new ProducerIds(parts.metadata()),
+                new GroupRequests(groups, config.groups(), parts.metadata()::image, parts.clock(), admin.authorizer()),
+                admin,
+                parts.loops(),
+                parts.metrics(),
+                parts.clock());
     }
 
     /** Warms up the storage. Log recovery and registration follow in the background, once the image is known. */

@@ -145,8 +145,10 @@ public final class Node {
     }
 
     private GrpcServer startServer() throws StartupException {
+        BrokerExtensions extensions = new BrokerExtensions();
+        closing.add("extensions", extensions);
         GrpcServer.Services services =
-                broker == null ? new GrpcServer.Services(List.of(), List.of()) : broker.services();
+                broker == null ? new GrpcServer.Services(List.of(), List.of()) : broker.services(extensions);
         GrpcServer.Services all = services.withDirect(quorum == null ? List.of(startForwarder()) : quorum.services());
         Endpoint address = config.listener();
         try {
@@ -232,6 +234,7 @@ public final class Node {
                 }
                 // Nobody is answered by partitions that are being closed.
                 closing.close("gRPC server");
+                closing.close("extensions");
                 broker.stop(inGoodOrder);
             }
         } catch (InterruptedException interrupted) {

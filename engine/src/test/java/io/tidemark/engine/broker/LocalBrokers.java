@@ -88,7 +88,7 @@ final class LocalBrokers {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), portOf(id)),
                 loops,
                 config.maxMessageBytes(),
-                role.services());
+                role.services(new BrokerExtensions()));
         role.start();
         running.put(id, new Running(role, server, loops, metadata));
     }
