@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.store;
+
+import io.tidemark.backup.store.StoreException.Kind;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores each object as a file. An object is written to a temporary file, fsynced and published by a hard link, which
+ * unlike a rename fails if the name exists.
+ */
+public final class DirectoryStore implements ObjectStore {
+    private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
+
+    // The JDK copies a heap buffer through a direct buffer of the same size, which each thread then keeps.
+    private static final int TRANSFER_BYTES = 256 << 10;
+
+    private final Path root;
+    private final Path temporaries;
+    private final AtomicBoolean swept = new AtomicBoolean();
+
+    /** The directory and its parents are created by the first write. */
+    public DirectoryStore(Path root) {
+        this.root = root.toAbsolutePath();
+        this.temporaries = this.root.resolve(".tmp");
+    }
+
+    @Override
+    public String location() {
+        return root.toString();
+    }
+
+    @Override
+    public boolean createIfAbsent(String key, byte[] content) {
+        ObjectKeys.checkCreate(key, content);
+        Path file = root.resolve(key);
+        Path temporary = temporaries.resolve(UUID.randomUUID().toString());
+        try {
+            createDirectory(temporaries);
+            createDirectory(parent(file));
+            if (!swept.getAndSet(true)) {
+                deleteAbandonedFiles();
+            }
+            try {
+                write(temporary, content);
+                boolean stored = publish(temporary, file);
+                fsync(parent(file));
+                return stored;
+            } finally {
+                Files.deleteIfExists(temporary);
+            }
+        } catch (NoSuchFileException e) {
+            throw StoreException.cannot("write " + file, Kind.UNAVAILABLE, e.getFile() + " is missing", e);
+        } catch (IOException e) {
+            throw failure("write " + file, e);
+        }
+    }
+
+    @Override
+    public byte[] get(String key) {
+        ObjectKeys.check(key);
+        Path file = root.resolve(key);
+        try (FileChannel channel = FileChannel.open(file)) {
+            long size = channel.size();
+            if (size > BYTES_MAX) {
+                throw StoreException.cannot(
+                        "read " + file, Kind.OUT_OF_RANGE, "it exceeds " + BYTES_MAX + " bytes", null);
+            }
+            return read(channel, 0, (int) size);
+        } catch (IOException e) {
+            throw failure("read " + file, e);
+        }
+    }
+
+    @Override
+    public byte[] get(String key, long offset, int length) {
+        ObjectKeys.checkRange(key, offset, length);
+        Path file = root.resolve(key);
+        try (FileChannel channel = FileChannel.open(file)) {
+            if (offset + length > channel.size()) {
+                throw new EOFException("it has " + channel.size() + " bytes, and " + (offset + length) + " are needed");
+            }
+            return read(channel, offset, length);
+        } catch (IOException e) {
+            throw failure("read " + file, e);
+        }
+    }
+
+    @Override
+    public Page list(String prefix, @Nullable String token, int limit) {
+        ObjectKeys.checkList(prefix, limit);
+        try {
+            return new DirectoryListing(prefix, token == null ? "" : token, limit).read(root);
+        } catch (IOException e) {
+            throw failure("list " + root.resolve(prefix), e);
+        }
+    }
+
+    @Override
+    public void delete(String key) {
+        ObjectKeys.check(key);
+        Path file = root.resolve(key);
+        try {
+            if (Files.deleteIfExists(file)) {
+                fsync(parent(file));
+            }
+        } catch (IOException e) {
+            throw failure("delete " + file, e);
+        }
+    }
+
+    private static boolean publish(Path temporary, Path file) throws IOException {
+        try {
+            Files.createLink(file, temporary);
+            return true;
+        } catch (FileAlreadyExistsException e) {
+            // NFS also reports this when it repeats a link whose reply was lost.
+            return Files.mismatch(file, temporary) < 0;
+        } catch (FileSystemException e) {
+            if (String.valueOf(e.getReason()).matches("Operation not (permitted|supported)|Function not implemented")) {
+                throw StoreException.cannot(
+                        "write " + file, Kind.MISCONFIGURED, "the file system does not support hard links", e);
+            }
+            throw e;
+        }
+    }
+
+    private void deleteAbandonedFiles() throws IOException {
+        long cutoffMs = System.currentTimeMillis() - ABANDONED_AFTER.toMillis();
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(temporaries, "????????-????-????-????-????????????")) {
+            for (Path file : files) {
+                long modifiedMs = file.toFile().lastModified();
+                if (modifiedMs > 0 && modifiedMs < cutoffMs) {
+                    Files.deleteIfExists(file);
+                }
+            }
+        }
+    }
+
+    /** Synchronized so that no thread uses a new directory before its entry is durable. */
+    private synchronized void createDirectory(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            createDirectory(parent(directory));
+            Files.createDirectories(directory);
+            fsync(parent(directory));
+        }
+    }
+
+    private static void write(Path file, byte[] content) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            int done = 0;
+            while (done < content.length) {
+                done += channel.write(ByteBuffer.wrap(content, done, Math.min(TRANSFER_BYTES, content.length - done)));
+            }
+            channel.force(true);
+        }
+    }
+
+    private static byte[] read(FileChannel channel, long offset, int length) throws IOException {
+        byte[] bytes = new byte[length];
+        int done = 0;
+        while (done < length) {
+            int count =
+                    channel.read(ByteBuffer.wrap(bytes, done, Math.min(TRANSFER_BYTES, length - done)), offset + done);
+            if (count < 0) {
+                throw new EOFException("it was truncated during the read");
+            }
+            done += count;
+        }
+        return bytes;
+    }
+
+    private static void fsync(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory)) {
+            channel.force(true);
+        }
+    }
+
+    private static Path parent(Path path) {
+        return Objects.requireNonNull(path.getParent());
+    }
+
+    static StoreException failure(String action, IOException e) {
+        if (e instanceof NoSuchFileException) {
+            return StoreException.cannot(action, Kind.NOT_FOUND, "it does not exist", e);
+        }
+        if (e instanceof AccessDeniedException) {
+            return new StoreException(
+                    Kind.DENIED,
+                    "Cannot " + action + ": permission denied. Check the owner and mode of " + e.getMessage()
+                            + " and its directory.",
+                    e);
+        }
+        if (e instanceof NotDirectoryException || e instanceof FileAlreadyExistsException) {
+            return StoreException.cannot(action, Kind.MISCONFIGURED, e.getMessage() + " is not a directory", e);
+        }
+        String reason = Objects.requireNonNullElse(
+                e instanceof FileSystemException system ? system.getReason() : e.getMessage(), e.toString());
+        // The JDK exposes errno only as text.
+        Kind kind =
+                switch (reason) {
+                    case "No space left on device", "Disk quota exceeded", "File too large" -> Kind.FULL;
+                    case "Read-only file system", "Operation not permitted" -> Kind.DENIED;
+                    case "Not a directory", "Is a directory", "File name too long" -> Kind.MISCONFIGURED;
+                    default -> e instanceof EOFException ? Kind.OUT_OF_RANGE : Kind.UNAVAILABLE;
+                };
+        return StoreException.cannot(action, kind, reason, e);
+    }
+}

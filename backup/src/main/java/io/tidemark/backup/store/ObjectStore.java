@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.store;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Write-once objects under one location, such as a directory or a bucket prefix. Open one with {@link ObjectStores}.
+ *
+ * <p>Keys are relative to the location and follow {@link ObjectKeys}. Implementations are thread-safe and strongly
+ * consistent. They retry transient failures themselves, and then throw {@link StoreException}.
+ */
+public interface ObjectStore extends AutoCloseable {
+    /** The most bytes that one call writes or reads. */
+    int BYTES_MAX = 256 << 20;
+
+    /** The most objects in one page of a listing. */
+    int PAGE_MAX = 1000;
+
+    /** An object in a listing. {@code modifiedMs} is by the store's clock, and may be rounded to seconds. */
+    record Entry(String key, long sizeBytes, long modifiedMs) {}
+
+    /** Part of a listing. {@code nextToken} is null on the last page; an earlier page may be short or empty. */
+    record Page(List<Entry> entries, @Nullable String nextToken) {
+        public Page {
+            entries = List.copyOf(entries);
+        }
+    }
+
+    /** The path or URI, without credentials or options, for messages. */
+    String location();
+
+    /**
+     * Creates an object atomically and durably, unless the key exists. The call is idempotent, so competing writers
+     * must put something unique, such as their id, in the content. If it throws, the object may still be created.
+     *
+     * @return true if the key now holds exactly {@code content}, false if it holds something else
+     */
+    boolean createIfAbsent(String key, byte[] content);
+
+    /** Reads a whole object. Fails with {@code NOT_FOUND} if there is none. */
+    byte[] get(String key);
+
+    /** Reads exactly {@code length} bytes, at least 1. Fails with {@code OUT_OF_RANGE} if the object is too short. */
+    byte[] get(String key, long offset, int length);
+
+    /**
+     * Lists the objects whose keys start with {@code prefix}, at any depth, in ascending key order. A location that
+     * was never written is empty. Objects that other programs put there are listed too, whatever their keys.
+     *
+     * @param token null for the first page, then the previous page's {@code nextToken}
+     * @param limit 1 to {@link #PAGE_MAX}
+     */
+    Page list(String prefix, @Nullable String token, int limit);
+
+    /** Deletes an object. Succeeds if there is none. */
+    void delete(String key);
+
+    /** Reads a whole object, if it exists. */
+    default Optional<byte[]> find(String key) {
+        try {
+            return Optional.of(get(key));
+        } catch (StoreException e) {
+            if (e.kind() == StoreException.Kind.NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** Visits every page of a listing. The action may delete the entry that it receives. */
+    default void forEach(String prefix, Consumer<Entry> action) {
+        String token = null;
+        do {
+            Page page = list(prefix, token, PAGE_MAX);
+            page.entries().forEach(action);
+            token = page.nextToken();
+        } while (token != null);
+    }
+
+    @Override
+    default void close() {}
+}

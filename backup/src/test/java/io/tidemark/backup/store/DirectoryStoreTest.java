@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.backup.store.StoreException.Kind;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Behaviour specific to directories. The contract of all stores is tested in the backup-stores module. */
+class DirectoryStoreTest {
+    @Test
+    void readingCreatesNothing(@TempDir Path directory) {
+        ObjectStore store = ObjectStores.open(directory.resolve("a/b").toString());
+
+        assertThat(store.find("config")).isEmpty();
+        assertThat(store.list("", null, 10).entries()).isEmpty();
+        store.delete("config");
+
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void aPathAndItsFileUriAreTheSameStore(@TempDir Path directory) {
+        Path root = directory.resolve("my backups");
+        ObjectStores.open(root.toString()).createIfAbsent("a/b", new byte[] {1});
+
+        assertThat(ObjectStores.open(root.toUri().toString()).get("a/b")).containsExactly(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "s3:/bucket", "unknown://bucket", "file://relative/path", "s3://id:secret@a b"})
+    void aMalformedUriNeverBecomesADirectory(String location) {
+        assertThatThrownBy(() -> ObjectStores.open(location, Map.of()))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void temporaryFilesOfAKilledWriterAreHiddenAndLaterDeleted(@TempDir Path directory) throws IOException {
+        Path temporaries = Files.createDirectory(directory.resolve(".tmp"));
+        Path abandoned = Files.createFile(temporaries.resolve(UUID.randomUUID().toString()));
+        Path active = Files.createFile(temporaries.resolve(UUID.randomUUID().toString()));
+        Files.setLastModifiedTime(abandoned, FileTime.fromMillis(1000));
+        ObjectStore store = new DirectoryStore(directory);
+        assertThat(store.list("", null, 10).entries()).isEmpty();
+
+        store.createIfAbsent("config", new byte[1]);
+
+        assertThat(temporaries.toFile().listFiles()).containsExactly(active.toFile());
+    }
+
+    @Test
+    void aFileIsNotAStore(@TempDir Path directory) throws IOException {
+        ObjectStore store = new DirectoryStore(Files.createFile(directory.resolve("file")));
+
+        for (Runnable call : List.<Runnable>of(
+                () -> store.get("a"), () -> store.list("", null, 1), () -> store.createIfAbsent("a", new byte[1]))) {
+            assertThatThrownBy(call::run).isInstanceOfSatisfying(StoreException.class, e -> assertThat(e.kind())
+                    .isEqualTo(Kind.MISCONFIGURED));
+        }
+    }
+
+    @Test
+    void aFullDiskIsReportedAsFull() {
+        assertThat(List.of(
+                        new IOException("No space left on device"),
+                        new FileSystemException("a", "b", "Disk quota exceeded")))
+                .allMatch(e -> DirectoryStore.failure("write a", e).kind() == Kind.FULL);
+    }
+}
