@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.wire;
 
+import io.tidemark.v1.Transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
@@ -40,7 +41,7 @@ class WireContractTest {
             Group.getDescriptor(),
             GroupRecord.getDescriptor(),
             Metadata.getDescriptor(),
-            Produce.getDescriptor(),
+            Produce.getDescriptor(), Transfer.getDescriptor(),
             Replica.getDescriptor());
 
     @Test

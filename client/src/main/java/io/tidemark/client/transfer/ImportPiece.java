@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.client.transfer;
+
+import java.util.ArrayList;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import io.tidemark.v1.ImportRequest;
+import io.tidemark.v1.ImportResponse;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import io.tidemark.record.RecordBatch;
+
+/** One request of an import, and the state of its attempts. Once queued, it belongs to the import thread. */
+final class ImportPiece {
+    /** Several requests of this size fit the write budget of the smallest broker. */
+    private static final int MAX_BYTES = 1 << 20;
+    private static final int MAX_BATCHES = 4_096;
+
+    final ImportRequest.Builder request;
+/** The log end that the first attempt expects. */
+final long baseOffset;
+    /** Where the log ends after it; -1 for a query. */
+    final long endOffset;
+    final int sizeBytes;
+    final CompletableFuture<Long> committed = new CompletableFuture<>();
+
+    /** Null while it waits to be sent. */
+    @Nullable CompletableFuture<ImportResponse> attempt;
+    /** Whether an attempt with an unknown outcome may have moved the log end. */
+    boolean maybeWritten;
+
+    private ImportPiece(ImportRequest.Builder request, long endOffset) {
+        this.request = request; this.baseOffset = request.getExpectedEndOffset();
+        this.endOffset = endOffset;
+        this.sizeBytes = request.getBatches().size();
+    }
+
+    static ImportPiece query() {
+        return new ImportPiece(ImportRequest.newBuilder(), -1);
+    }
+
+    static List<ImportPiece> split(ImportChunk chunk) {
+        RawBatches raw = chunk.batches();
+        List<ByteBuffer> batches = raw.split();
+        List<Long> times = raw.arrivalTimesMs();
+        if (!times.isEmpty() && times.size() != batches.size()) {
+            throw new IllegalArgumentException(batches.size() + " batches have " + times.size() + " arrival times");
+        }
+        List<ImportPiece> pieces = new ArrayList<>();
+        long endOffset = chunk.expectedEndOffset();
+        int next = 0;
+        int position = 0;
+        do {
+            long expectedEnd = endOffset;
+            int first = next;
+            int from = position;
+            // A short rest stays with its piece, so that a chunk just over the limit is one request.
+            int limit = raw.bytes().size() - from <= MAX_BYTES * 3 / 2 ? Integer.MAX_VALUE : MAX_BYTES;
+            while (next < batches.size() && next - first < MAX_BATCHES && (next == first || position - from + batches.get(next).remaining() <= limit)) {
+                endOffset = Math.max(endOffset, RecordBatch.endOffset(batches.get(next)));
+                position += batches.get(next++).remaining();
+            }
+            ImportRequest.Builder request = new RawBatches(raw.bytes().substring(from, position), times.isEmpty() ? times : times.subList(first, next), raw.approximateEndOffset()).toImport().setExpectedEndOffset(expectedEnd);
+            if (next == batches.size()) {
+                request.setEndOffset(chunk.fillToOffset()).setLogStartOffset(chunk.logStartOffset());
+                endOffset = Math.max(endOffset, Math.max(chunk.fillToOffset(), chunk.logStartOffset()));
+            }
+            pieces.add(new ImportPiece(request, endOffset));
+        } while (next < batches.size());
+        return pieces;
+    }
+}
