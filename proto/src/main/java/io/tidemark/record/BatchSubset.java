@@ -33,13 +33,20 @@ public final class BatchSubset {
      * @param deleteHorizonMs when deletions among them may go; -1 for none
      */
     public static ByteBuffer of(ByteBuffer batch, List<RecordView> kept, long deleteHorizonMs) {
+        return rebuild(batch, kept, deleteHorizonMs);
+    }
+
+    /** As {@link #of}, reading only the header of {@code batch} and holding one record at a time. */
+    static ByteBuffer rebuild(ByteBuffer batch, Iterable<RecordView> kept, long deleteHorizonMs) {
+        int count = 0;
         long baseTimestampMs = deleteHorizonMs >= 0 ? deleteHorizonMs : RecordBatch.baseTimestampMs(batch);
         boolean logAppendTime = RecordBatch.isLogAppendTime(batch);
-        long maxTimestampMs = kept.isEmpty() || logAppendTime ? RecordBatch.maxTimestampMs(batch) : NO_TIME;
+        long maxTimestampMs = logAppendTime ? RecordBatch.maxTimestampMs(batch) : NO_TIME;
         GrowingBytes plain = new GrowingBytes(FIRST_CAPACITY_BYTES);
         plain.reserve(RecordBatch.HEADER_BYTES);
         plain.advance(RecordBatch.HEADER_BYTES);
         for (RecordView record : kept) {
+            count++;
             long timestampMs = record.timestampMs();
             maxTimestampMs = Math.max(maxTimestampMs, timestampMs);
             write(plain, record, timestampMs - baseTimestampMs, (int)
@@ -47,14 +54,14 @@ public final class BatchSubset {
         }
         int attributes = RecordBatch.attributes(batch) & ~(DELETE_HORIZON_FLAG | CODEC_MASK);
         attributes |= deleteHorizonMs >= 0 ? DELETE_HORIZON_FLAG : 0;
-        Compression codec = kept.isEmpty() ? Compression.NONE : codecOf(batch);
+        Compression codec = count == 0 ? Compression.NONE : codecOf(batch);
         ByteBuffer made = encoded(plain, codec).copy();
         made.put(batch.slice(batch.position(), RecordBatch.HEADER_BYTES));
         made.putInt(Long.BYTES, made.capacity() - RecordBatch.LENGTH_OVERHEAD_BYTES);
         made.putShort(ATTRIBUTES_AT, (short) (attributes | codec.id()));
         made.putLong(BASE_TIMESTAMP_AT, baseTimestampMs);
-        made.putLong(MAX_TIMESTAMP_AT, maxTimestampMs);
-        made.putInt(COUNT_AT, kept.size());
+        made.putLong(MAX_TIMESTAMP_AT, count == 0 ? RecordBatch.maxTimestampMs(batch) : maxTimestampMs);
+        made.putInt(COUNT_AT, count);
         made.rewind();
         RecordBatch.setCrc(made, Crc.compute(made));
         return made;

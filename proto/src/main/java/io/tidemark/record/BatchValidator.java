@@ -126,7 +126,7 @@ public final class BatchValidator {
         return null;
     }
 
-    private static @Nullable BatchFault wholeFault(ByteBuffer batch, int maxBytes) {
+    static @Nullable BatchFault wholeFault(ByteBuffer batch, int maxBytes) {
         if (batch.remaining() > maxBytes) {
             return new BatchFault(
                     BatchFault.Kind.BATCH_TOO_LARGE,

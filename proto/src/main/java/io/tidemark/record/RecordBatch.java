@@ -61,6 +61,12 @@ public final class RecordBatch {
         batch.putLong(batch.position(), baseOffset);
     }
 
+    /** Sets the range of offsets, leaving the CRC to the caller. */
+    static void setOffsets(ByteBuffer batch, long baseOffset, long endOffset) {
+        setBaseOffset(batch, baseOffset);
+        batch.putInt(batch.position() + LAST_OFFSET_DELTA_AT, (int) (endOffset - baseOffset - 1));
+    }
+
     /** The length field: bytes after it. */
     public static int lengthField(ByteBuffer batch) {
         return batch.getInt(batch.position() + LENGTH_AT);

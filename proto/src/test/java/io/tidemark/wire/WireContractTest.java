@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.wire;
 
-import io.tidemark.v1.Transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
@@ -22,6 +21,7 @@ import io.tidemark.v1.GroupRecord;
 import io.tidemark.v1.Metadata;
 import io.tidemark.v1.Produce;
 import io.tidemark.v1.Replica;
+import io.tidemark.v1.Transfer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +41,8 @@ class WireContractTest {
             Group.getDescriptor(),
             GroupRecord.getDescriptor(),
             Metadata.getDescriptor(),
-            Produce.getDescriptor(), Transfer.getDescriptor(),
+            Produce.getDescriptor(),
+            Transfer.getDescriptor(),
             Replica.getDescriptor());
 
     @Test

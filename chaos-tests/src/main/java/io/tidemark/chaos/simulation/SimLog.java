@@ -12,6 +12,7 @@ import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.RetentionPolicy;
 import io.tidemark.engine.log.TimestampedOffset;
+import io.tidemark.record.ArrivalStamp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -72,9 +73,14 @@ final class SimLog implements PartitionLog {
 
     @Override
     public void append(ByteBuffer batch, long previousEndOffset) throws IOException {
+        append(batch, previousEndOffset, ArrivalStamp.NONE);
+    }
+
+    @Override
+    public void append(ByteBuffer batch, long previousEndOffset, long stamp) throws IOException {
         requireUsable();
         requireSpace("append refused by a full disk");
-        stored.append(batch, previousEndOffset);
+        stored.append(batch, previousEndOffset, stamp);
         world.reached("effect AppendBatch");
         if (OriginalBatches.isRewritten(batch)) {
             world.reached("follower copies a compacted batch");

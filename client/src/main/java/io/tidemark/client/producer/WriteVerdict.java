@@ -43,6 +43,7 @@ enum WriteVerdict {
                     ERROR_CODE_UNSUPPORTED_COMPRESSION,
                     ERROR_CODE_INVALID_REQUEST,
                     ERROR_CODE_NOT_AUTHORIZED,
+                    ERROR_CODE_TOPIC_NOT_WRITABLE,
                     ERROR_CODE_INVALID_TOPIC_NAME -> REJECTED;
             default -> UNKNOWN;
         };

@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.transfer;
 
-import java.util.ArrayList;
+import io.tidemark.client.Outcome;
 import io.tidemark.client.metadata.Backoff;
-import java.util.concurrent.CompletableFuture;
+import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.client.metadata.Pause;
+import io.tidemark.client.metadata.UnaryCall;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.tidemark.client.metadata.MonotonicClock;
 import java.util.Objects;
-import io.tidemark.client.Outcome;
-import io.tidemark.client.metadata.Pause;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import io.tidemark.client.metadata.UnaryCall;
 
 /**
  * Reads many partitions in turn. It keeps one fetch in flight for each broker, which bounds its memory, and starts the next
@@ -32,6 +32,7 @@ public final class BatchReader {
     private final int timeoutMs;
     /** Partitions that returned batches move to the back, so that none starves. */
     private final Map<TransferPartition, Cursor> cursors = new LinkedHashMap<>();
+
     private final Map<RawFetches.Leader, InFlight> inFlight = new HashMap<>();
     private final Semaphore completions = new Semaphore(0);
 
@@ -131,14 +132,20 @@ public final class BatchReader {
     }
 
     private void startFetches(long nowMs) {
-        List<ReadPosition> ready = cursors.values().stream().filter(cursor -> !cursor.fetching && cursor.backoff.isOver(nowMs)).map(cursor -> cursor.position).toList();
+        List<ReadPosition> ready = cursors.values().stream()
+                .filter(cursor -> !cursor.fetching && cursor.backoff.isOver(nowMs))
+                .map(cursor -> cursor.position)
+                .toList();
         fetches.byLeader(ready).forEach((leader, positions) -> {
             if (inFlight.containsKey(leader)) {
                 return;
             }
-            List<Cursor> group = positions.stream().map(from -> Objects.requireNonNull(cursors.get(from.partition()))).toList();
+            List<Cursor> group = positions.stream()
+                    .map(from -> Objects.requireNonNull(cursors.get(from.partition())))
+                    .toList();
             group.forEach(cursor -> cursor.fetching = true);
-            CompletableFuture<List<ReadResult>> results = fetches.start(leader, positions, limits).results();
+            CompletableFuture<List<ReadResult>> results =
+                    fetches.start(leader, positions, limits).results();
             inFlight.put(leader, new InFlight(group, results));
             UnaryCall.whenDone(results, (value, failure) -> completions.release());
         });

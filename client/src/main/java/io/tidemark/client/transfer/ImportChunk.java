@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.transfer;
 
+import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
-import io.tidemark.record.RecordBatch;
 
 /**
  * Batches to append at their own offsets. The broker drops records below the expected end and fills gaps.

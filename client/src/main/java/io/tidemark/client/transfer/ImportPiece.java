@@ -1,36 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.transfer;
 
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
-import java.util.concurrent.CompletableFuture;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.ImportRequest;
 import io.tidemark.v1.ImportResponse;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import io.tidemark.record.RecordBatch;
 
 /** One request of an import, and the state of its attempts. Once queued, it belongs to the import thread. */
 final class ImportPiece {
     /** Several requests of this size fit the write budget of the smallest broker. */
     private static final int MAX_BYTES = 1 << 20;
+
     private static final int MAX_BATCHES = 4_096;
 
     final ImportRequest.Builder request;
-/** The log end that the first attempt expects. */
-final long baseOffset;
+    /** The log end that the first attempt expects. */
+    final long baseOffset;
     /** Where the log ends after it; -1 for a query. */
     final long endOffset;
+
     final int sizeBytes;
     final CompletableFuture<Long> committed = new CompletableFuture<>();
 
     /** Null while it waits to be sent. */
-    @Nullable CompletableFuture<ImportResponse> attempt;
+    @Nullable
+    CompletableFuture<ImportResponse> attempt;
     /** Whether an attempt with an unknown outcome may have moved the log end. */
     boolean maybeWritten;
 
     private ImportPiece(ImportRequest.Builder request, long endOffset) {
-        this.request = request; this.baseOffset = request.getExpectedEndOffset();
+        this.request = request;
+        this.baseOffset = request.getExpectedEndOffset();
         this.endOffset = endOffset;
         this.sizeBytes = request.getBatches().size();
     }
@@ -56,11 +60,18 @@ final long baseOffset;
             int from = position;
             // A short rest stays with its piece, so that a chunk just over the limit is one request.
             int limit = raw.bytes().size() - from <= MAX_BYTES * 3 / 2 ? Integer.MAX_VALUE : MAX_BYTES;
-            while (next < batches.size() && next - first < MAX_BATCHES && (next == first || position - from + batches.get(next).remaining() <= limit)) {
+            while (next < batches.size()
+                    && next - first < MAX_BATCHES
+                    && (next == first || position - from + batches.get(next).remaining() <= limit)) {
                 endOffset = Math.max(endOffset, RecordBatch.endOffset(batches.get(next)));
                 position += batches.get(next++).remaining();
             }
-            ImportRequest.Builder request = new RawBatches(raw.bytes().substring(from, position), times.isEmpty() ? times : times.subList(first, next), raw.approximateEndOffset()).toImport().setExpectedEndOffset(expectedEnd);
+            ImportRequest.Builder request = new RawBatches(
+                            raw.bytes().substring(from, position),
+                            times.isEmpty() ? times : times.subList(first, next),
+                            raw.approximateEndOffset())
+                    .toImport()
+                    .setExpectedEndOffset(expectedEnd);
             if (next == batches.size()) {
                 request.setEndOffset(chunk.fillToOffset()).setLogStartOffset(chunk.logStartOffset());
                 endOffset = Math.max(endOffset, Math.max(chunk.fillToOffset(), chunk.logStartOffset()));

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.transfer;
 
-import java.util.ArrayDeque;
-import io.tidemark.client.metadata.Backoff;
-import java.util.concurrent.CompletableFuture;
-import java.util.Deque;
-import io.tidemark.v1.ErrorCode;
-import io.tidemark.v1.ImportResponse;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.metadata.Backoff;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.ImportResponse;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The imports of one partition. Outcomes are handled in order, and after a failure everything in flight is sent again; the
@@ -32,7 +32,8 @@ final class ImportQueue {
     /** Starts attempts. */
     interface Sender {
         /** Null if too much is in flight. The future never fails. */
-        @Nullable CompletableFuture<ImportResponse> trySend(TransferPartition partition, ImportPiece piece);
+        @Nullable
+        CompletableFuture<ImportResponse> trySend(TransferPartition partition, ImportPiece piece);
     }
 
     ImportQueue(TransferPartition partition, Sender sender, int timeoutMs) {
@@ -51,7 +52,9 @@ final class ImportQueue {
 
     /** Handles the responses that have arrived, then sends what it may. */
     void advance(long nowMs) {
-        for (ImportPiece head = pieces.peek(); head != null && head.attempt != null && head.attempt.isDone(); head = pieces.peek()) {
+        for (ImportPiece head = pieces.peek();
+                head != null && head.attempt != null && head.attempt.isDone();
+                head = pieces.peek()) {
             ImportResponse response = head.attempt.join();
             head.attempt = null;
             if (response.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED) {
@@ -127,7 +130,8 @@ final class ImportQueue {
     void fail(ErrorCode error, String reason) {
         for (ImportPiece piece = pieces.poll(); piece != null; piece = pieces.poll()) {
             // Earlier pieces of the same chunk may be committed.
-            piece.committed.completeExceptionally(new TidemarkException(error, "import into " + partition + ": " + reason, Outcome.UNKNOWN));
+            piece.committed.completeExceptionally(
+                    new TidemarkException(error, "import into " + partition + ": " + reason, Outcome.UNKNOWN));
         }
     }
 }

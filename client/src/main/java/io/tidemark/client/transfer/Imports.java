@@ -1,37 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.transfer;
 
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicLong;
+import io.tidemark.client.Outcome;
 import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
-import java.util.concurrent.CompletableFuture;
+import io.tidemark.client.metadata.Lane;
+import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.client.metadata.NodeAddress;
+import io.tidemark.client.metadata.Pause;
+import io.tidemark.client.metadata.UnaryCall;
 import io.tidemark.v1.ErrorCode;
-import java.util.HashMap;
 import io.tidemark.v1.ImportRequest;
 import io.tidemark.v1.ImportResponse;
-import io.tidemark.client.metadata.Lane;
+import io.tidemark.v1.TransferServiceGrpc;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.tidemark.client.metadata.MonotonicClock;
-import io.tidemark.client.metadata.NodeAddress;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.OptionalInt;
-import io.tidemark.client.Outcome;
-import io.tidemark.client.metadata.Pause;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import io.tidemark.v1.TransferServiceGrpc;
-import io.tidemark.client.metadata.UnaryCall;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the import queues on one thread, which starts with the first import, and bounds their memory. Thread-safe. */
 final class Imports implements AutoCloseable {
     private static final int CHUNK_OVERHEAD_BYTES = 1_024;
     /** With the least charge for a request, at most 128 calls are open to one broker. */
     private static final int BROKER_WINDOW_BYTES = 4 << 20;
+
     private static final int REQUEST_MIN_BYTES = 32 << 10;
     private static final int BROKER_TIMEOUT_MAX_MS = 300_000;
     private static final int TICK_MS = 10;
@@ -63,7 +64,10 @@ final class Imports implements AutoCloseable {
     }
 
     CompletableFuture<Long> submit(TransferPartition partition, List<ImportPiece> pieces) {
-        int bytes = (int) Math.min(memoryBytes, CHUNK_OVERHEAD_BYTES + pieces.stream().mapToLong(piece -> piece.sizeBytes).sum());
+        int bytes = (int) Math.min(
+                memoryBytes,
+                CHUNK_OVERHEAD_BYTES
+                        + pieces.stream().mapToLong(piece -> piece.sizeBytes).sum());
         try {
             memory.acquire(bytes);
         } catch (InterruptedException e) {
@@ -103,14 +107,19 @@ final class Imports implements AutoCloseable {
         } finally {
             markClosed();
             takeSubmissions();
-            queues.values().forEach(queue -> queue.fail(ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT, "the client was closed"));
+            queues.values()
+                    .forEach(queue -> queue.fail(ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT, "the client was closed"));
         }
     }
 
     /** Returns whether the client is still open. */
     private synchronized boolean takeSubmissions() {
         for (Submission next : submitted) {
-            queues.computeIfAbsent(next.partition, partition -> new ImportQueue(partition, this::trySend, config.get(ClientKeys.DELIVERY_TIMEOUT_MS))).add(next.pieces);
+            queues.computeIfAbsent(
+                            next.partition,
+                            partition -> new ImportQueue(
+                                    partition, this::trySend, config.get(ClientKeys.DELIVERY_TIMEOUT_MS)))
+                    .add(next.pieces);
         }
         submitted.clear();
         return !closed;
@@ -120,7 +129,8 @@ final class Imports implements AutoCloseable {
         NodeAddress node = routes.leaderOf(partition).orElse(null);
         if (node == null) {
             routes.refresh(partition);
-            return CompletableFuture.completedFuture(failed(routes.noLeader(partition), "").build());
+            return CompletableFuture.completedFuture(
+                    failed(routes.noLeader(partition), "").build());
         }
         AtomicLong used = inFlightBytes.computeIfAbsent(node, unused -> new AtomicLong());
         if (used.get() >= BROKER_WINDOW_BYTES) {
@@ -129,12 +139,19 @@ final class Imports implements AutoCloseable {
         int bytes = Math.max(REQUEST_MIN_BYTES, piece.sizeBytes);
         used.addAndGet(bytes);
         served.add(partition);
-        ImportRequest.Builder request = piece.request.setTopicId(partition.topicId()).setPartition(partition.partition()).setOwner(partition.owner())
-                .setTimeoutMs(Math.min(requestTimeoutMs, BROKER_TIMEOUT_MAX_MS)).clearLeaderEpoch();
+        ImportRequest.Builder request = piece.request
+                .setTopicId(partition.topicId())
+                .setPartition(partition.partition())
+                .setOwner(partition.owner())
+                .setTimeoutMs(Math.min(requestTimeoutMs, BROKER_TIMEOUT_MAX_MS))
+                .clearLeaderEpoch();
         OptionalInt leaderEpoch = routes.leaderEpochOf(partition);
         leaderEpoch.ifPresent(request::setLeaderEpoch);
-        CompletableFuture<ImportResponse> attempt = routes.call(node, Lane.PRODUCE, TransferServiceGrpc.getImportMethod(), request.build(), requestTimeoutMs)
-                .exceptionally(failure -> failed(CallFault.of(failure), node + " ").setAppended(true).build())
+        CompletableFuture<ImportResponse> attempt = routes.call(
+                        node, Lane.PRODUCE, TransferServiceGrpc.getImportMethod(), request.build(), requestTimeoutMs)
+                .exceptionally(failure -> failed(CallFault.of(failure), node + " ")
+                        .setAppended(true)
+                        .build())
                 .thenApply(response -> checked(partition, response, leaderEpoch.isPresent()));
         UnaryCall.whenDone(attempt, (response, failure) -> {
             used.addAndGet(-bytes);
@@ -149,7 +166,10 @@ final class Imports implements AutoCloseable {
             routes.refresh(partition);
         }
         return topicIsKnown && Routes.isMissingTopic(response.getError())
-                ? response.toBuilder().setError(ErrorCode.ERROR_CODE_NOT_LEADER_OR_FOLLOWER).build() : response;
+                ? response.toBuilder()
+                        .setError(ErrorCode.ERROR_CODE_NOT_LEADER_OR_FOLLOWER)
+                        .build()
+                : response;
     }
 
     private static ImportResponse.Builder failed(CallFault fault, String prefix) {

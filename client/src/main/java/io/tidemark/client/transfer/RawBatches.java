@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.transfer;
 
-import java.util.Arrays;
-import io.tidemark.record.Batches;
-import java.nio.ByteBuffer;
 import com.google.protobuf.ByteString;
-import io.tidemark.wire.FieldBytes;
-import io.tidemark.v1.ImportRequest;
-import java.util.List;
 import com.google.protobuf.UnsafeByteOperations;
+import io.tidemark.record.Batches;
+import io.tidemark.v1.ImportRequest;
+import io.tidemark.wire.FieldBytes;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
 
 /**
  * Stored batches with their arrival times.
@@ -23,7 +23,10 @@ public record RawBatches(ByteString bytes, List<Long> arrivalTimesMs, long appro
 
     /** Wraps the buffer's remaining bytes without a copy; they must not change while this is in use. */
     public static RawBatches wrap(ByteBuffer bytes, long[] arrivalTimesMs, long approximateEndOffset) {
-        return new RawBatches(UnsafeByteOperations.unsafeWrap(bytes), Arrays.stream(arrivalTimesMs).boxed().toList(), approximateEndOffset);
+        return new RawBatches(
+                UnsafeByteOperations.unsafeWrap(bytes),
+                Arrays.stream(arrivalTimesMs).boxed().toList(),
+                approximateEndOffset);
     }
 
     /** A view of each batch, backed by an array. */
@@ -38,6 +41,9 @@ public record RawBatches(ByteString bytes, List<Long> arrivalTimesMs, long appro
 
     /** An import of these batches, to which the caller adds the partition, the owner and the expected end. */
     public ImportRequest.Builder toImport() {
-        return ImportRequest.newBuilder().setBatches(bytes).addAllArrivalTimesMs(arrivalTimesMs).setApproximateEndOffset(approximateEndOffset);
+        return ImportRequest.newBuilder()
+                .setBatches(bytes)
+                .addAllArrivalTimesMs(arrivalTimesMs)
+                .setApproximateEndOffset(approximateEndOffset);
     }
 }

@@ -1,37 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.transfer;
 
-import io.tidemark.wire.AliasingMarshaller;
-import java.util.ArrayList;
-import io.tidemark.record.Batches;
-import java.nio.ByteBuffer;
+import io.grpc.MethodDescriptor;
 import io.tidemark.client.metadata.CallFault;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import io.tidemark.client.metadata.Lane;
+import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.client.metadata.NodeAddress;
+import io.tidemark.client.transfer.ReadResult.Status;
+import io.tidemark.record.Batches;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.Crc;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
 import io.tidemark.v1.FetchServiceGrpc;
 import io.tidemark.v1.FetchedPartition;
+import io.tidemark.wire.AliasingMarshaller;
 import io.tidemark.wire.FieldBytes;
-import java.util.stream.IntStream;
-import io.tidemark.client.metadata.Lane;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.grpc.MethodDescriptor;
-import io.tidemark.client.metadata.MonotonicClock;
-import io.tidemark.client.metadata.NodeAddress;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import io.tidemark.record.RecordBatch;
-import io.tidemark.client.transfer.ReadResult.Status;
 
 /** Sends single fetches and classifies their outcomes. Thread-safe. */
 final class RawFetches {
-    private static final MethodDescriptor<FetchRequest, FetchResponse> FETCH = AliasingMarshaller.aliasing(FetchServiceGrpc.getFetchMethod());
+    private static final MethodDescriptor<FetchRequest, FetchResponse> FETCH =
+            AliasingMarshaller.aliasing(FetchServiceGrpc.getFetchMethod());
     private static final int MISSING_MAX = 100_000;
 
     private final Routes routes;
@@ -58,19 +59,36 @@ final class RawFetches {
     LeaderFetch start(Leader leader, List<ReadPosition> positions, ReadLimits limits) {
         NodeAddress node = leader.address();
         if (node == null) {
-            return new LeaderFetch(positions, CompletableFuture.completedFuture(positions.stream().map(from -> failed(from, routes.noLeader(from.partition()), "")).toList()));
+            return new LeaderFetch(
+                    positions,
+                    CompletableFuture.completedFuture(positions.stream()
+                            .map(from -> failed(from, routes.noLeader(from.partition()), ""))
+                            .toList()));
         }
-        FetchRequest.Builder request = FetchRequest.newBuilder().setTransfer(true).setMaxWaitMs(limits.maxWaitMs()).setMaxBytes(limits.maxBytes());
+        FetchRequest.Builder request = FetchRequest.newBuilder()
+                .setTransfer(true)
+                .setMaxWaitMs(limits.maxWaitMs())
+                .setMaxBytes(limits.maxBytes());
         positions.forEach(from -> request.addPartitions(toWire(from).setMaxBytes(limits.partitionMaxBytes())));
-        return new LeaderFetch(positions, routes.call(node, Lane.FETCH, FETCH, request.build(), (long) limits.maxWaitMs() + requestTimeoutMs)
-                .thenApply(response -> IntStream.range(0, positions.size()).mapToObj(i -> resultOf(positions.get(i), response.getPartitions(i))).toList())
-                .exceptionally(failure -> positions.stream().map(from -> failed(from, CallFault.of(failure), node + " ")).toList()));
+        return new LeaderFetch(
+                positions,
+                routes.call(node, Lane.FETCH, FETCH, request.build(), (long) limits.maxWaitMs() + requestTimeoutMs)
+                        .thenApply(response -> IntStream.range(0, positions.size())
+                                .mapToObj(i -> resultOf(positions.get(i), response.getPartitions(i)))
+                                .toList())
+                        .exceptionally(failure -> positions.stream()
+                                .map(from -> failed(from, CallFault.of(failure), node + " "))
+                                .toList()));
     }
 
     private FetchPartition.Builder toWire(ReadPosition from) {
         TransferPartition partition = from.partition();
-        FetchPartition.Builder wanted = FetchPartition.newBuilder().setTopic(partition.topic()).setTopicId(partition.topicId())
-                .setPartition(partition.partition()).setOwner(partition.owner()).setFetchOffset(from.offset());
+        FetchPartition.Builder wanted = FetchPartition.newBuilder()
+                .setTopic(partition.topic())
+                .setTopicId(partition.topicId())
+                .setPartition(partition.partition())
+                .setOwner(partition.owner())
+                .setFetchOffset(from.offset());
         routes.leaderEpochOf(partition).ifPresent(wanted::setCurrentLeaderEpoch);
         return from.lastEpoch() < 0 ? wanted : wanted.setLastFetchedEpoch(from.lastEpoch());
     }
@@ -88,7 +106,11 @@ final class RawFetches {
             return new ReadResult(Status.DIVERGED, from, from, response);
         }
         if (!response.hasTransfer()) {
-            return ReadResult.error(Status.FAILED, from, ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL, "the leader runs a version without arrival times; upgrade the cluster");
+            return ReadResult.error(
+                    Status.FAILED,
+                    from,
+                    ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
+                    "the leader runs a version without arrival times; upgrade the cluster");
         }
         try {
             List<ByteBuffer> batches = Batches.split(FieldBytes.inPlace(response.getBatches()));
@@ -97,9 +119,17 @@ final class RawFetches {
                 return new ReadResult(Status.OK, from, from, response);
             }
             ByteBuffer last = batches.get(batches.size() - 1);
-            return new ReadResult(Status.OK, from, new ReadPosition(from.partition(), RecordBatch.endOffset(last), RecordBatch.leaderEpoch(last)), response);
+            return new ReadResult(
+                    Status.OK,
+                    from,
+                    new ReadPosition(from.partition(), RecordBatch.endOffset(last), RecordBatch.leaderEpoch(last)),
+                    response);
         } catch (CorruptBatchException corrupt) {
-            return ReadResult.error(Status.RETRY, from, ErrorCode.ERROR_CODE_CORRUPT_BATCH, corrupt.fault().message());
+            return ReadResult.error(
+                    Status.RETRY,
+                    from,
+                    ErrorCode.ERROR_CODE_CORRUPT_BATCH,
+                    corrupt.fault().message());
         }
     }
 
@@ -122,6 +152,7 @@ final class RawFetches {
         }
         long nowMs = MonotonicClock.nowMs();
         long sinceMs = missingSinceMs.computeIfAbsent(partition, unused -> nowMs);
-        return nowMs - sinceMs >= Routes.METADATA_LAG_MS && routes.leaderEpochOf(partition).isEmpty();
+        return nowMs - sinceMs >= Routes.METADATA_LAG_MS
+                && routes.leaderEpochOf(partition).isEmpty();
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.transfer;
 
-
 /**
  * The limits of one fetch from one broker. The first batch is returned whatever its size.
  *

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.transfer;
 
-import io.tidemark.v1.ErrorCode;
-import io.tidemark.v1.FetchedPartition;
-import java.util.OptionalLong;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.TransferInfo;
+import java.util.OptionalLong;
 
 /**
  * The outcome of reading one partition.
@@ -33,7 +33,16 @@ public record ReadResult(Status status, ReadPosition from, ReadPosition next, Fe
     }
 
     static ReadResult error(Status status, ReadPosition from, ErrorCode error, String message) {
-        return new ReadResult(status, from, from, FetchedPartition.newBuilder().setError(error).setErrorMessage(message).setHighWatermark(-1).setLogStartOffset(-1).build());
+        return new ReadResult(
+                status,
+                from,
+                from,
+                FetchedPartition.newBuilder()
+                        .setError(error)
+                        .setErrorMessage(message)
+                        .setHighWatermark(-1)
+                        .setLogStartOffset(-1)
+                        .build());
     }
 
     /** The partition that was read. */
@@ -67,6 +76,11 @@ public record ReadResult(Status status, ReadPosition from, ReadPosition next, Fe
         return response.getTransfer().getCleanedEndOffset();
     }
 
+    /** Where the leader had finished compacting before the read. A copy that starts here misses no tombstone below it. */
+    public long compactedEndOffset() {
+        return response.getTransfer().getCompactedEndOffset();
+    }
+
     /** The final log end of a READ_ONLY or PROMOTING topic; empty until all in-sync replicas have confirmed it. */
     public OptionalLong sealedEndOffset() {
         TransferInfo info = response.getTransfer();
@@ -76,13 +90,15 @@ public record ReadResult(Status status, ReadPosition from, ReadPosition next, Fe
     /** Why the status is not OK. */
     public String message() {
         return status == Status.DIVERGED
-                ? "the log was truncated to offset " + response.getDivergingEpoch().getEndOffset() + " or below"
+                ? "the log was truncated to offset "
+                        + response.getDivergingEpoch().getEndOffset() + " or below"
                 : response.getErrorMessage();
     }
 
     /** The failure as an exception, for a reader that gives up. */
     public TidemarkException toException() {
         ErrorCode code = status == Status.DIVERGED ? ErrorCode.ERROR_CODE_OFFSET_OUT_OF_RANGE : response.getError();
-        return new TidemarkException(code, "read " + partition() + " at offset " + from.offset() + ": " + message(), Outcome.NOT_WRITTEN);
+        return new TidemarkException(
+                code, "read " + partition() + " at offset " + from.offset() + ": " + message(), Outcome.NOT_WRITTEN);
     }
 }

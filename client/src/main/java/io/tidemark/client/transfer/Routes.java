@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.transfer;
 
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.tidemark.client.TopicPartition;
 import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.ClusterMetadata;
 import io.tidemark.client.metadata.ClusterView;
-import java.util.concurrent.CompletableFuture;
 import io.tidemark.client.metadata.Connections;
-import io.tidemark.v1.ErrorCode;
 import io.tidemark.client.metadata.Lane;
 import io.tidemark.client.metadata.LeaderView;
-import io.grpc.ManagedChannel;
-import io.grpc.MethodDescriptor;
 import io.tidemark.client.metadata.NodeAddress;
-import java.util.Optional;
-import java.util.OptionalInt;
-import io.tidemark.client.TopicPartition;
 import io.tidemark.client.metadata.TopicView;
 import io.tidemark.client.metadata.UnaryCall;
+import io.tidemark.v1.ErrorCode;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 
 /** Finds the leaders of partitions and calls them. Thread-safe. */
 final class Routes implements AutoCloseable {
@@ -50,7 +50,8 @@ final class Routes implements AutoCloseable {
         TopicView topic = view.topic(partition.topic());
         LeaderView leader = view.leader(partition.byName());
         return topic != null && leader != null && topic.topicId().equals(partition.topicId())
-                ? OptionalInt.of(leader.leaderEpoch()) : OptionalInt.empty();
+                ? OptionalInt.of(leader.leaderEpoch())
+                : OptionalInt.empty();
     }
 
     void refresh(TransferPartition partition) {
@@ -60,14 +61,17 @@ final class Routes implements AutoCloseable {
     /** Why {@link #leaderOf} is empty. */
     CallFault noLeader(TransferPartition partition) {
         if (metadata.isGone(partition.topic())) {
-            return new CallFault(ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION, "the topic does not exist", true, false);
+            return new CallFault(
+                    ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION, "the topic does not exist", true, false);
         }
         String reason = metadata.view().topic(partition.topic()) == null
-                ? "no node has described the topic (" + metadata.lastFault() + ")" : "the partition has no leader";
+                ? "no node has described the topic (" + metadata.lastFault() + ")"
+                : "the partition has no leader";
         return new CallFault(ErrorCode.ERROR_CODE_LEADER_NOT_AVAILABLE, reason, true, false);
     }
 
-    <Q, R> CompletableFuture<R> call(NodeAddress node, Lane lane, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
+    <Q, R> CompletableFuture<R> call(
+            NodeAddress node, Lane lane, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
         ManagedChannel channel = connections.channel(node, lane);
         CompletableFuture<R> response = UnaryCall.start(channel, method, request, timeoutMs);
         UnaryCall.whenDone(response, (value, failure) -> {
@@ -80,16 +84,26 @@ final class Routes implements AutoCloseable {
 
     static boolean isTransient(ErrorCode error) {
         return switch (error) {
-            case ERROR_CODE_UNKNOWN_SERVER_ERROR, ERROR_CODE_NOT_LEADER_OR_FOLLOWER, ERROR_CODE_FENCED_LEADER_EPOCH,
-                 ERROR_CODE_UNKNOWN_LEADER_EPOCH, ERROR_CODE_LEADER_NOT_AVAILABLE, ERROR_CODE_NOT_ENOUGH_REPLICAS,
-                 ERROR_CODE_NOT_ENOUGH_REPLICAS_AFTER_APPEND, ERROR_CODE_REQUEST_TIMED_OUT, ERROR_CODE_OFFSET_NOT_AVAILABLE,
-                 ERROR_CODE_LOG_OFFLINE, ERROR_CODE_DISK_FULL, ERROR_CODE_OVERLOADED, ERROR_CODE_TOPIC_RESTORING -> true;
+            case ERROR_CODE_UNKNOWN_SERVER_ERROR,
+                    ERROR_CODE_NOT_LEADER_OR_FOLLOWER,
+                    ERROR_CODE_FENCED_LEADER_EPOCH,
+                    ERROR_CODE_UNKNOWN_LEADER_EPOCH,
+                    ERROR_CODE_LEADER_NOT_AVAILABLE,
+                    ERROR_CODE_NOT_ENOUGH_REPLICAS,
+                    ERROR_CODE_NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+                    ERROR_CODE_REQUEST_TIMED_OUT,
+                    ERROR_CODE_OFFSET_NOT_AVAILABLE,
+                    ERROR_CODE_LOG_OFFLINE,
+                    ERROR_CODE_DISK_FULL,
+                    ERROR_CODE_OVERLOADED,
+                    ERROR_CODE_TOPIC_RESTORING -> true;
             default -> false;
         };
     }
 
     static boolean isMissingTopic(ErrorCode error) {
-        return error == ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION || error == ErrorCode.ERROR_CODE_INCONSISTENT_TOPIC_ID;
+        return error == ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION
+                || error == ErrorCode.ERROR_CODE_INCONSISTENT_TOPIC_ID;
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log;
 
+import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.BatchSubset;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
@@ -12,16 +13,23 @@ import java.nio.ByteBuffer;
  * each leader epoch. One thread.
  */
 public final class DenseBatches {
-    private final Sink sink;
+    private final StampedSink sink;
     private long emittedEndOffset;
     private long seenEndOffset;
     /** A marked placeholder ends with its last expired tombstone, so a follower beyond that need not start over. */
     private long expiredEndOffset;
 
     private int stretchEpoch = -1;
+    private long seenStamp = ArrivalStamp.NONE;
+    private long expiredStamp = ArrivalStamp.NONE;
 
     /** @param startOffset where the first stretch or batch begins */
     public DenseBatches(long startOffset, Sink sink) {
+        this((batch, stamp) -> sink.add(batch), startOffset);
+    }
+
+    /** Keeps arrival stamps. A placeholder gets the stamp of the last batch that it replaces. */
+    public DenseBatches(StampedSink sink, long startOffset) {
         this.sink = sink;
         this.emittedEndOffset = startOffset;
         this.seenEndOffset = startOffset;
@@ -34,23 +42,42 @@ public final class DenseBatches {
         void add(ByteBuffer batch) throws IOException;
     }
 
+    /** A {@link Sink} that also takes each batch's {@link ArrivalStamp}. */
+    @FunctionalInterface
+    public interface StampedSink {
+        /** The next batch. */
+        void add(ByteBuffer batch, long stamp) throws IOException;
+    }
+
     /** A batch that is kept whole or in part. A placeholder for expired tombstones merges with those before it. */
     public void keep(ByteBuffer batch) throws IOException {
+        keep(batch, ArrivalStamp.NONE);
+    }
+
+    /** As {@link #keep(ByteBuffer)}, with the batch's stamp. */
+    public void keep(ByteBuffer batch, long stamp) throws IOException {
         if (CompactedBatches.isPlaceholder(batch) && CompactedBatches.hasExpiredTombstones(batch)) {
-            drop(batch);
+            drop(batch, stamp);
+            expiredStamp = stamp;
             expiredEndOffset = seenEndOffset;
             return;
         }
         passGap(RecordBatch.baseOffset(batch));
         fill();
         stretchEpoch = RecordBatch.leaderEpoch(batch);
-        sink.add(batch);
+        sink.add(batch, stamp);
+        seenStamp = stamp;
         emittedEndOffset = RecordBatch.endOffset(batch);
         seenEndOffset = emittedEndOffset;
     }
 
     /** A batch of which nothing is left. */
     public void drop(ByteBuffer batch) throws IOException {
+        drop(batch, ArrivalStamp.NONE);
+    }
+
+    /** As {@link #drop(ByteBuffer)}, with the batch's stamp. */
+    public void drop(ByteBuffer batch, long stamp) throws IOException {
         passGap(RecordBatch.baseOffset(batch));
         int leaderEpoch = RecordBatch.leaderEpoch(batch);
         boolean tooLong = RecordBatch.endOffset(batch) - emittedEndOffset > Integer.MAX_VALUE;
@@ -59,6 +86,7 @@ public final class DenseBatches {
             stretchEpoch = leaderEpoch;
         }
         seenEndOffset = RecordBatch.endOffset(batch);
+        seenStamp = stamp;
     }
 
     /** Offsets that were missing before stay so: nobody can tell whose leader epoch they had. */
@@ -72,11 +100,12 @@ public final class DenseBatches {
 
     private void fill() throws IOException {
         if (expiredEndOffset > emittedEndOffset) {
-            sink.add(CompactedBatches.placeholder(emittedEndOffset, expiredEndOffset, stretchEpoch, true));
+            sink.add(
+                    CompactedBatches.placeholder(emittedEndOffset, expiredEndOffset, stretchEpoch, true), expiredStamp);
             emittedEndOffset = expiredEndOffset;
         }
         if (seenEndOffset > emittedEndOffset) {
-            sink.add(BatchSubset.placeholder(emittedEndOffset, seenEndOffset, stretchEpoch));
+            sink.add(BatchSubset.placeholder(emittedEndOffset, seenEndOffset, stretchEpoch), seenStamp);
             emittedEndOffset = seenEndOffset;
         }
     }

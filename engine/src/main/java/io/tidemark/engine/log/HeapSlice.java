@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log;
 
+import io.tidemark.record.ArrivalStamp;
+import io.tidemark.record.StampedBatch;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 
 /** Batches on the heap, which nobody writes to any more; the garbage collector keeps them. */
 public final class HeapSlice implements LogSlice {
-    private final List<ByteBuffer> buffers;
+    private final List<StampedBatch> batches;
     private final int sizeBytes;
     private final long endOffset;
     private volatile boolean closed;
@@ -19,7 +23,17 @@ public final class HeapSlice implements LogSlice {
      * @param endOffset offset after the last record; the asked offset when there is none
      */
     public HeapSlice(List<ByteBuffer> buffers, int sizeBytes, long endOffset) {
-        this.buffers = Collections.unmodifiableList(buffers);
+        this(
+                sizeBytes,
+                endOffset,
+                buffers.stream()
+                        .map(batch -> new StampedBatch(batch, ArrivalStamp.NONE))
+                        .toList());
+    }
+
+    /** As the other constructor, with stamps. */
+    public HeapSlice(int sizeBytes, long endOffset, List<StampedBatch> batches) {
+        this.batches = batches;
         this.sizeBytes = sizeBytes;
         this.endOffset = endOffset;
     }
@@ -29,7 +43,18 @@ public final class HeapSlice implements LogSlice {
         if (closed) {
             throw new IllegalStateException("the slice is closed");
         }
-        return buffers;
+        List<ByteBuffer> buffers = new ArrayList<>(batches.size());
+        for (StampedBatch each : batches) {
+            buffers.add(each.batch());
+        }
+        return Collections.unmodifiableList(buffers);
+    }
+
+    @Override
+    public void forEachStamped(ObjLongConsumer<ByteBuffer> visitor) {
+        for (StampedBatch each : batches) {
+            visitor.accept(each.batch(), each.stamp());
+        }
     }
 
     @Override

@@ -15,7 +15,7 @@ public interface LogFold {
     /** Becomes what {@link #save} was called on. */
     void restore(ByteBuffer saved);
 
-    /** Takes the next batch; the buffer is valid only during the call. */
+    /** Takes the next batch that was not imported; the buffer is valid only during the call. */
     void onBatch(ByteBuffer batch);
 
     /** The value as bytes. */

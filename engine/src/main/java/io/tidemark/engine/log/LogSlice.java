@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log;
 
+import io.tidemark.record.ArrivalStamp;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Whole batches that were read. The bytes stay valid until {@link #close}, also when the log is truncated, trimmed or
@@ -48,6 +51,16 @@ public interface LogSlice extends AutoCloseable {
      */
     default List<ByteBuffer> lasting() {
         return List.of(ByteBuffer.wrap(copy()));
+    }
+
+    /** Visits each batch, in a buffer as in {@link #buffers}, with its {@link ArrivalStamp}. */
+    default void forEachStamped(ObjLongConsumer<ByteBuffer> visitor) {
+        buffers().forEach(batch -> visitor.accept(batch, ArrivalStamp.NONE));
+    }
+
+    /** Visits only the stamps. */
+    default void forEachStamp(LongConsumer visitor) {
+        forEachStamped((batch, stamp) -> visitor.accept(stamp));
     }
 
     /** Sum of the buffers' bytes. */

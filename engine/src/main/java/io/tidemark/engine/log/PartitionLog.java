@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log;
 
+import io.tidemark.record.ArrivalStamp;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -45,6 +46,11 @@ public interface PartitionLog extends Closeable {
      * @param previousEndOffset end offset of the batch before it in the leader's log; equal to the log end offset
      */
     void append(ByteBuffer batch, long previousEndOffset) throws IOException;
+
+    /** As {@link #append(ByteBuffer, long)}, and stores an {@link ArrivalStamp} with the batch. */
+    default void append(ByteBuffer batch, long previousEndOffset, long stamp) throws IOException {
+        append(batch, previousEndOffset);
+    }
 
     /** Notes that {@code leaderEpoch} begins at the log end offset. An epoch not above the last one is ignored. */
     void appendEpoch(int leaderEpoch) throws IOException;

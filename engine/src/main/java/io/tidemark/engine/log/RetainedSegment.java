@@ -7,7 +7,7 @@ package io.tidemark.engine.log;
  * @param endOffset offset after its last record
  * @param sizeBytes bytes of its live batches
  * @param maxTimestampMs largest timestamp of its records, milliseconds since 1970-01-01 UTC; negative for none
- * @param lastAppendMs wall clock of its last append, milliseconds since 1970-01-01 UTC
+ * @param lastAppendMs arrival time of its last record, milliseconds since 1970-01-01 UTC
  */
 public record RetainedSegment(long endOffset, long sizeBytes, long maxTimestampMs, long lastAppendMs) {
     /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication;
 
+import io.tidemark.record.ArrivalStamp;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalInt;
@@ -22,8 +23,15 @@ public sealed interface Effect {
      * @param endOffset offset after its last record
      * @param previousEndOffset log end offset before it
      * @param batch one whole batch
+     * @param stamp its {@link ArrivalStamp}
      */
-    record AppendBatch(long baseOffset, long endOffset, long previousEndOffset, ByteBuffer batch) implements Effect {
+    record AppendBatch(long baseOffset, long endOffset, long previousEndOffset, ByteBuffer batch, long stamp)
+            implements Effect {
+        /** An append without an arrival time. */
+        public AppendBatch(long baseOffset, long endOffset, long previousEndOffset, ByteBuffer batch) {
+            this(baseOffset, endOffset, previousEndOffset, batch, ArrivalStamp.NONE);
+        }
+
         @Override
         public void dispatch(EffectHandler handler) {
             handler.appendBatch(this);
@@ -83,6 +91,9 @@ public sealed interface Effect {
      * @param fetchOffset first offset wanted
      * @param maxBytes bound of the read
      * @param upperOffset read only batches that end at or below it
+     * @param arrivalFloorMs the floor that a follower adopts; 0 for none
+     * @param completeUntilMs every batch from the high watermark on has a later arrival time; 0 if unknown
+     * @param sealed whether the log end is final
      */
     record ServeFetch(
             long replyToken,
@@ -92,8 +103,35 @@ public sealed interface Effect {
             int leaderEpoch,
             long highWatermark,
             long logStartOffset,
-            long logEndOffset)
+            long logEndOffset,
+            long arrivalFloorMs,
+            long completeUntilMs,
+            boolean sealed)
             implements Effect {
+        /** A read that promises nothing about later batches. */
+        public ServeFetch(
+                long replyToken,
+                long fetchOffset,
+                int maxBytes,
+                long upperOffset,
+                int leaderEpoch,
+                long highWatermark,
+                long logStartOffset,
+                long logEndOffset) {
+            this(
+                    replyToken,
+                    fetchOffset,
+                    maxBytes,
+                    upperOffset,
+                    leaderEpoch,
+                    highWatermark,
+                    logStartOffset,
+                    logEndOffset,
+                    0,
+                    0,
+                    false);
+        }
+
         @Override
         public void dispatch(EffectHandler handler) {
             handler.serveFetch(this);
@@ -206,6 +244,7 @@ public sealed interface Effect {
      * @param lastFetchedEpoch latest leader epoch in the log; empty only for an empty log
      * @param wantsProducers whether the log is empty and nothing is known of who wrote below it
      * @param hasReaders whether consumers wait here for the high watermark to move
+     * @param arrivalFloorMs as leader, this replica would assign only later arrival times
      */
     record SendFetch(
             long fetchId,
@@ -217,8 +256,35 @@ public sealed interface Effect {
             long logStartOffset,
             long highWatermark,
             boolean wantsProducers,
-            boolean hasReaders)
+            boolean hasReaders,
+            long arrivalFloorMs)
             implements Effect {
+        /** A fetch without an arrival floor. */
+        public SendFetch(
+                long fetchId,
+                int leader,
+                int leaderEpoch,
+                long fetchOffset,
+                long flushedOffset,
+                OptionalInt lastFetchedEpoch,
+                long logStartOffset,
+                long highWatermark,
+                boolean wantsProducers,
+                boolean hasReaders) {
+            this(
+                    fetchId,
+                    leader,
+                    leaderEpoch,
+                    fetchOffset,
+                    flushedOffset,
+                    lastFetchedEpoch,
+                    logStartOffset,
+                    highWatermark,
+                    wantsProducers,
+                    hasReaders,
+                    0);
+        }
+
         @Override
         public void dispatch(EffectHandler handler) {
             handler.sendFetch(this);

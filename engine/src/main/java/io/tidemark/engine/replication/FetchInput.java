@@ -23,6 +23,8 @@ public sealed interface FetchInput {
      * @param minBytes answer as soon as this many bytes can be read
      * @param deadlineMs time at which an empty answer is given, in the shard's clock; at most now for no waiting
      * @param nearReplicas brokers in the consumer's rack, from which it wants to read; empty for the leader only
+     * @param wantsCompleteness whether the reader needs the time up to which the log is complete
+     * @param lastFetchedEpoch leader epoch of the batch before the offset; empty means unchecked
      */
     record Consumer(
             long replyToken,
@@ -31,8 +33,31 @@ public sealed interface FetchInput {
             int minBytes,
             OptionalInt leaderEpoch,
             long deadlineMs,
-            List<Integer> nearReplicas)
+            List<Integer> nearReplicas,
+            boolean wantsCompleteness,
+            OptionalInt lastFetchedEpoch)
             implements FetchInput {
+        /** The fetch of an ordinary consumer. */
+        public Consumer(
+                long replyToken,
+                long fetchOffset,
+                int maxBytes,
+                int minBytes,
+                OptionalInt leaderEpoch,
+                long deadlineMs,
+                List<Integer> nearReplicas) {
+            this(
+                    replyToken,
+                    fetchOffset,
+                    maxBytes,
+                    minBytes,
+                    leaderEpoch,
+                    deadlineMs,
+                    nearReplicas,
+                    false,
+                    OptionalInt.empty());
+        }
+
         /** A fetch from the leader only. */
         public Consumer(
                 long replyToken,
@@ -58,6 +83,7 @@ public sealed interface FetchInput {
      * @param wantsProducers whether its log is empty and it does not know who wrote below
      * @param hasReaders whether consumers wait there for the high watermark to move
      * @param deadlineMs time at which an answer without news is given, in the shard's clock
+     * @param arrivalFloorMs as leader, it would assign only later arrival times
      */
     record Follower(
             long replyToken,
@@ -71,6 +97,37 @@ public sealed interface FetchInput {
             boolean wantsProducers,
             boolean hasReaders,
             int maxBytes,
-            long deadlineMs)
-            implements FetchInput {}
+            long deadlineMs,
+            long arrivalFloorMs)
+            implements FetchInput {
+        /** A fetch without an arrival floor. */
+        public Follower(
+                long replyToken,
+                ReplicaLife replica,
+                int leaderEpoch,
+                long fetchOffset,
+                long flushedOffset,
+                OptionalInt lastFetchedEpoch,
+                long logStartOffset,
+                long highWatermark,
+                boolean wantsProducers,
+                boolean hasReaders,
+                int maxBytes,
+                long deadlineMs) {
+            this(
+                    replyToken,
+                    replica,
+                    leaderEpoch,
+                    fetchOffset,
+                    flushedOffset,
+                    lastFetchedEpoch,
+                    logStartOffset,
+                    highWatermark,
+                    wantsProducers,
+                    hasReaders,
+                    maxBytes,
+                    deadlineMs,
+                    0);
+        }
+    }
 }

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param diverging where the logs part; null when they agree
  * @param producers what the batches below the offset at which the follower has to begin anew tell of producers; else empty
  * @param batches whole batches, CRC checked; the core takes ownership
+ * @param stamps the arrival stamp of each batch; empty from an older leader
+ * @param arrivalFloorMs the floor to adopt; 0 for none
  */
 public record FetchReply(
         long fetchId,
@@ -27,7 +29,33 @@ public record FetchReply(
         long logEndOffset,
         @Nullable Diverging diverging,
         List<ProducerStates.Snapshot> producers,
-        ByteBuffer batches) {
+        ByteBuffer batches,
+        List<Long> stamps,
+        long arrivalFloorMs) {
+    /** A response without arrival times. */
+    public FetchReply(
+            long fetchId,
+            @Nullable ReplicaError error,
+            int leaderEpoch,
+            long highWatermark,
+            long logStartOffset,
+            long logEndOffset,
+            @Nullable Diverging diverging,
+            List<ProducerStates.Snapshot> producers,
+            ByteBuffer batches) {
+        this(
+                fetchId,
+                error,
+                leaderEpoch,
+                highWatermark,
+                logStartOffset,
+                logEndOffset,
+                diverging,
+                producers,
+                batches,
+                List.of(),
+                0);
+    }
 
     /**
      * Where two logs part.

@@ -10,9 +10,11 @@ final class LeaderReads {
 
     private final Leadership leadership;
     private final ReplicaLog log;
+    private final Completeness completeness;
     private final PendingFetches pending = new PendingFetches();
 
-    LeaderReads(Leadership leadership) {
+    LeaderReads(Leadership leadership, Completeness completeness) {
+        this.completeness = completeness;
         this.leadership = leadership;
         this.log = leadership.log;
     }
@@ -23,6 +25,13 @@ final class LeaderReads {
 
     void onConsumerFetch(FetchInput.Consumer fetch, long nowMs, Effects out) {
         ReplicaError fenced = LeaderWrites.fence(fetch.leaderEpoch(), leadership.leaderEpoch);
+        if (fenced == null && answersDivergence(fetch, out)) {
+            return;
+        }
+        if (fetch.wantsCompleteness()) {
+            completeness.wantUntil(Math.max(nowMs, fetch.deadlineMs()));
+            proposeFloor(nowMs, out);
+        }
         ReplicaError refusal = fenced != null ? fenced : rangeError(fetch);
         int nearer = refusal == null ? nearerReplica(fetch) : NONE;
         if (refusal != null) {
@@ -33,6 +42,32 @@ final class LeaderReads {
             serve(fetch, out);
         } else {
             pending.park(fetch);
+        }
+    }
+
+    /** Compares a reader's history with the log, as for a follower (R27). Returns whether the fetch was answered. */
+    private boolean answersDivergence(FetchInput.Consumer fetch, Effects out) {
+        if (fetch.lastFetchedEpoch().isEmpty() || fetch.fetchOffset() < log.logStartOffset()) {
+            return false;
+        }
+        int lastEpoch = fetch.lastFetchedEpoch().getAsInt();
+        EpochHistory.End end = log.epochs().endOffsetFor(lastEpoch, log.logEndOffset());
+        if (end == null) {
+            // The reader has seen a later leader.
+            leadership.reject(fetch.replyToken(), ReplicaError.UNKNOWN_LEADER_EPOCH, false, out);
+            return true;
+        }
+        boolean diverges = end.leaderEpoch() < lastEpoch || end.endOffset() < fetch.fetchOffset();
+        if (diverges) {
+            out.emit(new Effect.AnswerDiverging(
+                    fetch.replyToken(), leadership.leaderEpoch, end.leaderEpoch(), end.endOffset()));
+        }
+        return diverges;
+    }
+
+    private void proposeFloor(long nowMs, Effects out) {
+        if (completeness.propose(nowMs)) {
+            pending.takeFollowers(this::hasNews, fetch -> serve(fetch, log.logEndOffset(), out));
         }
     }
 
@@ -103,6 +138,7 @@ final class LeaderReads {
     }
 
     void onTick(long nowMs, Effects out) {
+        proposeFloor(nowMs, out);
         pending.takeFollowers(
                 fetch -> fetch.deadlineMs() <= nowMs || knowsLessCommitted(fetch),
                 fetch -> serve(fetch, log.logEndOffset(), out));
@@ -236,11 +272,12 @@ final class LeaderReads {
     }
 
     /**
-     * Whether there is data, a log start that the follower can use and does not know, or a high watermark that readers wait for
+     * Whether there is data, a floor or log start that the follower can use and does not know, or a high watermark that readers wait for
      * there. Without readers the high watermark comes with the next data or tick: told by itself it would double the messages.
      */
     private boolean hasNews(FetchInput.Follower fetch) {
         return fetch.fetchOffset() < log.logEndOffset()
+                || fetch.arrivalFloorMs() < log.arrivals().floorMs()
                 || (fetch.hasReaders() && knowsLessCommitted(fetch))
                 || Math.min(log.logStartOffset(), usableHighWatermark(fetch)) > fetch.logStartOffset();
     }
@@ -270,6 +307,9 @@ final class LeaderReads {
                 leadership.leaderEpoch,
                 log.highWatermark(),
                 log.logStartOffset(),
-                log.logEndOffset()));
+                log.logEndOffset(),
+                log.arrivals().floorMs(),
+                completeness.untilMs(),
+                leadership.isSealed()));
     }
 }

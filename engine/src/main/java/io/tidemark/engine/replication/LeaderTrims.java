@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletion of records on request: the log start is raised at once, the answer waits until every replica that may lead next
@@ -30,7 +31,7 @@ final class LeaderTrims {
 
     /** Whether the log start moved. */
     boolean onDelete(DeleteInput input, Effects out) {
-        ReplicaError fenced = LeaderWrites.fence(input.leaderEpoch(), leadership.leaderEpoch);
+        ReplicaError fenced = fence(input);
         if (fenced != null) {
             leadership.reject(input.replyToken(), fenced, false, out);
             return false;
@@ -64,6 +65,11 @@ final class LeaderTrims {
 
     void resign(ReplicaError error, Effects out) {
         take(deletion -> true, deletion -> fail(deletion, error, out));
+    }
+
+    private @Nullable ReplicaError fence(DeleteInput input) {
+        ReplicaError fenced = LeaderWrites.fence(input.leaderEpoch(), leadership.leaderEpoch);
+        return fenced == null && !leadership.isWritable() ? ReplicaError.TOPIC_NOT_WRITABLE : fenced;
     }
 
     private boolean isCarriedOutEverywhere(long logStartOffset) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication;
 
+import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.OptionalInt;
@@ -29,7 +30,10 @@ final class LeaderWrites {
             return;
         }
         SequenceCheck sequence = log.producers().check(input.batch());
-        if (sequence.error() != null) {
+        // A retry of a batch that was written before the state changed must not be reported as not written.
+        if (!leadership.isWritable() && !sequence.isDuplicate()) {
+            leadership.reject(input.replyToken(), ReplicaError.TOPIC_NOT_WRITABLE, false, out);
+        } else if (sequence.error() != null) {
             leadership.reject(input.replyToken(), sequence.error(), false, out);
         } else if (sequence.isDuplicate()) {
             await(input, sequence.baseOffset(), endOfOriginal(sequence), true, out);
@@ -103,7 +107,8 @@ final class LeaderWrites {
         long baseOffset = log.nextOffset();
         RecordBatch.setBaseOffset(batch, baseOffset);
         RecordBatch.setLeaderEpoch(batch, leadership.leaderEpoch);
-        log.append(batch, nowMs, out);
+        int flags = leadership.assignment().access().exactArrivals() ? ArrivalStamp.EXACT : 0;
+        log.append(batch, log.arrivals().stamp(flags), nowMs, out);
         await(input, baseOffset, log.nextOffset(), false, out);
     }
 

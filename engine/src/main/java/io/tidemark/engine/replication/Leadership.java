@@ -2,6 +2,7 @@
 package io.tidemark.engine.replication;
 
 import java.util.List;
+import java.util.function.Predicate;
 
 /** What the parts of a leader share: one leader epoch of one partition, from election to loss. */
 final class Leadership {
@@ -59,6 +60,30 @@ final class Leadership {
     /** Whether the lease of everybody who led before is over, or was taken back when it was fenced (R60). */
     boolean isPredecessorSilent(long nowMs) {
         return nowMs >= endKeptBackUntilMs;
+    }
+
+    boolean isWritable() {
+        return assignment.access().mode() == WriteAccess.Mode.PRODUCE;
+    }
+
+    /** Whether the log end is final: nobody may append, and no possible successor holds more or less. */
+    boolean isSealed() {
+        return assignment.access().mode() == WriteAccess.Mode.SEALED
+                && log.highWatermark() == log.nextOffset()
+                && isConfirmedBy(progress -> progress.endOffset() == log.nextOffset());
+    }
+
+    /** Whether every replica that may lead next has fetched in this epoch and meets the condition. The lease counts as in R15. */
+    boolean isConfirmedBy(Predicate<ReplicaProgress> condition) {
+        if (isBelowMinimum() || (assignment.acksNeedLease() && !isLeaseValid())) {
+            return false;
+        }
+        for (ReplicaProgress progress : followers.all()) {
+            if (isr.isMaximal(progress.replica) && !(progress.isFetching() && condition.test(progress))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     void keepEndBack(long untilMs) {

@@ -22,6 +22,7 @@ import java.util.List;
  * @param registered lives of all replicas that are registered, ordered by broker id
  * @param acksNeedLease whether acks=all waits for the broker's lease, because the controller may elect a replica from
  *     outside the ISR on its own
+ * @param access who may append
  */
 public record PartitionAssignment(
         long metadataIndex,
@@ -36,7 +37,40 @@ public record PartitionAssignment(
         boolean predecessorServes,
         List<ReplicaLife> eligible,
         List<ReplicaLife> registered,
-        boolean acksNeedLease) {
+        boolean acksNeedLease,
+        WriteAccess access) {
+    /** An assignment of a writable topic. */
+    public PartitionAssignment(
+            long metadataIndex,
+            List<Integer> replicas,
+            List<Integer> isr,
+            int leader,
+            int leaderEpoch,
+            int partitionEpoch,
+            int minIsr,
+            boolean recovering,
+            int lastUncleanLeaderEpoch,
+            boolean predecessorServes,
+            List<ReplicaLife> eligible,
+            List<ReplicaLife> registered,
+            boolean acksNeedLease) {
+        this(
+                metadataIndex,
+                replicas,
+                isr,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                minIsr,
+                recovering,
+                lastUncleanLeaderEpoch,
+                predecessorServes,
+                eligible,
+                registered,
+                acksNeedLease,
+                WriteAccess.LEGACY);
+    }
+
     /** An assignment under which acks=all waits for the broker's lease. */
     public PartitionAssignment(
             long metadataIndex,

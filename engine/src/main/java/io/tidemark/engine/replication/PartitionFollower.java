@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication;
 
+import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
@@ -83,6 +84,7 @@ final class PartitionFollower {
         }
         closeFetch();
         takeLimits(reply, out);
+        log.arrivals().raiseFloor(reply.arrivalFloorMs());
         if (reply.leaderEpoch() != assignment.leaderEpoch()) {
             retryLater(nowMs);
         } else if (reply.error() == ReplicaError.OFFSET_OUT_OF_RANGE) {
@@ -267,16 +269,22 @@ final class PartitionFollower {
         }
         long startOffset = Math.max(log.logStartOffset(), reply.logStartOffset());
         copiedFromStart |= log.nextOffset() <= startOffset;
-        if (hasMissedTombstones(batches)) {
+        if (hasMissedTombstones(batches, reply)) {
             out.emit(new Effect.Announce(
                     "copies the log again from offset " + startOffset + ": tombstones after its log end "
                             + log.logEndOffset() + " have expired on the leader (delete.retention.ms)"));
             log.restart(startOffset, null, out);
             return;
         }
-        for (ByteBuffer batch : batches) {
-            log.append(batch, nowMs, out);
+        for (int i = 0; i < batches.size(); i++) {
+            log.append(batches.get(i), stampOf(reply, i), nowMs, out);
         }
+    }
+
+    private long stampOf(FetchReply reply, int index) {
+        return index < reply.stamps().size()
+                ? reply.stamps().get(index)
+                : log.arrivals().stamp(0);
     }
 
     /**
@@ -284,12 +292,16 @@ final class PartitionFollower {
      * so it is neither in sync nor eligible and may drop its log. A copy from the start misses nothing, because a leader
      * keeps the tombstones that its fetching followers have not reached.
      */
-    private boolean hasMissedTombstones(List<ByteBuffer> batches) {
+    private boolean hasMissedTombstones(List<ByteBuffer> batches, FetchReply reply) {
         if (copiedFromStart) {
             return false;
         }
-        for (ByteBuffer batch : batches) {
-            if (CompactedBatches.hasExpiredTombstones(batch)) {
+        for (int i = 0; i < batches.size(); i++) {
+            ByteBuffer batch = batches.get(i);
+            // An import can bring the mark with it. In-sync replicas then receive it too, and must keep their logs.
+            boolean isNewImport =
+                    ArrivalStamp.isImported(stampOf(reply, i)) && RecordBatch.endOffset(batch) > reply.highWatermark();
+            if (!isNewImport && CompactedBatches.hasExpiredTombstones(batch)) {
                 return true;
             }
         }
@@ -384,7 +396,8 @@ final class PartitionFollower {
                 log.logStartOffset(),
                 log.highWatermark(),
                 wantsProducers(),
-                reads.pending() > 0));
+                reads.pending() > 0,
+                log.arrivals().floorMs()));
     }
 
     /** Whether this log is empty and does not know who wrote below it: the leader tells, or has to be asked again (G41). */

@@ -13,6 +13,8 @@ final class PartitionLeader {
     private final LeaderWrites writes;
     private final LeaderReads reads;
     private final LeaderTrims trims;
+    private final Completeness completeness;
+    private final LeaderImports imports;
     private final IsrChanges isrChanges;
     private boolean gaveUp;
 
@@ -20,7 +22,9 @@ final class PartitionLeader {
         this.leadership = leadership;
         this.log = leadership.log;
         this.writes = new LeaderWrites(leadership);
-        this.reads = new LeaderReads(leadership);
+        this.completeness = new Completeness(leadership);
+        this.imports = new LeaderImports(leadership, completeness);
+        this.reads = new LeaderReads(leadership, completeness);
         this.trims = new LeaderTrims(leadership);
         this.isrChanges = new IsrChanges(leadership, numbering);
     }
@@ -30,7 +34,7 @@ final class PartitionLeader {
     }
 
     int pendingProduces() {
-        return writes.pending() + trims.pending();
+        return writes.pending() + trims.pending() + imports.pending();
     }
 
     int pendingFetches() {
@@ -75,6 +79,11 @@ final class PartitionLeader {
         writes.onProduce(input, nowMs, out);
     }
 
+    void onImport(ImportInput input, long nowMs, Effects out) {
+        imports.onImport(input, nowMs, out);
+        confirm(out);
+    }
+
     void onFetch(FetchInput input, long nowMs, Effects out) {
         if (input instanceof FetchInput.Follower fetch) {
             onFollowerFetch(fetch, nowMs, out);
@@ -105,6 +114,7 @@ final class PartitionLeader {
 
     void onAppendRefused(Effects out) {
         writes.onAppendRefused(out);
+        imports.onAppendRefused(out);
     }
 
     void onFlushed(long nowMs, Effects out) {
@@ -136,6 +146,7 @@ final class PartitionLeader {
 
     void onLease(boolean valid, Effects out) {
         leadership.setLeaseValid(valid);
+        confirm(out);
         writes.completeReplicated(out);
         trims.complete(out);
     }
@@ -144,6 +155,7 @@ final class PartitionLeader {
         giveUpIfFlushHangs(nowMs, out);
         writes.onTick(nowMs, out);
         trims.onTick(nowMs, out);
+        imports.onTick(nowMs, out);
         reads.onTick(nowMs, out);
         isrChanges.consider(nowMs, out);
         advance(nowMs, out);
@@ -152,6 +164,7 @@ final class PartitionLeader {
     void resign(ReplicaError error, Effects out) {
         writes.resign(error, out);
         trims.resign(error, out);
+        imports.resign(error, out);
         reads.resign(error, out);
     }
 
@@ -208,6 +221,15 @@ final class PartitionLeader {
         if (log.advanceHighWatermark(held, leadership.leaderEpoch, out)) {
             writes.completeReplicated(out);
             reads.onHighWatermark(out);
+        }
+        confirm(out);
+    }
+
+    /** Completes what waits for the state of the followers besides the high watermark. */
+    private void confirm(Effects out) {
+        completeness.confirm();
+        if (imports.complete(out)) {
+            reads.onTrimmed(out);
         }
     }
 

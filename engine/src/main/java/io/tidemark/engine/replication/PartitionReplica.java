@@ -57,6 +57,27 @@ public final class PartitionReplica {
         });
     }
 
+    /** A restore or a mirror asks to import. */
+    public void onImport(ImportInput input, long nowMs, Effects out) {
+        guarded(out, () -> {
+            if (leader != null) {
+                leader.onImport(input, nowMs, out);
+            } else {
+                reject(input.replyToken(), out);
+            }
+        });
+    }
+
+    /** Sets the wall clock for the following inputs, in epoch milliseconds. Only arrival times depend on it. */
+    public void onWallClock(long wallMs) {
+        log.arrivals().setWallMs(wallMs);
+    }
+
+    /** Sets the arrival time of the log's last batch, or 0, after recovery and before {@link #onTruncated}. */
+    public void onLastArrival(long timeMs) {
+        log.arrivals().setLastMs(timeMs);
+    }
+
     /** A consumer or follower asks to read. */
     public void onFetch(FetchInput input, long nowMs, Effects out) {
         guarded(out, () -> {

@@ -36,5 +36,11 @@ public enum ReplicaError {
     /** What is asked for is damaged, and nobody else in sync has it. */
     CORRUPT_BATCH,
     /** The disk reserve would be used. */
-    DISK_FULL
+    DISK_FULL,
+    /** The topic's state allows no producers. */
+    TOPIC_NOT_WRITABLE,
+    /** The topic's state or owner does not allow this import. */
+    IMPORT_FENCED,
+    /** The log does not end where the import expects. */
+    UNEXPECTED_LOG_END
 }

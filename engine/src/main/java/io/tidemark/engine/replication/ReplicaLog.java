@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication;
 
+import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -23,6 +24,7 @@ final class ReplicaLog {
     private final HighWatermark highWatermark;
     private final Deque<InFlightAppend> inFlight = new ArrayDeque<>();
     private final RecordSizes recordSizes = new RecordSizes();
+    private final ArrivalClock arrivals = new ArrivalClock();
     private ProducerStates producers;
     private long logStartOffset;
     private long logEndOffset;
@@ -63,7 +65,8 @@ final class ReplicaLog {
             long endOffset,
             long producerId,
             @Nullable ProducerWindow producerBefore,
-            boolean beganEpoch) {}
+            boolean beganEpoch,
+            long lastArrivalBeforeMs) {}
 
     long logStartOffset() {
         return logStartOffset;
@@ -111,6 +114,10 @@ final class ReplicaLog {
         return producers;
     }
 
+    ArrivalClock arrivals() {
+        return arrivals;
+    }
+
     RecordSizes recordSizes() {
         return recordSizes;
     }
@@ -125,7 +132,7 @@ final class ReplicaLog {
     }
 
     /** Emits the append of a batch whose base offset and leader epoch are set. */
-    void append(ByteBuffer batch, long nowMs, Effects out) {
+    void append(ByteBuffer batch, long stamp, long nowMs, Effects out) {
         long baseOffset = RecordBatch.baseOffset(batch);
         long endOffset = RecordBatch.endOffset(batch);
         Invariants.check(baseOffset == nextOffset && endOffset > baseOffset, "appended offsets are contiguous");
@@ -137,13 +144,15 @@ final class ReplicaLog {
         if (beginsEpoch) {
             epochs.assign(leaderEpoch, baseOffset);
         }
-        long producerId =
-                ProducerStates.isSequenced(batch) ? RecordBatch.producerId(batch) : RecordBatch.NO_PRODUCER_ID;
-        ProducerWindow before = producers.append(batch, nowMs);
-        inFlight.addLast(new InFlightAppend(baseOffset, endOffset, producerId, before, beginsEpoch));
+        // Another cluster's producer id could equal a local one, whose writes would then pass for duplicates.
+        boolean isTracked = !ArrivalStamp.isImported(stamp) && ProducerStates.isSequenced(batch);
+        long producerId = isTracked ? RecordBatch.producerId(batch) : RecordBatch.NO_PRODUCER_ID;
+        ProducerWindow before = isTracked ? producers.append(batch, nowMs) : null;
+        inFlight.addLast(new InFlightAppend(baseOffset, endOffset, producerId, before, beginsEpoch, arrivals.lastMs()));
+        arrivals.setLastMs(Math.max(arrivals.lastMs(), ArrivalStamp.timeMs(stamp)));
         recordSizes.add(RecordBatch.sizeBytes(batch), endOffset - baseOffset);
         nextOffset = endOffset;
-        out.emit(new Effect.AppendBatch(baseOffset, endOffset, baseOffset, batch));
+        out.emit(new Effect.AppendBatch(baseOffset, endOffset, baseOffset, batch, stamp));
     }
 
     void appended(long endOffset) {
@@ -165,6 +174,7 @@ final class ReplicaLog {
                 epochs.truncateFromEnd(append.baseOffset());
             }
             nextOffset = append.baseOffset();
+            arrivals.setLastMs(append.lastArrivalBeforeMs());
         }
     }
 

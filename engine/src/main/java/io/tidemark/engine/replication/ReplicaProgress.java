@@ -20,6 +20,7 @@ final class ReplicaProgress {
     private long sampledMs = NEVER;
     private long sampledLeaderEnd;
     private long lastCaughtUpMs = NEVER;
+    private long arrivalFloorMs;
     private boolean alarmed;
 
     ReplicaProgress(int replica) {
@@ -49,6 +50,7 @@ final class ReplicaProgress {
         endOffset = fetch.fetchOffset();
         flushedOffset = Math.min(fetch.flushedOffset(), fetch.fetchOffset());
         logStartOffset = fetch.logStartOffset();
+        arrivalFloorMs = fetch.arrivalFloorMs();
         long counted = countedEndOffset(log.flushBeforeCount());
         boolean reachedSample = sampledMs != NEVER && counted >= sampledLeaderEnd;
         if (counted >= log.logEndOffset()) {
@@ -83,6 +85,10 @@ final class ReplicaProgress {
 
     long endOffset() {
         return endOffset;
+    }
+
+    long arrivalFloorMs() {
+        return arrivalFloorMs;
     }
 
     long flushedOffset() {

@@ -28,6 +28,9 @@ final class ErrorCodes {
             case LOG_OFFLINE -> ErrorCode.ERROR_CODE_LOG_OFFLINE;
             case CORRUPT_BATCH -> ErrorCode.ERROR_CODE_CORRUPT_BATCH;
             case DISK_FULL -> ErrorCode.ERROR_CODE_DISK_FULL;
+            case TOPIC_NOT_WRITABLE -> ErrorCode.ERROR_CODE_TOPIC_NOT_WRITABLE;
+            case IMPORT_FENCED -> ErrorCode.ERROR_CODE_IMPORT_FENCED;
+            case UNEXPECTED_LOG_END -> ErrorCode.ERROR_CODE_UNEXPECTED_LOG_END;
         };
     }
 
@@ -48,6 +51,12 @@ final class ErrorCodes {
     /** One line for people. */
     static String describe(ErrorCode code, boolean appended) {
         String name = code.name().substring("ERROR_CODE_".length());
+        if (code == ErrorCode.ERROR_CODE_TOPIC_NOT_WRITABLE) {
+            return name + ": the topic is read-only, a mirror or being restored; describe it to see its state";
+        }
+        if (code == ErrorCode.ERROR_CODE_IMPORT_FENCED) {
+            return name + ": the topic's state or owner does not allow this import; describe the topic to see them";
+        }
         return appended ? name + ": the records are in the leader's log, their outcome is unknown" : name;
     }
 }

@@ -2,6 +2,7 @@
 package io.tidemark.engine.request;
 
 import io.tidemark.engine.log.LogSlice;
+import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.runtime.PartitionShard;
@@ -83,7 +84,8 @@ final class FetchCall {
         this.mayPark = request.getMaxWaitMs() > 0;
         TopicAccess topics = path.topics();
         List<Integer> near = topics.brokersIn(request.getRack());
-        request.getPartitionsList().forEach(wanted -> reads.add(new PartitionRead(context, wanted, near, topics)));
+        request.getPartitionsList()
+                .forEach(wanted -> reads.add(new PartitionRead(context, wanted, near, topics, request.getTransfer())));
     }
 
     synchronized void start() {
@@ -203,7 +205,7 @@ final class FetchCall {
         boolean fits = foundBytes == 0 || foundBytes + sizeBytes <= passBytes;
         boolean taken = sizeBytes > 0 && !counting && fits && lease.tryHold(cost(foundBytes + sizeBytes));
         // If the copy fails, the attempt is still open for the rejection that follows.
-        read.served(limits, slice, taken);
+        read.served(limits, slice, taken, attempt.compactedEndOffset);
         attempts.remove(attempt);
         if (taken || counting) {
             foundBytes += sizeBytes;
@@ -230,7 +232,8 @@ final class FetchCall {
     private void proceed() {
         if (phase == Phase.READING) {
             readNext();
-        } else if (request.getMinBytes() > 1) {
+        } else if (request.getMinBytes() > 1 || (request.getTransfer() && foundBytes == 0)) {
+            // An idle transfer needs the current complete_until_ms of every partition.
             startPass(maxBytes());
         } else {
             finish();
@@ -318,6 +321,7 @@ final class FetchCall {
         private final PartitionRead read;
         private final PartitionShard shard;
         private volatile boolean cancelled;
+        private long compactedEndOffset;
 
         Attempt(PartitionRead read) {
             this.read = read;
@@ -353,6 +357,11 @@ final class FetchCall {
         }
 
         @Override
+        public void beforeRead(PartitionLog log) {
+            compactedEndOffset = request.getTransfer() ? log.compactedEndOffset() : 0;
+        }
+
+        @Override
         public void served(Effect.ServeFetch limits, LogSlice slice) {
             try (slice) {
                 onServed(this, limits, slice);
@@ -371,7 +380,7 @@ final class FetchCall {
 
         @Override
         public void diverging(Effect.AnswerDiverging answer) {
-            throw new IllegalStateException("a consumer fetch received a follower response");
+            onFinal(this, partition -> partition.diverged(answer));
         }
     }
 }

@@ -36,6 +36,11 @@ public final class FetchRequests {
             out.fail("INVALID_BYTES", Refusal.invalid("min_bytes and max_bytes must not be negative"));
             return REFUSED;
         }
+        if (request.getTransfer()
+                && (request.getDecodeRecords() || !request.getRack().isEmpty())) {
+            out.fail("INVALID_TRANSFER", Refusal.invalid("transfer cannot be combined with decode_records or rack"));
+            return REFUSED;
+        }
         MemoryPool.Lease state = path.memory().open().lease(context.peer());
         Refusal refusal = path.admit(state, request.getPartitionsCount(), request.getSerializedSize());
         if (refusal != null) {

@@ -103,8 +103,10 @@ final class FollowerFetch implements ReadReply {
             if (probing && sizeBytes > 0 && !reachesEnd) {
                 queue(owner, Math.max(sizeBytes, maxBytes()));
             } else if (holdOrQueue(owner, sizeBytes)) {
-                send(answer(wanted)
-                        .setLeaderEpoch(limits.leaderEpoch())
+                ReplicaFetchedPartition.Builder answer = answer(wanted);
+                slice.forEachStamp(answer::addArrivalStamps);
+                send(answer.setLeaderEpoch(limits.leaderEpoch())
+                        .setArrivalFloorMs(limits.arrivalFloorMs())
                         .setHighWatermark(limits.highWatermark())
                         .setLogStartOffset(limits.logStartOffset())
                         .setLogEndOffset(limits.logEndOffset())

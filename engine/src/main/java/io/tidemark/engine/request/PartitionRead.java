@@ -7,9 +7,11 @@ import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchInput;
 import io.tidemark.engine.runtime.Rejection;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.v1.DivergingEpoch;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchedPartition;
+import io.tidemark.v1.TransferInfo;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -23,6 +25,9 @@ final class PartitionRead {
     private final List<Integer> nearReplicas;
     private final TopicAccess topics;
     private final @Nullable PartitionKey key;
+    private final boolean transfer;
+    private TransferInfo.@Nullable Builder transferInfo;
+    private @Nullable DivergingEpoch diverging;
     private ByteString batches = ByteString.EMPTY;
     private @Nullable Refusal refusal;
     private long endOffset;
@@ -31,7 +36,13 @@ final class PartitionRead {
     private long logStartOffset = -1;
     private int preferredReplica = -1;
 
-    PartitionRead(RequestContext context, FetchPartition wanted, List<Integer> nearReplicas, TopicAccess topics) {
+    PartitionRead(
+            RequestContext context,
+            FetchPartition wanted,
+            List<Integer> nearReplicas,
+            TopicAccess topics,
+            boolean transfer) {
+        this.transfer = transfer;
         this.wanted = wanted;
         this.nearReplicas = nearReplicas;
         this.topics = topics;
@@ -50,7 +61,7 @@ final class PartitionRead {
 
     /** Whether reading again is pointless: the read failed, or another replica should serve it. */
     boolean isFinal() {
-        return refusal != null || preferredReplica >= 0;
+        return refusal != null || diverging != null || preferredReplica >= 0;
     }
 
     /** Whether the last read stopped at its size limit, before the high watermark. */
@@ -76,16 +87,27 @@ final class PartitionRead {
     }
 
     void dropBatches() {
+        if (!batches.isEmpty()) {
+            transferInfo = null;
+        }
         batches = ByteString.EMPTY;
     }
 
     FetchInput toInput(long token, long offset, int boundBytes, int minBytes, long deadlineMs) {
         OptionalInt leaderEpoch =
                 wanted.hasCurrentLeaderEpoch() ? OptionalInt.of(wanted.getCurrentLeaderEpoch()) : OptionalInt.empty();
-        return new FetchInput.Consumer(token, offset, boundBytes, minBytes, leaderEpoch, deadlineMs, nearReplicas);
+        OptionalInt lastEpoch = transfer && wanted.hasLastFetchedEpoch() && offset == fetchOffset()
+                ? OptionalInt.of(wanted.getLastFetchedEpoch())
+                : OptionalInt.empty();
+        return new FetchInput.Consumer(
+                token, offset, boundBytes, minBytes, leaderEpoch, deadlineMs, nearReplicas, transfer, lastEpoch);
     }
 
-    void served(Effect.ServeFetch limits, LogSlice slice, boolean keepBatches) {
+    void served(Effect.ServeFetch limits, LogSlice slice, boolean keepBatches, long compactedEndOffset) {
+        if (transfer) {
+            transferInfo = keepBatches ? TransferInfos.of(slice, limits) : TransferInfos.at(fetchOffset(), limits);
+            transferInfo.setCompactedEndOffset(compactedEndOffset);
+        }
         batches = keepBatches ? SliceBytes.of(slice) : ByteString.EMPTY;
         endOffset = slice.endOffset();
         hasMore = slice.sizeBytes() > 0 && endOffset < limits.upperOffset();
@@ -97,6 +119,13 @@ final class PartitionRead {
         ErrorCode error = ErrorCodes.of(rejection.error());
         fail(new Refusal(error, ErrorCodes.describe(error, false)));
         logStartOffset = rejection.logStartOffset();
+    }
+
+    void diverged(Effect.AnswerDiverging answer) {
+        diverging = DivergingEpoch.newBuilder()
+                .setLeaderEpoch(answer.divergingEpoch())
+                .setEndOffset(answer.divergingEndOffset())
+                .build();
     }
 
     void fail(Refusal reason) {
@@ -117,6 +146,10 @@ final class PartitionRead {
                 .setLogStartOffset(logStartOffset);
         if (refusal != null) {
             partition.setError(refusal.error()).setErrorMessage(refusal.message());
+        } else if (diverging != null) {
+            partition.setDivergingEpoch(diverging);
+        } else if (transferInfo != null) {
+            partition.setTransfer(transferInfo);
         }
         if (key != null && refusal != null) {
             partition.setCurrentLeader(topics.leaderOf(key));

@@ -32,7 +32,9 @@ public enum Permission {
     /** Obtain a producer id. */
     CLUSTER_IDEMPOTENT_WRITE(Resource.CLUSTER),
     /** Act as a node: replicate, send heartbeats, submit commands and follow the metadata. */
-    CLUSTER_ACTION(Resource.CLUSTER);
+    CLUSTER_ACTION(Resource.CLUSTER),
+    /** Import batches at their offsets and raise the log start, as a restore or a mirror does. */
+    TOPIC_IMPORT(Resource.TOPIC);
 
     /** The kinds of resource. */
     public enum Resource {

@@ -36,6 +36,7 @@ public final class ReplicaWire {
                 .setHighWatermark(fetch.highWatermark())
                 .setWantsProducers(fetch.wantsProducers())
                 .setHasReaders(fetch.hasReaders())
+                .setArrivalFloorMs(fetch.arrivalFloorMs())
                 .setMaxBytes(maxBytes)
                 .setFetchId(fetch.fetchId());
         fetch.lastFetchedEpoch().ifPresent(partition::setLastFetchedEpoch);
@@ -55,7 +56,8 @@ public final class ReplicaWire {
                 wanted.getWantsProducers(),
                 wanted.getHasReaders(),
                 wanted.getMaxBytes(),
-                deadlineMs);
+                deadlineMs,
+                wanted.getArrivalFloorMs());
     }
 
     /** Null when the topic id has not 16 bytes. */
@@ -86,7 +88,9 @@ public final class ReplicaWire {
                 answer.getLogEndOffset(),
                 diverging,
                 fromWire(answer.getProducersList()),
-                FieldBytes.inPlace(answer.getBatches()));
+                FieldBytes.inPlace(answer.getBatches()),
+                answer.getArrivalStampsList(),
+                answer.getArrivalFloorMs());
     }
 
     static RememberedProducer toWire(ProducerStates.Snapshot producer) {

@@ -81,7 +81,7 @@ final class HostLog {
         }
         int sizeBytes = effect.batch().remaining();
         try {
-            log.append(effect.batch(), effect.previousEndOffset());
+            log.append(effect.batch(), effect.previousEndOffset(), effect.stamp());
             waitingEpoch = NO_EPOCH;
         } catch (DiskFullException full) {
             return refused(effect.baseOffset());
@@ -89,7 +89,7 @@ final class HostLog {
             return faults.failed(failed);
         }
         ports.metrics().appended(sizeBytes);
-        reads.onAppended(effect.batch(), effect.endOffset());
+        reads.onAppended(effect.batch(), effect.stamp(), effect.endOffset());
         unforcedBytes += sizeBytes;
         if (unforcedBytes >= WRITEBACK_BYTES) {
             requestFlush();
@@ -127,7 +127,7 @@ final class HostLog {
             long endOffset = log.truncateTo(truncationPoint(effect.endOffset()), effect.leaderEpoch());
             reads.onCut(endOffset);
             ProducerStates producers = LogRecovery.producersOf(log);
-            return (replica, now, out) -> replica.onTruncated(log.logStartOffset(), endOffset, producers, now, out);
+            return truncated(log.logStartOffset(), endOffset, producers);
         });
     }
 
@@ -147,8 +147,16 @@ final class HostLog {
             log.restartAt(offset, known == null ? null : ProducerFold.of(known).save());
             reads.onRestart(offset);
             ProducerStates producers = known == null ? LogRecovery.producersOf(log) : ProducerStates.of(known);
-            return (replica, now, out) -> replica.onTruncated(offset, offset, producers, now, out);
+            return truncated(offset, offset, producers);
         });
+    }
+
+    private ReplicaInput truncated(long startOffset, long endOffset, ProducerStates producers) {
+        long lastArrivalMs = LogRecovery.lastArrivalMs(log);
+        return (replica, now, out) -> {
+            replica.onLastArrival(lastArrivalMs);
+            replica.onTruncated(startOffset, endOffset, producers, now, out);
+        };
     }
 
     /** Tries a cut again that found no space, or the beginning of an epoch; null when there is none, or still no space. */
@@ -220,8 +228,14 @@ final class HostLog {
         }
     }
 
-    long retainedStart(RetentionPolicy policy, long wallMs, long upperOffset) {
-        return log.retainedStart(policy, wallMs, upperOffset);
+    /** The trim that retention asks of a leader; null for none. */
+    @Nullable
+    ReplicaInput retain(RetentionPolicy policy, long wallMs, ReplicaState state) {
+        if (state.role() != ReplicaState.Role.LEADER) {
+            return null;
+        }
+        long start = log.retainedStart(policy, wallMs, state.highWatermark());
+        return start > state.logStartOffset() ? (r, now, out) -> r.onTrimRequested(start, now, out) : null;
     }
 
     /** Compacts below {@code upperOffset} on another thread; does nothing while that goes on already. */

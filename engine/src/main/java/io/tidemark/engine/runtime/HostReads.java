@@ -43,8 +43,8 @@ final class HostReads {
         this.nextHotFromOffset = hotFromOffset;
     }
 
-    void onAppended(ByteBuffer batch, long endOffset) {
-        recent.add(batch);
+    void onAppended(ByteBuffer batch, long stamp, long endOffset) {
+        recent.add(batch, stamp);
         shard.onBatchKept(batch.remaining());
         appendedBytes += batch.remaining();
         if (appendedBytes >= HOT_BYTES) {
@@ -72,6 +72,7 @@ final class HostReads {
 
     /** Reads and answers. */
     void serve(Effect.ServeFetch effect, ReadReply reply) {
+        reply.beforeRead(log);
         if (isCold(effect)) {
             int cutsBefore = cuts.count();
             coldReads.execute(() -> readCold(effect, reply, cutsBefore));

@@ -2,11 +2,14 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.EpochStart;
+import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.replication.EpochHistory;
 import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.RecoveredLog;
+import io.tidemark.record.ArrivalStamp;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 
 /** Folds a log into the values that the replication core works on. Blocks on reads of the log. */
 final class LogRecovery {
@@ -32,5 +35,21 @@ final class LogRecovery {
         ProducerFold fold = new ProducerFold();
         boolean whole = log.fold(fold);
         return whole ? fold.states() : fold.states().asPartOfAll();
+    }
+
+    /** The arrival time of the last batch; 0 if there is none or it is unreadable. */
+    static long lastArrivalMs(PartitionLog log) {
+        long endOffset = log.logEndOffset();
+        if (endOffset == log.logStartOffset()) {
+            return 0;
+        }
+        long[] lastMs = {0};
+        try (LogSlice last = log.readVerified(endOffset - 1, 1, endOffset)) {
+            last.forEachStamp(stamp -> lastMs[0] = Math.max(0, ArrivalStamp.timeMs(stamp)));
+            return lastMs[0];
+        } catch (IOException | UncheckedIOException unreadable) {
+            // A corrupt batch is handled when it is fetched. It must not keep the only replica offline.
+            return 0;
+        }
     }
 }

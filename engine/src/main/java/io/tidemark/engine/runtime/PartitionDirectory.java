@@ -194,6 +194,7 @@ public final class PartitionDirectory {
             PartitionReplica replica = new PartitionReplica(
                     LogRecovery.recover(log, ports.highWatermarks().hint(key, log.logEndOffset())),
                     configs.apply(topic));
+            replica.onLastArrival(LogRecovery.lastArrivalMs(log));
             PartitionShard shard = shardFor(key);
             PartitionHost host = new PartitionHost(key, topic.name(), replica, log, ports, shard);
             offline.remove(key);
@@ -233,6 +234,7 @@ public final class PartitionDirectory {
     }
 
     private void assign(PartitionHost host, Assigned assigned, long nowMs) {
+        host.rename(assigned.topic.name());
         host.log().configure(logs.configOf(assigned.topic));
         boolean flushed = configs.apply(assigned.topic).flushBeforeCount();
         host.accept((r, now, out) -> r.onDurability(flushed, now, out), nowMs);

@@ -10,6 +10,7 @@ import io.tidemark.engine.replication.DeleteInput;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.EffectHandler;
 import io.tidemark.engine.replication.FetchInput;
+import io.tidemark.engine.replication.ImportInput;
 import io.tidemark.engine.replication.OffsetInput;
 import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.engine.replication.ProduceInput;
@@ -38,8 +39,7 @@ public final class PartitionHost implements EffectHandler {
     private static final long NEVER_MS = Long.MAX_VALUE;
 
     private final PartitionKey key;
-    private final String topic;
-    private final String label;
+
     private final PartitionReplica replica;
     private final HostLog log;
     private final HostPorts ports;
@@ -47,6 +47,7 @@ public final class PartitionHost implements EffectHandler {
     private final ReplyTable replies = new ReplyTable();
     private final ArrayDeque<ReplicaInput> inputs = new ArrayDeque<>();
     private final List<Effect> effects = new ArrayList<>();
+    private volatile String topic;
     private long heldFetchDueMs = NEVER_MS;
     private long weakWriteMs = NEVER_MS;
     private boolean draining;
@@ -66,7 +67,7 @@ public final class PartitionHost implements EffectHandler {
             PartitionShard shard) {
         this.key = key;
         this.topic = topic;
-        this.label = topic + "-" + key.partition();
+
         this.replica = replica;
         this.log = new HostLog(key, log, ports, shard);
         this.ports = ports;
@@ -85,7 +86,11 @@ public final class PartitionHost implements EffectHandler {
 
     /** Topic name and partition number, for people. */
     public String label() {
-        return label;
+        return topic + "-" + key.partition();
+    }
+
+    void rename(String name) {
+        topic = name;
     }
 
     /** A client asks to write; the input is made for the token that stands for the reply. */
@@ -96,6 +101,14 @@ public final class PartitionHost implements EffectHandler {
                 weakWriteMs = nowMs;
             }
             accept((r, now, out) -> r.onProduce(produce, now, out), nowMs);
+        }
+    }
+
+    /** A restore or a mirror asks to import. */
+    public void importBatches(ProduceReply reply, LongFunction<ImportInput> input, long nowMs) {
+        if (isTaken(reply)) {
+            ImportInput request = input.apply(replies.open(reply));
+            accept((r, now, out) -> r.onImport(request, now, out), nowMs);
         }
     }
 
@@ -173,11 +186,11 @@ public final class PartitionHost implements EffectHandler {
                 shard.tickAt(Math.max(retryAtMs, nowMs + 1));
             }
         } catch (RuntimeException | AssertionError broken) {
-            LOG.error("Partition {} violated an internal invariant", label, broken);
+            LOG.error("Partition {} violated an internal invariant", label(), broken);
             goOffline("broken invariant: " + broken.getMessage());
         } catch (InternalError unreadable) {
             // A page of a mapping that the disk did not give: of this partition's files, not of the process.
-            LOG.error("Disk error in partition {}", label, unreadable);
+            LOG.error("Disk error in partition {}", label(), unreadable);
             goOffline("its log cannot be read: " + unreadable.getMessage());
         } finally {
             draining = false;
@@ -185,6 +198,7 @@ public final class PartitionHost implements EffectHandler {
     }
 
     private void drain(long nowMs) {
+        replica.onWallClock(shard.wallMs());
         for (ReplicaInput input = inputs.poll(); input != null; input = inputs.poll()) {
             input.apply(replica, nowMs, effects::add);
             for (int i = 0; i < effects.size(); i++) {
@@ -210,23 +224,13 @@ public final class PartitionHost implements EffectHandler {
             shard.atRoundEnd(ports.fetchers());
         }
         dropRecentBatches();
-        ReplicaInput retried = offlineReason == null ? log.retryRefused() : null;
-        if (retried != null) {
-            accept(retried, nowMs);
-        }
+        acceptIfAny(offlineReason == null ? log.retryRefused() : null, nowMs);
         accept(PartitionReplica::onTick, nowMs);
     }
 
     /** Applies retention: a leader raises the log start, followers adopt it. */
     void retain(RetentionPolicy policy, long wallMs, long nowMs) {
-        ReplicaState state = state();
-        if (state.role() != ReplicaState.Role.LEADER) {
-            return;
-        }
-        long start = log.retainedStart(policy, wallMs, state.highWatermark());
-        if (start > state.logStartOffset()) {
-            accept((r, now, out) -> r.onTrimRequested(start, now, out), nowMs);
-        }
+        acceptIfAny(log.retain(policy, wallMs, state()), nowMs);
     }
 
     /** Compacts the log on another thread; each replica does so for itself, and only what is committed. */
@@ -248,7 +252,7 @@ public final class PartitionHost implements EffectHandler {
         }
         if (!damageIsTold) {
             damageIsTold = true;
-            LOG.warn("The local replica of {} is corrupt: {}", label, detail);
+            LOG.warn("The local replica of {} is corrupt: {}", label(), detail);
             ports.metrics().damageFound();
         }
         ReplicaState state = state();
@@ -263,18 +267,12 @@ public final class PartitionHost implements EffectHandler {
 
     /** Lets the log hold no file until it is used again. */
     void rest(long nowMs) {
-        ReplicaInput failure = offlineReason == null ? log.rest() : null;
-        if (failure != null) {
-            accept(failure, nowMs);
-        }
+        acceptIfAny(offlineReason == null ? log.rest() : null, nowMs);
     }
 
     /** Brings the log's settings up to date. */
     void tend(LogConfig config, long nowMs) {
-        ReplicaInput failure = offlineReason == null ? log.tend(config) : null;
-        if (failure != null) {
-            accept(failure, nowMs);
-        }
+        acceptIfAny(offlineReason == null ? log.tend(config) : null, nowMs);
     }
 
     /** Tells the controller what the log holds: no eligible leader replica is left. */
@@ -337,7 +335,7 @@ public final class PartitionHost implements EffectHandler {
         inputs.clear();
         ports.fetchers().drop(key);
         rejectAll(ReplicaError.LOG_OFFLINE);
-        LOG.error("Partition {} is offline: {}", label, reason);
+        LOG.error("Partition {} is offline: {}", label(), reason);
         ports.failures().logFailed(key, reason);
         shard.atRoundEnd(ports.failures());
         ports.metrics().partitionWentOffline();
@@ -373,6 +371,12 @@ public final class PartitionHost implements EffectHandler {
     @Override
     public void flushLog(Effect.FlushLog effect) {
         log.requestFlush();
+    }
+
+    private void acceptIfAny(@Nullable ReplicaInput input, long nowMs) {
+        if (input != null) {
+            accept(input, nowMs);
+        }
     }
 
     private void addIfAny(@Nullable ReplicaInput input) {
@@ -484,6 +488,6 @@ public final class PartitionHost implements EffectHandler {
 
     @Override
     public void announce(Effect.Announce effect) {
-        LOG.info("{}: {}", label, effect.line());
+        LOG.info("{}: {}", label(), effect.line());
     }
 }

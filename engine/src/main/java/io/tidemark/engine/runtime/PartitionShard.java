@@ -101,6 +101,10 @@ public final class PartitionShard implements Rounds {
         roundEnd.add(action);
     }
 
+    long wallMs() {
+        return clock.wallMs();
+    }
+
     /** Ticks at that time or soon after, not only when it is time for a tick anyway. Owner only. */
     void tickAt(long dueMs) {
         askedTicksMs.add(-Math.floorDiv(-dueMs, TICK_MS) * TICK_MS);

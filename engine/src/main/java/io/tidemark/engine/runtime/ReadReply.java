@@ -2,6 +2,7 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.LogSlice;
+import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ReplicaError;
@@ -16,6 +17,9 @@ public interface ReadReply extends Reply {
      * @param slice the batches; the receiver closes it
      */
     void served(Effect.ServeFetch limits, LogSlice slice);
+
+    /** Called on the shard just before the log is read, for a reply that reports its state. */
+    default void beforeRead(PartitionLog log) {}
 
     /** The consumer should read from the replica near it; told only to a fetch that names near replicas. */
     default void redirected(Effect.RedirectRead answer) {
@@ -37,6 +41,6 @@ public interface ReadReply extends Reply {
                 answer.logEndOffset()));
     }
 
-    /** The follower's log parts from the leader's; never told to a consumer. */
+    /** The reader's log diverges from the leader's; only for a fetch that has a last fetched epoch. */
     void diverging(Effect.AnswerDiverging answer);
 }

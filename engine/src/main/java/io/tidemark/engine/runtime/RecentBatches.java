@@ -4,6 +4,7 @@ package io.tidemark.engine.runtime;
 import io.tidemark.engine.log.HeapSlice;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.record.StampedBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,12 +23,12 @@ final class RecentBatches {
     /** More than a follower asks for at once is of little use. The last batch is held whatever its size. */
     static final int MAX_BYTES = 4 << 20;
 
-    private final ArrayDeque<ByteBuffer> batches = new ArrayDeque<>();
+    private final ArrayDeque<StampedBatch> batches = new ArrayDeque<>();
     private int heldBytes;
     private long endOffset;
 
     /** The log has this batch now; nobody writes to the buffer any more. */
-    void add(ByteBuffer batch) {
+    void add(ByteBuffer batch, long stamp) {
         boolean isAlone = isAlone(batch);
         if (!isAlone || RecordBatch.baseOffset(batch) != endOffset) {
             forget();
@@ -35,11 +36,11 @@ final class RecentBatches {
         if (!isAlone) {
             return;
         }
-        batches.addLast(batch);
+        batches.addLast(new StampedBatch(batch, stamp));
         heldBytes += batch.remaining();
         endOffset = RecordBatch.endOffset(batch);
         while (batches.size() > MAX_COUNT || (heldBytes > MAX_BYTES && batches.size() > 1)) {
-            heldBytes -= batches.removeFirst().remaining();
+            heldBytes -= batches.removeFirst().batch().remaining();
         }
     }
 
@@ -61,15 +62,16 @@ final class RecentBatches {
     /** What the log would give, if all of it is here; else null. */
     @Nullable
     LogSlice read(long offset, int maxBytes, long upperOffset) {
-        List<ByteBuffer> found = new ArrayList<>();
+        List<StampedBatch> found = new ArrayList<>();
         long end = offset;
         int sizeBytes = 0;
         int passed = countBefore(offset);
-        for (ByteBuffer batch : batches) {
+        for (StampedBatch stamped : batches) {
             if (passed > 0) {
                 passed--;
                 continue;
             }
+            ByteBuffer batch = stamped.batch();
             if (RecordBatch.baseOffset(batch) != end) {
                 break;
             }
@@ -77,18 +79,18 @@ final class RecentBatches {
             if (!fits || RecordBatch.endOffset(batch) > upperOffset) {
                 break;
             }
-            found.add(batch);
+            found.add(stamped);
             sizeBytes += batch.remaining();
             end = RecordBatch.endOffset(batch);
         }
-        return found.isEmpty() ? null : new HeapSlice(found, sizeBytes, end);
+        return found.isEmpty() ? null : new HeapSlice(sizeBytes, end, found);
     }
 
     /** From the newest on, of which who keeps up lacks few, and whose headers the processor still has at hand. */
     private int countBefore(long offset) {
         int count = batches.size();
-        for (Iterator<ByteBuffer> newest = batches.descendingIterator();
-                newest.hasNext() && RecordBatch.baseOffset(newest.next()) >= offset; ) {
+        for (Iterator<StampedBatch> newest = batches.descendingIterator();
+                newest.hasNext() && RecordBatch.baseOffset(newest.next().batch()) >= offset; ) {
             count--;
         }
         return count;

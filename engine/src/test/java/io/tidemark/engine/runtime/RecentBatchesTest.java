@@ -40,7 +40,7 @@ class RecentBatchesTest {
             ByteBuffer batch = batch(log.logEndOffset(), count);
             held.add(log.logEndOffset() + count <= upperOffset ? log.logEndOffset() : -1);
             log.append(batch, log.logEndOffset());
-            recent.add(batch);
+            recent.add(batch, 0);
         }
 
         LogSlice given = recent.read(offset, maxBytes, upperOffset);
@@ -59,8 +59,8 @@ class RecentBatchesTest {
     @Test
     void theLastBatchIsGivenWhereItLies() {
         ByteBuffer last = batch(12, 1);
-        recent.add(batch(10, 2));
-        recent.add(last);
+        recent.add(batch(10, 2), 0);
+        recent.add(last, 0);
 
         LogSlice given = Objects.requireNonNull(recent.read(12, 1, 13));
 
@@ -69,9 +69,9 @@ class RecentBatchesTest {
 
     @Test
     void nothingOfWhatStoodBeforeACutIsGiven() {
-        recent.add(batch(10, 2));
-        recent.add(batch(12, 2));
-        recent.add(batch(11, 1));
+        recent.add(batch(10, 2), 0);
+        recent.add(batch(12, 2), 0);
+        recent.add(batch(11, 1), 0);
 
         assertThat(recent.read(10, 1_000, 20)).isNull();
         assertThat(recent.read(12, 1_000, 20)).isNull();
@@ -82,7 +82,7 @@ class RecentBatchesTest {
     void moreBytesThanAFollowerAsksForAreNotKept() {
         int recordBytes = RecentBatches.MAX_BYTES / 3;
         for (int offset = 0; offset < 4; offset++) {
-            recent.add(batchOf(offset, recordBytes));
+            recent.add(batchOf(offset, recordBytes), 0);
         }
 
         assertThat(recent.read(1, 1, 4)).isNull();
@@ -92,8 +92,8 @@ class RecentBatchesTest {
 
     @Test
     void aBatchOfAnySizeIsKeptAlone() {
-        recent.add(batchOf(0, 10));
-        recent.add(batchOf(1, RecentBatches.MAX_BYTES + 1));
+        recent.add(batchOf(0, 10), 0);
+        recent.add(batchOf(1, RecentBatches.MAX_BYTES + 1), 0);
 
         assertThat(recent.read(0, 1, 2)).isNull();
         assertThat(recent.read(1, 1, 2)).isNotNull();
@@ -110,7 +110,7 @@ class RecentBatchesTest {
                 .put(third)
                 .flip();
 
-        Batches.split(fetched).forEach(recent::add);
+        Batches.split(fetched).forEach(batch -> recent.add(batch, 0));
 
         assertThat(recent.read(0, 1, 3)).isNull();
         assertThat(recent.read(2, 1, 3)).isNull();

@@ -12,6 +12,7 @@ import io.tidemark.engine.log.LogStore.StoredLog;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.RetentionPolicy;
 import io.tidemark.engine.log.TimestampedOffset;
+import io.tidemark.record.ArrivalStamp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -91,11 +92,16 @@ final class ChronicleLog implements PartitionLog {
 
     @Override
     public void append(ByteBuffer batch, long previousEndOffset) throws IOException {
+        append(batch, previousEndOffset, ArrivalStamp.NONE);
+    }
+
+    @Override
+    public void append(ByteBuffer batch, long previousEndOffset, long stamp) throws IOException {
         // Not through change(), which would allocate for every batch.
         writing.lock();
         try {
             touch();
-            appender.append(batch, previousEndOffset);
+            appender.append(batch, previousEndOffset, stamp);
         } finally {
             writing.unlock();
         }

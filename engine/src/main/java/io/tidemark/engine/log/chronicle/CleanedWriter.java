@@ -2,6 +2,7 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.EpochStart;
+import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.RecordBatch;
 import java.io.Closeable;
 import java.io.IOException;
@@ -71,13 +72,14 @@ final class CleanedWriter implements Closeable {
         }
     }
 
-    void addBatch(ByteBuffer batch, long appendMs) throws IOException {
+    void addBatch(ByteBuffer batch, long stamp) throws IOException {
+        long appendMs = ArrivalStamp.timeMs(stamp);
         int leaderEpoch = RecordBatch.leaderEpoch(batch);
         if (RecordBatch.baseOffset(batch) > segment.endOffset()) {
             addEpochs(leaderEpoch, appendMs);
         }
         long recordAt = DocumentHeader.align(position) + DocumentHeader.BYTES;
-        write(envelope.seal(Envelope.BATCH, segment.endOffset(), leaderEpoch, appendMs, batch), batch);
+        write(envelope.sealStamped(Envelope.BATCH, segment.endOffset(), leaderEpoch, stamp, batch), batch);
         segment.addBatch(batch, recordAt, appendMs);
         pace.used(batch.remaining());
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
+import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
@@ -14,9 +15,11 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *  0 kind int8               8 previousEndOffset int64   20 leaderEpoch int32
  *  1 version int8           16 bodyBytes int32           24 appendMs int64
- *  2 zero int16                                          32 body
+ *  2 flags int16                                         32 body
  *  4 crc int32
  * </pre>
+ *
+ * <p>For a batch, {@code flags} and {@code appendMs} are its {@link ArrivalStamp}.
  */
 final class Envelope {
     static final int BYTES = 32;
@@ -27,6 +30,7 @@ final class Envelope {
     /** Of a record that its envelope says all of. */
     static final ByteBuffer NO_BODY = ByteBuffer.allocate(0);
 
+    private static final int FLAGS_AT = 2;
     private static final int CRC_AT = 4;
     private static final int PREVIOUS_END_AT = 8;
     private static final int BODY_BYTES_AT = 16;
@@ -46,10 +50,14 @@ final class Envelope {
 
     /** The envelope for a body; valid until the next call. */
     ByteBuffer seal(byte kind, long previousEndOffset, int leaderEpoch, long appendMs, ByteBuffer body) {
+        return sealStamped(kind, previousEndOffset, leaderEpoch, ArrivalStamp.of(appendMs, 0), body);
+    }
+
+    ByteBuffer sealStamped(byte kind, long previousEndOffset, int leaderEpoch, long stamp, ByteBuffer body) {
         ByteBuffer bytes = toSeal();
-        bytes.put(kind).put(VERSION).putShort((short) 0).putInt(0);
+        bytes.put(kind).put(VERSION).putShort((short) ArrivalStamp.flags(stamp)).putInt(0);
         bytes.putLong(previousEndOffset).putInt(body.remaining()).putInt(leaderEpoch);
-        bytes.putLong(appendMs).flip();
+        bytes.putLong(ArrivalStamp.timeMs(stamp)).flip();
         bytes.putInt(CRC_AT, checksum(bytes, 0, body, body.position(), body.remaining()));
         return bytes;
     }
@@ -107,5 +115,9 @@ final class Envelope {
 
     static long appendMs(ByteBuffer record, int at) {
         return record.getLong(at + APPEND_MS_AT);
+    }
+
+    static long stamp(ByteBuffer record, int at) {
+        return ArrivalStamp.of(appendMs(record, at), record.getShort(at + FLAGS_AT));
     }
 }

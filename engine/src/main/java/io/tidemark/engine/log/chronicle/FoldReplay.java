@@ -2,6 +2,7 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.LogFold;
+import io.tidemark.record.ArrivalStamp;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
@@ -87,7 +88,9 @@ final class FoldReplay {
         SegmentCursor cursor = SegmentCursor.at(span, 0, 0);
         try {
             while (cursor.next() && cursor.batchEndOffset() <= upperOffset) {
-                fold.onBatch(cursor.batch());
+                if (!ArrivalStamp.isImported(cursor.stamp())) {
+                    fold.onBatch(cursor.batch());
+                }
             }
         } catch (InternalError fault) {
             throw Unreadable.of(fault);

@@ -4,6 +4,7 @@ package io.tidemark.engine.log.chronicle;
 import io.tidemark.engine.log.BatchCheck;
 import io.tidemark.engine.log.DiskFullException;
 import io.tidemark.engine.log.LogConfig;
+import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.RecordBatch;
 import java.io.Closeable;
 import java.io.IOException;
@@ -69,7 +70,7 @@ final class LogAppender implements Closeable {
         this.blockBytes = Math.max(BlockSize.initial(config), current == null ? 0 : BlockSize.toContinue(current));
     }
 
-    void append(ByteBuffer batch, long previousEndOffset) throws IOException {
+    void append(ByteBuffer batch, long previousEndOffset, long given) throws IOException {
         state.requireUsable();
         BatchCheck.requireContinues(batch, previousEndOffset, state.view().logEndOffset(), config.maxBatchBytes());
         growBlocksFor(batch.remaining());
@@ -81,9 +82,10 @@ final class LogAppender implements Closeable {
         }
         int leaderEpoch = RecordBatch.leaderEpoch(batch);
         Segment segment = target(previousEndOffset, null, nowMs);
-        long position = write(segment, Envelope.BATCH, previousEndOffset, leaderEpoch, nowMs, batch);
+        long stamp = ArrivalStamp.orApproximate(given, nowMs);
+        long position = write(segment, Envelope.BATCH, previousEndOffset, leaderEpoch, stamp, batch);
         state.epochs().assign(leaderEpoch, RecordBatch.baseOffset(batch));
-        segment.addBatch(batch, position, nowMs);
+        segment.addBatch(batch, position, ArrivalStamp.timeMs(stamp));
         show(segment);
         checkpointWhenDue(segment);
         prepareNext(segment);
@@ -136,7 +138,8 @@ final class LogAppender implements Closeable {
         long nowMs = place.clockMs().getAsLong();
         long endOffset = state.view().logEndOffset();
         Segment segment = target(endOffset, null, nowMs);
-        long position = write(segment, Envelope.EPOCH, endOffset, leaderEpoch, nowMs, Envelope.NO_BODY);
+        long position =
+                write(segment, Envelope.EPOCH, endOffset, leaderEpoch, ArrivalStamp.of(nowMs, 0), Envelope.NO_BODY);
         state.epochs().assign(leaderEpoch, endOffset);
         segment.addEpoch(leaderEpoch, position + Envelope.BYTES, nowMs);
         show(segment);
@@ -211,7 +214,8 @@ final class LogAppender implements Closeable {
         current = null;
         Segment segment = target(marker.endOffset(), marker, nowMs);
         try {
-            long position = write(segment, Envelope.TRUNCATE, marker.endOffset(), leaderEpoch, nowMs, body);
+            long position =
+                    write(segment, Envelope.TRUNCATE, marker.endOffset(), leaderEpoch, ArrivalStamp.of(nowMs, 0), body);
             segment.addMarker(position + Envelope.BYTES + body.remaining());
         } catch (DiskFullException e) {
             current = before;
@@ -345,7 +349,7 @@ final class LogAppender implements Closeable {
                 place.identity(), number, new SegmentFile(place.files().segment(number)), baseOffset, marker, nowMs);
     }
 
-    private long write(Segment segment, byte kind, long previousEndOffset, int leaderEpoch, long nowMs, ByteBuffer body)
+    private long write(Segment segment, byte kind, long previousEndOffset, int leaderEpoch, long stamp, ByteBuffer body)
             throws IOException {
         SegmentWriter to = writer;
         if (to == null) {
@@ -356,7 +360,7 @@ final class LogAppender implements Closeable {
             if (segment.number() > lastNumber) {
                 begin(to, segment.number());
             }
-            ByteBuffer head = envelope.seal(kind, previousEndOffset, leaderEpoch, nowMs, body);
+            ByteBuffer head = envelope.sealStamped(kind, previousEndOffset, leaderEpoch, stamp, body);
             long position = to.write(segment, head, body, space.allocatedTo());
             if (position < segment.endPosition()) {
                 throw new IllegalStateException(

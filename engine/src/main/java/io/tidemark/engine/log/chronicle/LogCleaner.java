@@ -5,6 +5,7 @@ import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.CompactionReport;
 import io.tidemark.engine.log.Compactor;
 import io.tidemark.engine.log.DenseBatches;
+import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
@@ -195,7 +196,7 @@ final class LogCleaner {
             if (marker != null) {
                 writer.addMarker(marker, cleaned.createdMs());
             }
-            DenseBatches dense = new DenseBatches(cleaned.baseOffset(), batch -> writer.addBatch(batch, appendMs[0]));
+            DenseBatches dense = new DenseBatches(writer::addBatch, cleaned.baseOffset());
             for (SegmentSpan span : left) {
                 boolean fits = cleaned.batchBytes() + span.sizeBytes() <= segmentBytes
                         && span.baseOffset() < pass.compactor().mappedEndOffset();
@@ -218,12 +219,12 @@ final class LogCleaner {
             ByteBuffer batch = copyOf(at);
             pass.pace().used(batch.remaining());
             ByteBuffer left = pass.compactor().filter(batch);
-            appendMs[0] = at.appendMs();
+            appendMs[0] = ArrivalStamp.timeMs(at.stamp());
             changed[0] |= !batch.equals(left);
             if (left == null) {
-                dense.drop(batch);
+                dense.drop(batch, at.stamp());
             } else {
-                dense.keep(left);
+                dense.keep(left, at.stamp());
             }
             return true;
         });

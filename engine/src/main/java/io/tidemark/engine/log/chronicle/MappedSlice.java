@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,17 @@ final class MappedSlice implements LogSlice {
             target.put(target.position(), mapping, index, count);
             target.position(target.position() + count);
         });
+    }
+
+    @Override
+    public void forEachStamped(ObjLongConsumer<ByteBuffer> visitor) {
+        forEachBatch((mapping, index, count) ->
+                visitor.accept(mapping.slice(index, count), Envelope.stamp(mapping, index - Envelope.BYTES)));
+    }
+
+    @Override
+    public void forEachStamp(LongConsumer visitor) {
+        forEachBatch((mapping, index, count) -> visitor.accept(Envelope.stamp(mapping, index - Envelope.BYTES)));
     }
 
     /** Shows each batch where it lies, with its envelope before it. */

@@ -158,10 +158,10 @@ final class SegmentCursor {
         return batchBytes;
     }
 
-    /** Wall clock of its append, milliseconds since 1970-01-01 UTC. */
-    long appendMs() {
+    /** The batch's arrival stamp. */
+    long stamp() {
         MappedWindow now = window();
-        return Envelope.appendMs(now.bytes(), now.indexOf(batchPosition - Envelope.BYTES));
+        return Envelope.stamp(now.bytes(), now.indexOf(batchPosition - Envelope.BYTES));
     }
 
     /** The batch in place: read-only, valid while the hold on its mapping lasts. */

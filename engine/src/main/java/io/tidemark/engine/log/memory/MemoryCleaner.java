@@ -6,6 +6,7 @@ import io.tidemark.engine.log.CompactionReport;
 import io.tidemark.engine.log.Compactor;
 import io.tidemark.engine.log.DenseBatches;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.record.StampedBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -62,16 +63,17 @@ final class MemoryCleaner {
     }
 
     private static void filter(MemorySegment segment, Compactor compactor) throws IOException {
-        List<ByteBuffer> kept = new ArrayList<>();
+        List<StampedBatch> kept = new ArrayList<>();
         DenseBatches dense = new DenseBatches(
-                segment.baseOffset(), batch -> kept.add(batch.duplicate().asReadOnlyBuffer()));
+                (batch, stamp) -> kept.add(new StampedBatch(batch.asReadOnlyBuffer(), stamp)), segment.baseOffset());
         long endOffset = segment.endOffset();
-        for (ByteBuffer batch : segment.batches()) {
+        for (int i = 0; i < segment.batches().size(); i++) {
+            ByteBuffer batch = segment.batches().get(i);
             ByteBuffer left = compactor.filter(batch);
             if (left == null) {
-                dense.drop(batch);
+                dense.drop(batch, segment.stamp(i));
             } else {
-                dense.keep(left);
+                dense.keep(left, segment.stamp(i));
             }
         }
         dense.finish(endOffset);

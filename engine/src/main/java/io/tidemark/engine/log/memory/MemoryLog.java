@@ -16,8 +16,10 @@ import io.tidemark.engine.log.OffsetOutOfRangeException;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.RetentionPolicy;
 import io.tidemark.engine.log.TimestampedOffset;
+import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.Crc;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.record.StampedBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -85,7 +87,12 @@ public final class MemoryLog implements PartitionLog {
     }
 
     @Override
-    public synchronized void append(ByteBuffer batch, long previousEndOffset) throws IOException {
+    public void append(ByteBuffer batch, long previousEndOffset) throws IOException {
+        append(batch, previousEndOffset, ArrivalStamp.NONE);
+    }
+
+    @Override
+    public synchronized void append(ByteBuffer batch, long previousEndOffset, long stamp) throws IOException {
         requireOpen();
         BatchCheck.requireContinues(batch, previousEndOffset, logEndOffset(), config.maxBatchBytes());
         long nowMs = clockMs.getAsLong();
@@ -94,7 +101,7 @@ public final class MemoryLog implements PartitionLog {
             startSegmentAt(logEndOffset());
         }
         epochs.assign(RecordBatch.leaderEpoch(batch), RecordBatch.baseOffset(batch));
-        last().add(copyOf(batch), nowMs);
+        last().add(copyOf(batch), ArrivalStamp.orApproximate(stamp, nowMs));
         dropBelowStart();
     }
 
@@ -137,20 +144,21 @@ public final class MemoryLog implements PartitionLog {
         if (offset < logStartOffset || offset > end) {
             throw new OffsetOutOfRangeException(offset, logStartOffset, end);
         }
-        List<ByteBuffer> found = new ArrayList<>();
+        List<StampedBatch> found = new ArrayList<>();
         int sizeBytes = 0;
         long endOffset = offset;
-        for (ByteBuffer batch : batchesFrom(offset)) {
+        for (StampedBatch stored : batchesFrom(offset)) {
+            ByteBuffer batch = stored.batch();
             long batchEnd = RecordBatch.endOffset(batch);
             boolean fits = found.isEmpty() || sizeBytes + batch.remaining() <= maxBytes;
             if (offset >= upperOffset || batchEnd > upperOffset || !fits) {
                 break;
             }
-            found.add(batch.duplicate());
+            found.add(new StampedBatch(batch.duplicate(), stored.stamp()));
             sizeBytes += batch.remaining();
             endOffset = batchEnd;
         }
-        return new HeapSlice(found, sizeBytes, endOffset);
+        return new HeapSlice(sizeBytes, endOffset, found);
     }
 
     @Override
@@ -170,13 +178,16 @@ public final class MemoryLog implements PartitionLog {
         return read(offset, maxBytes, Math.min(upperOffset, wholeEndOffset));
     }
 
-    private List<ByteBuffer> batchesFrom(long offset) {
-        List<ByteBuffer> from = new ArrayList<>();
+    private List<StampedBatch> batchesFrom(long offset) {
+        List<StampedBatch> from = new ArrayList<>();
         for (MemorySegment segment : segments) {
             if (segment.endOffset() > offset) {
-                segment.batches().stream()
-                        .filter(batch -> RecordBatch.endOffset(batch) > offset)
-                        .forEach(from::add);
+                for (int i = 0; i < segment.batches().size(); i++) {
+                    ByteBuffer batch = segment.batches().get(i);
+                    if (RecordBatch.endOffset(batch) > offset) {
+                        from.add(new StampedBatch(batch, segment.stamp(i)));
+                    }
+                }
             }
         }
         return from;
@@ -313,8 +324,8 @@ public final class MemoryLog implements PartitionLog {
     @Override
     public synchronized @Nullable TimestampedOffset offsetForTime(long timestampMs, long upperOffset)
             throws IOException {
-        for (ByteBuffer batch : batchesFrom(logStartOffset)) {
-            TimestampedOffset found = BatchTimes.firstAtOrAfter(batch, timestampMs, logStartOffset);
+        for (StampedBatch stored : batchesFrom(logStartOffset)) {
+            TimestampedOffset found = BatchTimes.firstAtOrAfter(stored.batch(), timestampMs, logStartOffset);
             if (found != null) {
                 return found.offset() < upperOffset ? found : null;
             }
@@ -324,12 +335,12 @@ public final class MemoryLog implements PartitionLog {
 
     @Override
     public void scan(long fromOffset, BatchVisitor visitor) throws IOException {
-        List<ByteBuffer> batches;
+        List<StampedBatch> batches;
         synchronized (this) {
             batches = batchesFrom(Math.max(fromOffset, logStartOffset));
         }
-        for (ByteBuffer batch : batches) {
-            visitor.onBatch(batch.duplicate());
+        for (StampedBatch stored : batches) {
+            visitor.onBatch(stored.batch().duplicate());
         }
     }
 
@@ -343,8 +354,9 @@ public final class MemoryLog implements PartitionLog {
             fold.restore(base.duplicate());
         }
         for (MemorySegment segment : segments) {
-            for (ByteBuffer batch : segment.batches()) {
-                if (RecordBatch.endOffset(batch) <= upperOffset) {
+            for (int i = 0; i < segment.batches().size(); i++) {
+                ByteBuffer batch = segment.batches().get(i);
+                if (RecordBatch.endOffset(batch) <= upperOffset && !ArrivalStamp.isImported(segment.stamp(i))) {
                     fold.onBatch(batch.duplicate());
                 }
             }

@@ -2,7 +2,9 @@
 package io.tidemark.engine.log.memory;
 
 import io.tidemark.engine.log.RetainedSegment;
+import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.record.StampedBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +13,7 @@ import java.util.List;
 final class MemorySegment {
     private final long baseOffset;
     private final List<ByteBuffer> batches = new ArrayList<>();
+    private final List<Long> stamps = new ArrayList<>();
     private long sizeBytes;
     private long createdMs;
     private long lastAppendMs;
@@ -57,21 +60,31 @@ final class MemorySegment {
         return isEmpty() ? baseOffset : RecordBatch.endOffset(batches.get(batches.size() - 1));
     }
 
-    void add(ByteBuffer batch, long nowMs) {
+    long stamp(int index) {
+        return stamps.get(index);
+    }
+
+    void add(ByteBuffer batch, long stamp) {
         batches.add(batch);
+        stamps.add(stamp);
         sizeBytes += batch.remaining();
-        lastAppendMs = nowMs;
+        lastAppendMs = ArrivalStamp.timeMs(stamp);
     }
 
     void removeLast() {
+        stamps.remove(stamps.size() - 1);
         sizeBytes -= batches.remove(batches.size() - 1).remaining();
     }
 
     /** Puts other batches in the place of all there are. */
-    void replaceAll(List<ByteBuffer> others) {
+    void replaceAll(List<StampedBatch> others) {
         batches.clear();
-        batches.addAll(others);
-        sizeBytes = others.stream().mapToLong(ByteBuffer::remaining).sum();
+        stamps.clear();
+        for (StampedBatch other : others) {
+            batches.add(other.batch());
+            stamps.add(other.stamp());
+        }
+        sizeBytes = batches.stream().mapToLong(ByteBuffer::remaining).sum();
     }
 
     RetainedSegment retained() {

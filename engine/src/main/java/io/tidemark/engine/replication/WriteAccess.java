@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.replication;
+
+/**
+ * Who may append to a partition. The mode changes only with the leader epoch.
+ *
+ * @param owner the only importer that is accepted
+ * @param exactArrivals whether every broker replicates arrival times
+ */
+public record WriteAccess(Mode mode, String owner, boolean exactArrivals) {
+    /** Every partition of a cluster whose feature level has no topic states. */
+    public static final WriteAccess LEGACY = new WriteAccess(Mode.PRODUCE, "", false);
+
+    /** The source of appends. */
+    public enum Mode {
+        /** Producers. */
+        PRODUCE,
+        /** The owner's imports. */
+        IMPORT,
+        /** Nobody. */
+        SEALED
+    }
+}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.request;
+
+import io.tidemark.engine.log.LogSlice;
+import io.tidemark.engine.replication.Effect;
+import io.tidemark.record.ArrivalStamp;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.v1.TransferInfo;
+
+/** Describes a read for a backup or a mirror. */
+final class TransferInfos {
+    private TransferInfos() {}
+
+    /** For a response without batches, which leaves the reader at {@code offset}. */
+    static TransferInfo.Builder at(long offset, Effect.ServeFetch limits) {
+        TransferInfo.Builder info = TransferInfo.newBuilder()
+                .setLeaderEpoch(limits.leaderEpoch())
+                .setCompleteUntilMs(offset >= limits.highWatermark() ? limits.completeUntilMs() : 0);
+        return limits.sealed() ? info.setSealedEndOffset(limits.logEndOffset()) : info;
+    }
+
+    /** For a response with the batches of a slice. */
+    static TransferInfo.Builder of(LogSlice slice, Effect.ServeFetch limits) {
+        TransferInfo.Builder info = at(slice.endOffset(), limits);
+        slice.forEachStamped((batch, stamp) -> {
+            long timeMs = Math.max(0, ArrivalStamp.timeMs(stamp));
+            info.addArrivalTimesMs(timeMs);
+            if (ArrivalStamp.isExact(stamp)) {
+                // The next batch may have arrived in the same millisecond.
+                info.setCompleteUntilMs(Math.max(info.getCompleteUntilMs(), timeMs - 1));
+            } else {
+                info.setApproximateEndOffset(RecordBatch.endOffset(batch));
+            }
+            if (RecordBatch.count(batch) <= RecordBatch.lastOffsetDelta(batch)) {
+                // The local cleaner's position is no bound: the batch may have been compacted before it was copied
+                // here.
+                info.setCleanedEndOffset(limits.logEndOffset());
+            }
+        });
+        return info;
+    }
+}
