@@ -6,6 +6,7 @@ import io.tidemark.cli.archive.Rehearse;
 import io.tidemark.cli.broker.BrokerCommand;
 import io.tidemark.cli.cluster.ClusterCommand;
 import io.tidemark.cli.demo.DemoCommand;
+import io.tidemark.cli.drill.DrillCommand;
 import io.tidemark.cli.features.FeaturesCommand;
 import io.tidemark.cli.group.GroupCommand;
 import io.tidemark.cli.health.DoctorCommand;
@@ -84,6 +85,7 @@ final class TidemarkCommand {
                 .addSubcommand(new FormatCommand(session))
                 .addSubcommand(ConfigCommand.commandLine(session))
                 .addSubcommand(new DoctorCommand(session))
+                .addSubcommand(DrillCommand.commandLine(session))
                 .addSubcommand(new CompletionCommand(session))
                 .addSubcommand(new ReferenceCommand(session))
                 .addSubcommand(new ArchiveClasses(session))

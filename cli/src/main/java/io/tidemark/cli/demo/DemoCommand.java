@@ -10,12 +10,15 @@ import io.tidemark.cli.terminal.Units;
 import io.tidemark.client.TidemarkException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code tidemark demo}: lose a node half-way, and prove that no record is lost. */
 @Command(
@@ -40,6 +43,15 @@ public final class DemoCommand implements Callable<Integer> {
     private static final int MOST_SECONDS_EACH = 60;
 
     private final Session session;
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Option(
+            names = "--scenario",
+            paramLabel = "NAME",
+            description = "What to demonstrate: ${COMPLETION-CANDIDATES}. Default: replication.")
+    private Scenario scenario = Scenario.replication;
 
     @Option(
             names = "--input",
@@ -98,7 +110,9 @@ public final class DemoCommand implements Callable<Integer> {
         narrator.tell("input", String.format(Locale.ROOT, "%s, %,d lines to write", plan.input(), plan.recordCount()));
         try (DemoCluster cluster = DemoCluster.create(plan, session)) {
             try {
-                return run(plan, narrator, cluster);
+                return switch (scenario) {
+                    case replication -> run(plan, narrator, cluster);
+                };
             } catch (CommandException | TidemarkException e) {
                 if (cluster.isInterrupted()) {
                     // Whatever broke, broke because the nodes were ended; that has been said.
@@ -129,7 +143,18 @@ public final class DemoCommand implements Callable<Integer> {
         return report.isProven() ? ExitCode.OK : ExitCode.ERROR;
     }
 
+    private void rejectOptionsOfOtherScenarios() {
+        for (String option : List.of("--victim", "--failovers", "--median-below")) {
+            if (scenario != Scenario.replication
+                    && spec != null
+                    && spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw CommandException.usage(option + " applies only to --scenario replication");
+            }
+        }
+    }
+
     private DemoPlan plan() throws IOException {
+        rejectOptionsOfOtherScenarios();
         if (recordCount != null) {
             requireEnough(recordCount);
         }

@@ -1,0 +1,8 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.demo;
+
+/** The demos that {@code --scenario} selects. */
+enum Scenario {
+    /** A leader is killed under load. */
+    replication
+}
