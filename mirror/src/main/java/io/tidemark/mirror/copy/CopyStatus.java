@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.copy;
+
+import io.tidemark.metadata.image.PartitionKey;
+
+/**
+ * The progress of one mirror partition, as its leader sees it. Offsets and times are -1 while unknown.
+ *
+ * @param partition the local partition
+ * @param message the cause and remedy of a problem; empty if there is none
+ * @param committedOffset the local high watermark
+ * @param sourceEndOffset the source's high watermark when it last responded
+ * @param completeUntilMs every record that the source acknowledged before this time, in milliseconds since 1970-01-01 UTC, is committed here
+ * @param skippedOffsets offsets that the source deleted before they were copied
+ */
+public record CopyStatus(String link, PartitionKey partition, CopyState state, String message, long committedOffset, long sourceEndOffset, long completeUntilMs, long skippedOffsets) {
+    /** The recovery point in records: a lower bound while the source is unreachable, and -1 if unknown. */
+    public long lagRecords() {
+        return committedOffset < 0 || sourceEndOffset < 0 ? -1 : Math.max(0, sourceEndOffset - committedOffset);
+    }
+
+    /** The recovery point in time: an upper bound, and -1 if unknown. */
+    public long recoveryPointMs(long wallMs) {
+        return completeUntilMs < 0 ? -1 : Math.max(0, wallMs - completeUntilMs);
+    }
+}

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.source;
+
+import java.util.List;
+import java.util.Map;
+
+/** The metadata of a source cluster. Thread-safe. Calls block, time out after five seconds, and fail with {@link SourceException}. */
+public interface MirrorSource extends AutoCloseable {
+    /**
+     * Opens {@code [scheme://]host:port[,host:port...]}. Connects on first use.
+     *
+     * @throws IllegalArgumentException if the address or a setting is invalid
+     */
+    static MirrorSource open(String source, Map<String, String> settings) {
+        SourceAddress address = SourceAddress.parse(source, settings);
+        return SourceProvider.of(address).open(address);
+    }
+
+    /** The id of the cluster that responds at the address now. */
+    String clusterId();
+
+    /** All readable topics except internal ones, ordered by name. */
+    List<SourceTopic> topics();
+
+    /** A topic's effective configs, defaults included. It may contain keys and values that this cluster does not accept. */
+    Map<String, String> configs(String topic);
+
+    /** The high watermarks of a topic, by partition number. */
+    List<Long> endOffsets(SourceTopic topic);
+
+    /** The ids of all consumer groups, in order. */
+    List<String> groups();
+
+    /** A group's committed offsets; empty if the group does not exist. */
+    List<SourceOffset> groupOffsets(String groupId);
+
+    @Override
+    void close();
+}

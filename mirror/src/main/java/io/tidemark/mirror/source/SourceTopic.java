@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.source;
+
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * A topic of the source cluster.
+ *
+ * @param topicId changes when the topic is recreated
+ * @param originClusterIds the clusters that the source itself mirrors this topic from, directly or not; empty unless it is a mirror
+ */
+public record SourceTopic(String name, UUID topicId, int partitions, List<String> originClusterIds) {}
