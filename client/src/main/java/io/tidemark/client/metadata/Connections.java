@@ -34,7 +34,10 @@ public final class Connections implements AutoCloseable {
     private static final int REDIAL_FIRST_MS = 20;
     private static final int REDIAL_MAX_MS = 500;
     private static final int BUFFER_PAGE_BYTES = 8 << 10;
-    private static final int BUFFER_PAGES_LOG_2 = 11;
+    
+/** Chunks of 16 MiB, or of 1 MiB in a small JVM such as a broker that mirrors with 64 MiB of direct memory. */
+private static final int BUFFER_PAGES_LOG_2 = Runtime.getRuntime().maxMemory() > 128 << 20 ? 11 : 7;
+
     private static final int KEEP_ALIVE_MS = 10_000;
     private static final int KEEP_ALIVE_TIMEOUT_MS = 3_000;
     private static final int FLOW_CONTROL_WINDOW_BYTES = 4 << 20;
@@ -58,6 +61,7 @@ public final class Connections implements AutoCloseable {
     private final Map<Destination, ManagedChannel> channels = new HashMap<>();
     private final Map<Destination, Backoff> redials = new HashMap<>();
     private final LongSupplier nowMs;
+private final int windowBytes;
     private final EventLoopGroup eventLoops;
     private final Class<? extends Channel> channelType;
     private boolean closed;
@@ -69,9 +73,13 @@ public final class Connections implements AutoCloseable {
         this(clientId, MonotonicClock::nowMs);
     }
 
-    @SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 pins, has only these event loop groups.
-    Connections(String clientId, LongSupplier nowMs) {
-        this.nowMs = nowMs;
+    /** Connections with another HTTP/2 flow control window, which limits the bytes received per round trip. */
+public Connections(String clientId, int windowBytes) { this(clientId, MonotonicClock::nowMs, windowBytes); }
+
+Connections(String clientId, LongSupplier nowMs) { this(clientId, nowMs, FLOW_CONTROL_WINDOW_BYTES); }
+
+@SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 pins, has only these event loop groups.
+    private Connections(String clientId, LongSupplier nowMs, int windowBytes) { this.nowMs = nowMs; this.windowBytes = windowBytes;
         boolean hasEpoll = Epoll.isAvailable();
         String threadName = clientId.isEmpty() ? "tidemark-io" : "tidemark-io-" + clientId;
         var threads = new DefaultThreadFactory(threadName, true);
@@ -167,7 +175,7 @@ public final class Connections implements AutoCloseable {
                 .withOption(ChannelOption.ALLOCATOR, BUFFERS)
                 .keepAliveTime(KEEP_ALIVE_MS, TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
+                .flowControlWindow(windowBytes)
                 .maxInboundMessageSize(INBOUND_MAX_BYTES)
                 .build();
     }

@@ -22,7 +22,8 @@ import java.util.function.ToLongFunction;
 
 /** Every metric of a broker, named once. Counting is thread-safe; gauges show the last {@link #refresh}. */
 public final class EngineMetrics {
-    private final MultiGauge logStart;
+    private final MeterRegistry registry;
+private final MultiGauge logStart;
     private final MultiGauge logEnd;
     private final MultiGauge highWatermark;
     private final MultiGauge logSize;
@@ -44,6 +45,7 @@ public final class EngineMetrics {
 
     /** Registers everything. */
     public EngineMetrics(MeterRegistry registry) {
+this.registry = registry;
         count(registry, "tidemark.partitions", "Partitions held", snapshot -> true);
         count(registry, "tidemark.partitions.offline", "Partitions whose log failed", EngineMetrics::isOffline);
         count(registry, "tidemark.partitions.leaderless", "Partitions without a leader", EngineMetrics::isLeaderless);
@@ -91,7 +93,10 @@ public final class EngineMetrics {
                 registry, "tidemark.fetch.latency", "Time from receiving a fetch to responding, including long polls");
     }
 
-    /** Shows how many partitions of the cluster have their replicas in fewer racks than they could. */
+    /** Where broker extensions register their metrics. */
+public MeterRegistry registry() { return registry; }
+
+/** Shows how many partitions of the cluster have their replicas in fewer racks than they could. */
     public static void countRackBroken(MeterRegistry registry, Supplier<Number> count) {
         Gauge.builder("tidemark.partitions.rack.broken", count)
                 .description("Partitions of the cluster whose replicas span fewer racks than they could")
