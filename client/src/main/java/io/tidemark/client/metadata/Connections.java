@@ -34,9 +34,9 @@ public final class Connections implements AutoCloseable {
     private static final int REDIAL_FIRST_MS = 20;
     private static final int REDIAL_MAX_MS = 500;
     private static final int BUFFER_PAGE_BYTES = 8 << 10;
-    
-/** Chunks of 16 MiB, or of 1 MiB in a small JVM such as a broker that mirrors with 64 MiB of direct memory. */
-private static final int BUFFER_PAGES_LOG_2 = Runtime.getRuntime().maxMemory() > 128 << 20 ? 11 : 7;
+
+    /** Chunks of 16 MiB, or of 1 MiB in a small JVM such as a broker that mirrors with 64 MiB of direct memory. */
+    private static final int BUFFER_PAGES_LOG_2 = Runtime.getRuntime().maxMemory() > 128 << 20 ? 11 : 7;
 
     private static final int KEEP_ALIVE_MS = 10_000;
     private static final int KEEP_ALIVE_TIMEOUT_MS = 3_000;
@@ -61,7 +61,7 @@ private static final int BUFFER_PAGES_LOG_2 = Runtime.getRuntime().maxMemory() >
     private final Map<Destination, ManagedChannel> channels = new HashMap<>();
     private final Map<Destination, Backoff> redials = new HashMap<>();
     private final LongSupplier nowMs;
-private final int windowBytes;
+    private final int windowBytes;
     private final EventLoopGroup eventLoops;
     private final Class<? extends Channel> channelType;
     private boolean closed;
@@ -74,12 +74,18 @@ private final int windowBytes;
     }
 
     /** Connections with another HTTP/2 flow control window, which limits the bytes received per round trip. */
-public Connections(String clientId, int windowBytes) { this(clientId, MonotonicClock::nowMs, windowBytes); }
+    public Connections(String clientId, int windowBytes) {
+        this(clientId, MonotonicClock::nowMs, windowBytes);
+    }
 
-Connections(String clientId, LongSupplier nowMs) { this(clientId, nowMs, FLOW_CONTROL_WINDOW_BYTES); }
+    Connections(String clientId, LongSupplier nowMs) {
+        this(clientId, nowMs, FLOW_CONTROL_WINDOW_BYTES);
+    }
 
-@SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 pins, has only these event loop groups.
-    private Connections(String clientId, LongSupplier nowMs, int windowBytes) { this.nowMs = nowMs; this.windowBytes = windowBytes;
+    @SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 pins, has only these event loop groups.
+    private Connections(String clientId, LongSupplier nowMs, int windowBytes) {
+        this.nowMs = nowMs;
+        this.windowBytes = windowBytes;
         boolean hasEpoll = Epoll.isAvailable();
         String threadName = clientId.isEmpty() ? "tidemark-io" : "tidemark-io-" + clientId;
         var threads = new DefaultThreadFactory(threadName, true);

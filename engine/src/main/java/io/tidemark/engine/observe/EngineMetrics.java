@@ -23,7 +23,7 @@ import java.util.function.ToLongFunction;
 /** Every metric of a broker, named once. Counting is thread-safe; gauges show the last {@link #refresh}. */
 public final class EngineMetrics {
     private final MeterRegistry registry;
-private final MultiGauge logStart;
+    private final MultiGauge logStart;
     private final MultiGauge logEnd;
     private final MultiGauge highWatermark;
     private final MultiGauge logSize;
@@ -45,7 +45,7 @@ private final MultiGauge logStart;
 
     /** Registers everything. */
     public EngineMetrics(MeterRegistry registry) {
-this.registry = registry;
+        this.registry = registry;
         count(registry, "tidemark.partitions", "Partitions held", snapshot -> true);
         count(registry, "tidemark.partitions.offline", "Partitions whose log failed", EngineMetrics::isOffline);
         count(registry, "tidemark.partitions.leaderless", "Partitions without a leader", EngineMetrics::isLeaderless);
@@ -94,9 +94,11 @@ this.registry = registry;
     }
 
     /** Where broker extensions register their metrics. */
-public MeterRegistry registry() { return registry; }
+    public MeterRegistry registry() {
+        return registry;
+    }
 
-/** Shows how many partitions of the cluster have their replicas in fewer racks than they could. */
+    /** Shows how many partitions of the cluster have their replicas in fewer racks than they could. */
     public static void countRackBroken(MeterRegistry registry, Supplier<Number> count) {
         Gauge.builder("tidemark.partitions.rack.broken", count)
                 .description("Partitions of the cluster whose replicas span fewer racks than they could")

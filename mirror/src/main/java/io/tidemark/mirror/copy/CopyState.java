@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.copy;
 
-
 /** What the copier of a partition is doing. */
 public enum CopyState {
     /** The source has not responded since this broker became the leader. */

@@ -13,7 +13,15 @@ import io.tidemark.metadata.image.PartitionKey;
  * @param completeUntilMs every record that the source acknowledged before this time, in milliseconds since 1970-01-01 UTC, is committed here
  * @param skippedOffsets offsets that the source deleted before they were copied
  */
-public record CopyStatus(String link, PartitionKey partition, CopyState state, String message, long committedOffset, long sourceEndOffset, long completeUntilMs, long skippedOffsets) {
+public record CopyStatus(
+        String link,
+        PartitionKey partition,
+        CopyState state,
+        String message,
+        long committedOffset,
+        long sourceEndOffset,
+        long completeUntilMs,
+        long skippedOffsets) {
     /** The recovery point in records: a lower bound while the source is unreachable, and -1 if unknown. */
     public long lagRecords() {
         return committedOffset < 0 || sourceEndOffset < 0 ? -1 : Math.max(0, sourceEndOffset - committedOffset);

@@ -19,6 +19,11 @@ public interface MirrorSource extends AutoCloseable {
     /** The id of the cluster that responds at the address now. */
     String clusterId();
 
+    /** The advertised addresses of its brokers as {@code host:port}, in order. */
+    default List<String> brokers() {
+        return List.of();
+    }
+
     /** All readable topics except internal ones, ordered by name. */
     List<SourceTopic> topics();
 

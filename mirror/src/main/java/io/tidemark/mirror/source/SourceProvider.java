@@ -32,12 +32,14 @@ public interface SourceProvider {
      */
     static SourceProvider of(SourceAddress address) {
         Set<String> known = new TreeSet<>();
-        for (SourceProvider provider : ServiceLoader.load(SourceProvider.class, SourceProvider.class.getClassLoader())) {
+        for (SourceProvider provider :
+                ServiceLoader.load(SourceProvider.class, SourceProvider.class.getClassLoader())) {
             if (provider.scheme().equals(address.scheme())) {
                 return provider;
             }
             known.add(provider.scheme() + "://");
         }
-        throw new IllegalArgumentException("cannot mirror from " + address + ": unknown scheme; use " + String.join(" or ", known));
+        throw new IllegalArgumentException(
+                "cannot mirror from " + address + ": unknown scheme; use " + String.join(" or ", known));
     }
 }

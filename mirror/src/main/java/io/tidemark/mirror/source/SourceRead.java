@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.source;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The result of a fetch for one partition. */
+public sealed interface SourceRead {
+    /**
+     * Committed batches, possibly none.
+     *
+     * @param batches complete batches in a slice of an array, with the source's leader epochs; neither transactional nor control batches
+     * @param history null for a source that does not keep it
+     */
+    record Records(
+            ByteBuffer batches,
+            long logStartOffset,
+            long highWatermark,
+            @Nullable History history) implements SourceRead {}
+
+    /** The offset is below the source's log start. */
+    record BelowStart(long logStartOffset) implements SourceRead {}
+
+    /** The source no longer has the records before the offset; the logs agree up to {@code endOffset} at most. */
+    record Diverged(long endOffset) implements SourceRead {}
+
+    /** Nothing was read. */
+    record Failed(Cause cause, String message) implements SourceRead {}
+
+    /**
+     * What a Tidemark log knows about its batches.
+     *
+     * @param arrivalTimesMs one per batch
+     * @param approximateEndOffset arrival times below this offset are approximate
+     * @param completeUntilMs all later batches arrive after this time; 0 if unknown
+     * @param compactedEndOffset values that were replaced or deleted below this offset had been removed before the read
+     */
+    record History(
+            List<Long> arrivalTimesMs, long approximateEndOffset, long completeUntilMs, long compactedEndOffset) {}
+
+    /** Why a read failed. */
+    enum Cause {
+        /** The leader is being looked up. */
+        RESOLVING,
+        /** The source is unreachable or refuses the request. */
+        UNAVAILABLE,
+        /** The topic does not exist. */
+        DELETED,
+        /** The topic's name has another id. */
+        RECREATED,
+        /** The response, for all its partitions, exceeds the reserved memory. */
+        TOO_LARGE,
+        /** The next batch is corrupt or has an unsupported format. */
+        UNREADABLE
+    }
+}
