@@ -19,8 +19,12 @@ import io.tidemark.v1.Fetch;
 import io.tidemark.v1.Group;
 import io.tidemark.v1.GroupRecord;
 import io.tidemark.v1.Metadata;
+import io.tidemark.v1.Mirror;
+import io.tidemark.v1.MirrorRecord;
 import io.tidemark.v1.Produce;
 import io.tidemark.v1.Replica;
+import io.tidemark.v1.TopicAdmin;
+import io.tidemark.v1.TopicStateOuterClass;
 import io.tidemark.v1.Transfer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,6 +45,10 @@ class WireContractTest {
             Group.getDescriptor(),
             GroupRecord.getDescriptor(),
             Metadata.getDescriptor(),
+            Mirror.getDescriptor(),
+            MirrorRecord.getDescriptor(),
+            TopicAdmin.getDescriptor(),
+            TopicStateOuterClass.getDescriptor(),
             Produce.getDescriptor(),
             Transfer.getDescriptor(),
             Replica.getDescriptor());

@@ -21,6 +21,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -44,13 +45,22 @@ public final class EmbeddedCluster implements AutoCloseable {
     private static final Duration READY_LIMIT = Duration.ofSeconds(60);
     private static final long LOOK_NS = 20_000_000;
 
+    /** Clusters that are open at the same time need distinct ids, so that one can mirror another. */
+    private static final Map<String, Path> OPEN = new ConcurrentHashMap<>();
+
     private final Path directory;
+    private final String clusterId;
     private final SortedMap<Integer, NodeConfig> configs = new TreeMap<>();
     private final SortedMap<Integer, Node> running = new TreeMap<>();
     private final List<String> faults = new CopyOnWriteArrayList<>();
 
     private EmbeddedCluster(Path directory) {
         this.directory = directory;
+        String id = "embedded";
+        for (int number = 2; OPEN.putIfAbsent(id, directory) != null; number++) {
+            id = "embedded-" + number;
+        }
+        this.clusterId = id;
     }
 
     /**
@@ -106,7 +116,7 @@ public final class EmbeddedCluster implements AutoCloseable {
             all.put("listeners", "127.0.0.1:" + ports.get(2 * id - 1));
             all.put("controller.quorum.voters", String.join(",", voters));
             try {
-                DirectoryFormat.format(home, "embedded", id);
+                DirectoryFormat.format(home, clusterId, id);
                 configs.put(id, NodeConfig.load(null, Map.of(), all));
             } catch (IOException | ConfigException refused) {
                 throw new IllegalStateException(refused.getMessage(), refused);
@@ -210,6 +220,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     public synchronized void close() {
         running.values().forEach(Node::abandon);
         running.clear();
+        OPEN.remove(clusterId, directory);
         try (Stream<Path> paths = Files.walk(directory)) {
             for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(path);

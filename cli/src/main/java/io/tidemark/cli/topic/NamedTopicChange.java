@@ -16,7 +16,7 @@ abstract class NamedTopicChange implements Callable<Integer> {
     private final Session session;
     private final String done;
 
-    @Parameters(paramLabel = "NAME", description = "Topic.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Topic.")
     private String name = "";
 
     @Mixin

@@ -27,6 +27,10 @@ public final class TopicCommand {
                 .addSubcommand(new TopicOffsets(session))
                 .addSubcommand(new TopicAlter(session))
                 .addSubcommand(new TopicAddPartitions(session))
+                .addSubcommand(new TopicRename(session))
+                .addSubcommand(new TopicSetState(session))
+                .addSubcommand(new TopicHold(session))
+                .addSubcommand(new TopicRelease(session))
                 .addSubcommand(new TopicDelete(session))
                 .addSubcommand(new TopicUndelete(session))
                 .addSubcommand(new TopicTrim(session));

@@ -4,8 +4,10 @@ package io.tidemark.cli.topic;
 import com.google.protobuf.ByteString;
 import io.tidemark.cli.terminal.Json;
 import io.tidemark.diagnostics.ReplicaReasons;
+import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicListing;
+import io.tidemark.v1.TopicStatus;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +17,30 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON form of a topic. */
-record TopicJson(String name, String topicId, SortedMap<String, String> configs, List<Partition> partitions) {
+record TopicJson(
+        String name,
+        String topicId,
+        SortedMap<String, String> configs,
+        List<Partition> partitions,
+        @Json.OmitNull @Nullable Status status) {
+    /** State and provenance; omitted for an ordinary topic. */
+    record Status(String state, String owner, boolean cleanupHeld, List<Origin> origins, List<Long> forkOffsets) {
+        static Status of(TopicStatus status) {
+            List<Origin> origins = status.getOriginsList().stream()
+                    .map(each -> new Origin(each.getClusterId(), each.getTopic(), uuid(each.getTopicId())))
+                    .toList();
+            return new Status(
+                    TopicStates.label(status.getState()),
+                    status.getOwner(),
+                    status.getCleanupHeld(),
+                    origins,
+                    status.getForkOffsetsList());
+        }
+    }
+
+    /** A topic from which the records were copied. */
+    record Origin(String clusterId, String topic, String topicId) {}
+
     /** A partition. {@code behind} explains each replica that is out of sync; only {@code topic describe} has it. */
     record Partition(
             int partition,
@@ -58,7 +83,11 @@ record TopicJson(String name, String topicId, SortedMap<String, String> configs,
                         reasons == null ? null : reasons.of(topic.getName(), each)))
                 .toList();
         return new TopicJson(
-                topic.getName(), uuid(topic.getTopicId()), new TreeMap<>(topic.getConfigsMap()), partitions);
+                topic.getName(),
+                uuid(topic.getTopicId()),
+                new TreeMap<>(topic.getConfigsMap()),
+                partitions,
+                topic.hasStatus() ? Status.of(topic.getStatus()) : null);
     }
 
     private static String uuid(ByteString bytes) {

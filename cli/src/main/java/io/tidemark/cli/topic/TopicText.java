@@ -2,10 +2,14 @@
 package io.tidemark.cli.topic;
 
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.Printable;
 import io.tidemark.diagnostics.ReplicaReasons;
+import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicState;
+import io.tidemark.v1.TopicStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -26,9 +30,19 @@ public final class TopicText {
         return topic.getPartitionsList().stream()
                 .map(partition -> line(topic.getName(), partition)
                         + (isWide ? wide(partition) : "")
+                        + status(topic.getStatus())
                         + racks(topic, partition)
                         + behind(why.of(topic.getName(), partition)))
                 .toList();
+    }
+
+    private static String status(TopicStatus status) {
+        String text = status.getCleanupHeld() ? "  Cleanup: held" : "";
+        if (status.getState() == TopicState.TOPIC_STATE_UNSPECIFIED) {
+            return text;
+        }
+        String owner = status.getOwner().isEmpty() ? "" : "  Owner: " + Printable.inline(status.getOwner());
+        return "  State: " + TopicStates.label(status.getState()) + owner + text;
     }
 
     private static String wide(PartitionRecord partition) {

@@ -7,6 +7,7 @@ import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.ChangeQuorumRequest;
 import io.tidemark.v1.ConfigEntry;
+import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeQuorumResponse;
 import io.tidemark.v1.DescribeReplicasResponse;
@@ -14,8 +15,10 @@ import io.tidemark.v1.ElectionKind;
 import io.tidemark.v1.PartitionOutcome;
 import io.tidemark.v1.QuorumVoter;
 import io.tidemark.v1.Reassignment;
+import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicListing;
+import io.tidemark.v1.TopicStatus;
 import java.util.List;
 import java.util.Map;
 
@@ -39,6 +42,32 @@ public interface Admin extends AutoCloseable {
      * @param replicationFactor replicas of each; 0 for the cluster's default
      */
     TopicDescription createTopic(String name, int partitionCount, int replicationFactor, Map<String, String> configs);
+
+    /** Creates a topic that has a state, owner, origins and cleanup hold from the start. Requires feature level 5. */
+    default TopicDescription createTopic(CreateTopicRequest topic, TopicStatus status) {
+        throw new UnsupportedOperationException("this Admin does not support topic states");
+    }
+
+    /** Changes the states, cleanup holds and names of topics, all or none. Requires feature level 5. */
+    default void alterTopics(List<TopicAlteration> alterations) {
+        throw new UnsupportedOperationException("this Admin does not support topic states");
+    }
+
+    /**
+     * Renames a topic, keeping its records, configs and committed offsets. To clients that use the old name, the topic
+     * appears deleted. Requires feature level 5.
+     */
+    default void renameTopic(String name, String newName) {
+        alterTopics(List.of(TopicAlteration.newBuilder()
+                .setTopicId(describeTopics(List.of(name)).get(0).getTopicId())
+                .setNewName(newName)
+                .build()));
+    }
+
+    /** The operations on this cluster's mirror links. They share this client's connections. */
+    default MirrorAdmin mirrors() {
+        throw new UnsupportedOperationException("this Admin does not support mirror links");
+    }
 
     /** Deletes a topic. */
     void deleteTopic(String name);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.admin;
 
+import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
@@ -20,6 +21,8 @@ import io.tidemark.v1.AlterConfigsRequest;
 import io.tidemark.v1.AlterConfigsResponse;
 import io.tidemark.v1.AlterReassignmentsRequest;
 import io.tidemark.v1.AlterReassignmentsResponse;
+import io.tidemark.v1.AlterTopicsRequest;
+import io.tidemark.v1.AlterTopicsResponse;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.ChangeQuorumRequest;
 import io.tidemark.v1.ChangeQuorumResponse;
@@ -27,6 +30,7 @@ import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.v1.CreatePartitionsRequest;
 import io.tidemark.v1.CreatePartitionsResponse;
+import io.tidemark.v1.CreateTopicInStateRequest;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.CreateTopicResponse;
 import io.tidemark.v1.DeleteTopicRequest;
@@ -51,12 +55,16 @@ import io.tidemark.v1.PartitionOutcome;
 import io.tidemark.v1.PlanReassignmentsRequest;
 import io.tidemark.v1.QuorumVoter;
 import io.tidemark.v1.Reassignment;
+import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicListing;
+import io.tidemark.v1.TopicStateServiceGrpc;
+import io.tidemark.v1.TopicStatus;
 import io.tidemark.v1.UndeleteTopicRequest;
 import io.tidemark.v1.UndeleteTopicResponse;
 import io.tidemark.v1.UnregisterBrokerRequest;
 import io.tidemark.v1.UnregisterBrokerResponse;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -97,6 +105,42 @@ final class GrpcAdmin implements Admin {
         }
         AdminErrors.check(what, created.getError(), created.getErrorMessage());
         return created.getTopic();
+    }
+
+    @Override
+    public TopicDescription createTopic(CreateTopicRequest topic, TopicStatus status) {
+        String what = "create topic " + topic.getName();
+        byte[] topicId = new byte[16];
+        new SecureRandom().nextBytes(topicId);
+        CreateTopicInStateRequest request = CreateTopicInStateRequest.newBuilder()
+                .setTopic(topic)
+                .setStatus(status)
+                .setTopicId(ByteString.copyFrom(topicId))
+                .build();
+        CreateTopicResponse response = ask(
+                        what,
+                        TopicStateServiceGrpc.getCreateTopicInStateMethod(),
+                        request,
+                        CreateTopicResponse::getError)
+                .value();
+        AdminErrors.check(what, response.getError(), response.getErrorMessage());
+        return response.getTopic();
+    }
+
+    @Override
+    public void alterTopics(List<TopicAlteration> alterations) {
+        String what = "alter topics";
+        AlterTopicsRequest request =
+                AlterTopicsRequest.newBuilder().addAllTopics(alterations).build();
+        AlterTopicsResponse response = ask(
+                        what, TopicStateServiceGrpc.getAlterTopicsMethod(), request, AlterTopicsResponse::getError)
+                .value();
+        AdminErrors.check(what, response.getError(), response.getErrorMessage());
+    }
+
+    @Override
+    public MirrorAdmin mirrors() {
+        return new MirrorAdmin(calls, timeoutMs);
     }
 
     /** An earlier attempt, whose answer was lost, may have made the topic; what is there decides. */

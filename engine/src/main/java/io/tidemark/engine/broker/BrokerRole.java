@@ -11,6 +11,7 @@ import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.admin.AdminBackend;
 import io.tidemark.engine.request.admin.AdminRequests;
+import io.tidemark.engine.request.admin.TopicStateRequests;
 import io.tidemark.engine.request.group.GroupRequests;
 import io.tidemark.engine.runtime.BrokerIdentity;
 import io.tidemark.engine.runtime.CleanShutdownFile;
@@ -36,6 +37,7 @@ import io.tidemark.engine.transport.GrpcServer;
 import io.tidemark.engine.transport.ProduceService;
 import io.tidemark.engine.transport.ReplicaFetchClient;
 import io.tidemark.engine.transport.ReplicaFetchService;
+import io.tidemark.engine.transport.TopicStateService;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
 import io.tidemark.metadata.control.HealthGrade;
@@ -156,7 +158,9 @@ final class BrokerRole {
                                 new FetchService(shared),
                                 new GroupService(context.groups()),
                                 new ReplicaFetchService(shared)),
-                        List.of(new AdminService(new AdminRequests(context.admin()))))
+                        List.of(
+                                new AdminService(new AdminRequests(context.admin())),
+                                new TopicStateService(new TopicStateRequests(context.admin()))))
                 .withDirect(extensions.open(context));
     }
 

@@ -7,8 +7,10 @@ import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.v1.FetchServiceGrpc;
 import io.tidemark.v1.GroupServiceGrpc;
+import io.tidemark.v1.MirrorServiceGrpc;
 import io.tidemark.v1.ProduceServiceGrpc;
 import io.tidemark.v1.ReplicaServiceGrpc;
+import io.tidemark.v1.TopicStateServiceGrpc;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,20 @@ final class RpcPermissions {
         declare(group, Permission.GROUP_READ, "ConsumerHeartbeat", "LeaveGroup", "CommitOffsets");
         declare(group, Permission.GROUP_DESCRIBE, "FindCoordinator", "FetchOffsets", "ListGroups", "DescribeGroup");
         declare(group, Permission.GROUP_DELETE, "DeleteGroup", "DeleteOffsets");
+
+        declare(TopicStateServiceGrpc.SERVICE_NAME, Permission.TOPIC_CREATE, "CreateTopicInState");
+        declare(TopicStateServiceGrpc.SERVICE_NAME, Permission.TOPIC_ALTER, "AlterTopics");
+
+        String mirror = MirrorServiceGrpc.SERVICE_NAME;
+        declare(mirror, Permission.CLUSTER_DESCRIBE, "ListMirrors", "DescribeMirror");
+        declare(
+                mirror,
+                Permission.CLUSTER_ALTER,
+                "CreateMirror",
+                "AlterMirror",
+                "DeleteMirror",
+                "SwitchMirror",
+                "ReverseMirror");
 
         String admin = AdminServiceGrpc.SERVICE_NAME;
         declare(admin, Permission.TOPIC_CREATE, "CreateTopic", "UndeleteTopic");

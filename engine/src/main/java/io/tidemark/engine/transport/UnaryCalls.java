@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects a unary gRPC call to an admin or group operation. */
-final class UnaryCalls {
+public final class UnaryCalls {
     private static final Logger LOG = LoggerFactory.getLogger(UnaryCalls.class);
 
     private UnaryCalls() {}
@@ -22,7 +22,7 @@ final class UnaryCalls {
     }
 
     /** Responds on the thread that completes the operation. {@link FaultInterceptor} sends the status that this throws. */
-    static <Q, R> void later(
+    public static <Q, R> void later(
             Q request, StreamObserver<R> observer, BiFunction<RequestContext, Q, CompletionStage<R>> operation) {
         String name = request.getClass().getSimpleName();
         try {

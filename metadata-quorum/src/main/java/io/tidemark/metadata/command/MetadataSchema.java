@@ -12,6 +12,7 @@ final class MetadataSchema {
             BrokerCommands.FAMILY,
             DemotionCommands.FAMILY,
             TopicCommands.FAMILY,
+            TopicStateCommands.FAMILY,
             PartitionCommands.FAMILY,
             RecoveryCommands.FAMILY);
 

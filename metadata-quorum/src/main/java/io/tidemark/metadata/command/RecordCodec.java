@@ -10,6 +10,7 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.BrokerRecord;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicRecord;
+import io.tidemark.v1.TopicStatus;
 import java.util.List;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePVector;
@@ -73,6 +74,9 @@ final class RecordCodec {
         if (topic.isDeleted()) {
             builder.setPurgeAtMs(topic.purgeAtMs());
         }
+        if (!topic.status().equals(TopicStatus.getDefaultInstance())) {
+            builder.setStatus(topic.status());
+        }
         return builder.build();
     }
 
@@ -90,7 +94,8 @@ final class RecordCodec {
                 message.getName(),
                 partitions,
                 TreePMap.from(message.getConfigsMap()),
-                message.hasPurgeAtMs() ? message.getPurgeAtMs() : TopicImage.LIVE);
+                message.hasPurgeAtMs() ? message.getPurgeAtMs() : TopicImage.LIVE,
+                message.getStatus());
     }
 
     static PartitionRecord write(int number, PartitionImage partition) {

@@ -67,6 +67,10 @@ final class TopicCommands {
     private TopicCommands() {}
 
     private static void write(ClusterCommand.CreateTopic command, CommandRecord.Builder entry) {
+        entry.setCreateTopic(toProto(command));
+    }
+
+    static CreateTopic toProto(ClusterCommand.CreateTopic command) {
         CreateTopic.Builder create = CreateTopic.newBuilder()
                 .setName(command.name())
                 .setTopicId(IdCodec.write(command.topicId()))
@@ -74,10 +78,10 @@ final class TopicCommands {
                 .setReplicationFactor(command.replicationFactor())
                 .putAllConfigs(command.configs());
         create.addAllAssignment(writeAssignment(command.assignment()));
-        entry.setCreateTopic(create);
+        return create.build();
     }
 
-    private static ClusterCommand read(CreateTopic message) throws MetadataFormatException {
+    static ClusterCommand.CreateTopic read(CreateTopic message) throws MetadataFormatException {
         return new ClusterCommand.CreateTopic(
                 message.getName(),
                 IdCodec.read(message.getTopicId(), "topic id"),

@@ -27,6 +27,7 @@ import io.tidemark.metadata.command.ClusterCommand.UnregisterBroker;
 import io.tidemark.metadata.command.ClusterCommand.UpgradeFeatures;
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.SetDemotion;
+import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.v1.ErrorCode;
@@ -49,6 +50,11 @@ public final class ClusterController {
             on(UnfenceBroker.class, Fencing::unfence),
             on(BeginShutdown.class, ControlledShutdown::decide),
             on(CreateTopic.class, TopicCreation::decide),
+            on(TopicStateCommands.Create.class, TopicCreation::decideInState),
+            on(TopicStateCommands.Alter.class, TopicAlterations::decide),
+            on(TopicStateCommands.Promote.class, Promotion::decide),
+            on(TopicStateCommands.ChangeLink.class, LinkChanges::decide),
+            on(TopicStateCommands.PutPartitions.class, CopierRecords::decide),
             on(DeleteTopic.class, TopicDeletion::delete),
             on(UndeleteTopic.class, TopicDeletion::undelete),
             on(PurgeTopics.class, TopicDeletion::purge),

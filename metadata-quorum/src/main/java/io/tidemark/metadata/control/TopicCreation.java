@@ -3,10 +3,15 @@ package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.ClusterCommand.CreateTopic;
 import io.tidemark.metadata.command.CommandAnswer;
+import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.TopicState;
+import io.tidemark.v1.TopicStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,14 +25,37 @@ final class TopicCreation {
 
     private final ClusterDraft cluster;
     private final CreateTopic command;
+    private final TopicStatus status;
 
-    private TopicCreation(ClusterDraft cluster, CreateTopic command) {
+    private TopicCreation(ClusterDraft cluster, CreateTopic command, TopicStatus status) {
+        this.status = status;
         this.cluster = cluster;
         this.command = command;
     }
 
     static Decision decide(ClusterDraft cluster, CreateTopic command) {
-        return new TopicCreation(cluster, command).decide();
+        return new TopicCreation(cluster, command, TopicStatus.getDefaultInstance()).decide();
+    }
+
+    static Decision decideInState(ClusterDraft cluster, TopicStateCommands.Create command) {
+        TopicStatus wanted = command.status();
+        MirrorLink link = MirrorLinks.ownedBy(cluster.before(), wanted.getOwner());
+        if (command.linkVersion() != 0 && (link == null || link.getVersion() != command.linkVersion())) {
+            return LinkChanges.conflict(cluster);
+        }
+        String problem = wanted.getState() == TopicState.TOPIC_STATE_PROMOTING
+                ? "only a mirror topic can be promoted"
+                : StatusRules.problem(wanted);
+        if (problem != null) {
+            return cluster.refused(ErrorCode.ERROR_CODE_INVALID_REQUEST, problem);
+        }
+        TopicStatus status = TopicStatus.newBuilder()
+                .setState(StatusRules.stored(wanted.getState()))
+                .setOwner(wanted.getOwner())
+                .addAllOrigins(wanted.getOriginsList())
+                .setCleanupHeld(wanted.getCleanupHeld())
+                .build();
+        return new TopicCreation(cluster, command.topic(), status).decide();
     }
 
     private Decision decide() {
@@ -64,7 +92,8 @@ final class TopicCreation {
             }
             partitions.add(partition);
         }
-        cluster.add(new TopicImage(command.topicId(), command.name(), partitions, command.configs()));
+        cluster.add(
+                new TopicImage(command.topicId(), command.name(), partitions, command.configs()).withStatus(status));
         return created();
     }
 

@@ -70,6 +70,11 @@ public final class ChangeLines {
             lines.add(topic + "created with " + now.partitions().size() + " partitions");
         } else if (then.isDeleted()) {
             lines.add(topic + "restored");
+        } else if (!then.name().equals(now.name())) {
+            lines.add(topic + "renamed from " + then.name());
+        } else if (!then.status().equals(now.status())) {
+            lines.add(topic + "is " + TopicStates.label(now.state())
+                    + (now.status().getCleanupHeld() ? ", cleanup held" : ""));
         } else {
             lines.add(topic + "has " + now.partitions().size() + " partitions, had "
                     + then.partitions().size());

@@ -124,10 +124,12 @@ public final class ClusterImages {
             }
         }
         for (TopicImage topic : delta.newTopics()) {
+            TopicImage old = image.topics().get(topic.topicId());
+            if (old != null && topic.topicId().equals(names.get(old.name()))) {
+                names = names.minus(old.name());
+            }
             if (!topic.isDeleted()) {
                 names = names.plus(topic.name(), topic.topicId());
-            } else if (topic.topicId().equals(names.get(topic.name()))) {
-                names = names.minus(topic.name());
             }
         }
         return names;

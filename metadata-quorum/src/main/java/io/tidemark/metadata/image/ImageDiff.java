@@ -66,7 +66,9 @@ final class ImageDiff {
         }
         if (then == null
                 || then.partitions().size() != now.partitions().size()
-                || then.purgeAtMs() != now.purgeAtMs()) {
+                || then.purgeAtMs() != now.purgeAtMs()
+                || !then.name().equals(now.name())
+                || !then.status().equals(now.status())) {
             newTopics.add(now);
             return;
         }

@@ -30,7 +30,9 @@ public final class CommandParts {
             CommandCase.ALTER_PARTITIONS,
             CommandCase.ELECT_LEADERS,
             CommandCase.ELECT_RECOVERED,
+            CommandCase.PROMOTE_PARTITIONS,
             CommandCase.PURGE_TOPICS,
+            CommandCase.PUT_MIRROR_PARTITIONS,
             CommandCase.REASSIGN_PARTITIONS,
             CommandCase.REPORT_FAILED_REPLICAS,
             CommandCase.REPORT_RECOVERED_LOGS);

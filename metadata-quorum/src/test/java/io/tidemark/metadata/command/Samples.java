@@ -113,6 +113,7 @@ final class Samples {
         commands.put("drain-broker", new ClusterCommand.DrainBroker(LIFE, true));
         commands.put("set-demotion", new SetDemotion(LIFE, new Demotion(Demotion.State.STALLED, 2)));
         commands.put("lift-demotion", new SetDemotion(LIFE, null));
+        TopicStateSamples.addTo(commands);
         commands.put("upgrade-features", new ClusterCommand.UpgradeFeatures(2));
         commands.put(
                 "report-recovered-logs",

@@ -54,7 +54,7 @@ public record AdminBackend(
     }
 
     /** Submits a command. Success is reported once this node's image has the change, so the caller can read its own write. */
-    CompletionStage<CommandAnswer> submit(ClusterCommand command) {
+    public CompletionStage<CommandAnswer> submit(ClusterCommand command) {
         return metadata.submit(command, TIMEOUT_MS)
                 .thenCompose(answer -> answer.isOk()
                         ? progress.reached(answer.index()).thenApply(image -> answer)

@@ -19,6 +19,7 @@ import io.tidemark.v1.PartitionOutcome;
 import io.tidemark.v1.ReplicaDescription;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicListing;
+import io.tidemark.v1.TopicStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,9 @@ final class Descriptions {
                 .setName(topic.name())
                 .setTopicId(WireIds.toWire(topic.topicId()))
                 .putAllConfigs(topic.configs());
+        if (!topic.status().equals(TopicStatus.getDefaultInstance())) {
+            description.setStatus(topic.status());
+        }
         for (int number = 0; number < topic.partitions().size(); number++) {
             description.addPartitions(
                     MetadataCodec.toProto(number, topic.partitions().get(number)));
@@ -70,6 +74,7 @@ final class Descriptions {
                 .setTopicId(WireIds.toWire(topic.topicId()))
                 .setPartitionCount(topic.partitions().size())
                 .setReplicationFactor(topic.partitions().get(0).replicas().size())
+                .setState(topic.status().getState())
                 .setPurgeAtMs(topic.isDeleted() ? topic.purgeAtMs() : 0)
                 .build();
     }

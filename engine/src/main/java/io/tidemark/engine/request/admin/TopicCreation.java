@@ -25,6 +25,10 @@ final class TopicCreation {
     }
 
     ClusterCommand toCommand(CreateTopicRequest request) {
+        return toCommand(request, UUID.randomUUID());
+    }
+
+    ClusterCommand.CreateTopic toCommand(CreateTopicRequest request, UUID topicId) {
         List<List<Integer>> assignment = new ArrayList<>();
         for (ReplicaList replicas : request.getAssignmentList()) {
             assignment.add(List.copyOf(replicas.getReplicasList()));
@@ -33,7 +37,7 @@ final class TopicCreation {
                 request.getReplicationFactor() == 0 ? replicationFactor(assignment) : request.getReplicationFactor();
         return new ClusterCommand.CreateTopic(
                 request.getName(),
-                UUID.randomUUID(),
+                topicId,
                 request.getPartitionCount() == 0 ? partitionCount(assignment) : request.getPartitionCount(),
                 replicationFactor,
                 configs(request, replicationFactor),
@@ -68,9 +72,9 @@ final class TopicCreation {
     }
 
     /** What the controller would say, by the same rules over this node's image. */
-    CommandAnswer validate(CreateTopicRequest request) {
+    CommandAnswer validate(ClusterCommand command) {
         ClusterImage image = parts.metadata().image();
         CommandContext context = new CommandContext(image.index() + 1, 0, 0, 0);
-        return ClusterController.decide(image, toCommand(request), context).answer();
+        return ClusterController.decide(image, command, context).answer();
     }
 }

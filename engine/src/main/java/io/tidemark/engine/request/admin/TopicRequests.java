@@ -15,6 +15,7 @@ import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.v1.CreatePartitionsRequest;
 import io.tidemark.v1.CreatePartitionsResponse;
 import io.tidemark.v1.CreateTopicRequest;
@@ -27,6 +28,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ListTopicsRequest;
 import io.tidemark.v1.ListTopicsResponse;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicState;
 import io.tidemark.v1.UndeleteTopicRequest;
 import io.tidemark.v1.UndeleteTopicResponse;
 import java.util.HashSet;
@@ -36,6 +38,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Creates, lists and deletes topics. See {@link AdminRequests}. */
@@ -54,9 +57,14 @@ public final class TopicRequests {
 
     /** Creates a topic, or only validates the request. */
     public CompletionStage<CreateTopicResponse> createTopic(RequestContext context, CreateTopicRequest request) {
+        return createTopic(context, request, () -> creation.toCommand(request));
+    }
+
+    CompletionStage<CreateTopicResponse> createTopic(
+            RequestContext context, CreateTopicRequest request, Supplier<ClusterCommand> command) {
         authorizer.require(context, Permission.TOPIC_CREATE, request.getName());
         ControlLimits.check(request.getConfigsCount(), ControlLimits.CONFIGS_MAX, "configs");
-        return create(request).thenApply(answer -> {
+        return create(request, command).thenApply(answer -> {
             CreateTopicResponse.Builder response =
                     CreateTopicResponse.newBuilder().setError(answer.error()).setErrorMessage(answer.message());
             UUID topicId = answer.topicId();
@@ -69,7 +77,7 @@ public final class TopicRequests {
         });
     }
 
-    private CompletionStage<CommandAnswer> create(CreateTopicRequest request) {
+    private CompletionStage<CommandAnswer> create(CreateTopicRequest request, Supplier<ClusterCommand> command) {
         if (TopicAccess.isInternal(request.getName())) {
             return AdminBackend.refuse(
                     ErrorCode.ERROR_CODE_INVALID_TOPIC_NAME,
@@ -80,8 +88,8 @@ public final class TopicRequests {
             return ConfigRequests.refuse(problems);
         }
         return request.getValidateOnly()
-                ? CompletableFuture.completedFuture(creation.validate(request))
-                : backend.starting().settled().thenCompose(unused -> backend.submit(creation.toCommand(request)));
+                ? CompletableFuture.completedFuture(creation.validate(command.get()))
+                : backend.starting().settled().thenCompose(unused -> backend.submit(command.get()));
     }
 
     /** Deletes a topic, named by name or id. */
@@ -138,7 +146,14 @@ public final class TopicRequests {
                     "cannot add partitions to " + request.getTopic() + ": groups would lose their offsets");
         }
         ClusterImage image = backend.metadata().image();
-        return image.topic(request.getTopic()) == null
+        TopicImage topic = image.topic(request.getTopic());
+        if (topic != null && topic.state() != TopicState.TOPIC_STATE_WRITABLE) {
+            return AdminBackend.refuse(
+                    ErrorCode.ERROR_CODE_INVALID_REQUEST,
+                    "topic " + topic.name() + " is in state " + TopicStates.label(topic.state())
+                            + "; partitions can be added only where the topic is writable");
+        }
+        return topic == null
                 ? AdminBackend.noSuchTopic(request.getTopic())
                 : backend.submit(TopicChanges.addPartitions(image, request));
     }

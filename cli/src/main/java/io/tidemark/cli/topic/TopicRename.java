@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.topic;
+
+import io.tidemark.cli.terminal.Session;
+import io.tidemark.client.admin.Admin;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "rename",
+        description =
+                "Rename a topic, keeping its records and committed offsets. To clients that use the old name, it appears deleted.")
+final class TopicRename extends NamedTopicChange {
+    @Parameters(index = "1", paramLabel = "NEW_NAME", description = "New name.")
+    private String newName = "";
+
+    TopicRename(Session session) {
+        super(session, "renamed");
+    }
+
+    @Override
+    void change(Admin admin, String topic) {
+        admin.renameTopic(topic, newName);
+    }
+
+    @Override
+    String line(String topic) {
+        return "Renamed topic " + topic + " to " + newName + ".";
+    }
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.request.admin;
+
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION;
+
+import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.ControlLimits;
+import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.RejectedRequestException;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.TopicAccess;
+import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.metadata.command.CommandAnswer;
+import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.v1.AlterTopicsRequest;
+import io.tidemark.v1.AlterTopicsResponse;
+import io.tidemark.v1.CreateTopicInStateRequest;
+import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.CreateTopicResponse;
+import io.tidemark.v1.TopicAlteration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+
+/** Creates topics in a state, and changes states, holds and names. See {@link AdminRequests}. */
+public final class TopicStateRequests {
+    private static final int TOPICS_MAX = 1_000;
+    private static final int REQUEST_MAX_BYTES = 512 << 10;
+
+    private final AdminBackend backend;
+    private final TopicRequests topics;
+    private final TopicCreation creation;
+
+    /** Creates the operations of one broker. */
+    public TopicStateRequests(AdminBackend backend) {
+        this.backend = backend;
+        this.topics = new TopicRequests(backend);
+        this.creation = new TopicCreation(backend);
+    }
+
+    /** Creates a topic that has a status from the start. */
+    public CompletionStage<CreateTopicResponse> createTopicInState(
+            RequestContext context, CreateTopicInStateRequest request) {
+        ControlLimits.check(request.getStatus().getSerializedSize(), REQUEST_MAX_BYTES, "bytes of status");
+        UUID id = request.getTopicId().isEmpty() ? UUID.randomUUID() : Uuids.of(request.getTopicId());
+        if (id.equals(Uuids.NONE)) {
+            throw RejectedRequestException.invalid("INVALID_TOPIC_ID", "a topic id must have 16 bytes, not all zero");
+        }
+        return topics.createTopic(
+                context,
+                request.getTopic(),
+                () -> new TopicStateCommands.Create(withDefaults(request.getTopic(), id), request.getStatus(), 0));
+    }
+
+    /** Completes a request with this broker's defaults, such as the replication factor. */
+    public ClusterCommand.CreateTopic withDefaults(CreateTopicRequest request, UUID topicId) {
+        return creation.toCommand(request, topicId);
+    }
+
+    /** Changes topics, all or none. A rename also needs the permissions to read and delete the old name and create the new. */
+    public CompletionStage<AlterTopicsResponse> alterTopics(RequestContext context, AlterTopicsRequest request) {
+        ControlLimits.check(request.getTopicsCount(), TOPICS_MAX, "topics");
+        ControlLimits.check(request.getSerializedSize(), REQUEST_MAX_BYTES, "bytes");
+        return alter(context, request.getTopicsList()).thenApply(answer -> AlterTopicsResponse.newBuilder()
+                .setError(answer.error())
+                .setErrorMessage(answer.message())
+                .build());
+    }
+
+    private CompletionStage<CommandAnswer> alter(RequestContext context, List<TopicAlteration> alterations) {
+        Authorizer authorizer = backend.authorizer();
+        ClusterImage image = backend.metadata().image();
+        for (TopicAlteration alteration : alterations) {
+            UUID id = Uuids.of(alteration.getTopicId());
+            TopicImage topic = image.topics().get(id);
+            if (topic == null || !authorizer.allows(context, Permission.TOPIC_DESCRIBE, topic.name())) {
+                return AdminBackend.refuse(ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION, "no topic with id " + id);
+            }
+            authorizer.require(context, Permission.TOPIC_ALTER, topic.name());
+            if (alteration.hasNewName()) {
+                authorizer.require(context, Permission.TOPIC_READ, topic.name());
+                authorizer.require(context, Permission.TOPIC_DELETE, topic.name());
+                authorizer.require(context, Permission.TOPIC_CREATE, alteration.getNewName());
+            }
+            if (TopicAccess.isInternal(topic.name()) || TopicAccess.isInternal(alteration.getNewName())) {
+                return AdminBackend.refuse(
+                        ERROR_CODE_INVALID_REQUEST,
+                        "the name and state of an internal topic cannot be changed or taken over");
+            }
+        }
+        return backend.submit(new TopicStateCommands.Alter(alterations));
+    }
+}

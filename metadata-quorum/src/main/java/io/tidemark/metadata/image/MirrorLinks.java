@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.metadata.image;
+
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_DRAINING;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
+
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorPartitionRecord;
+import io.tidemark.v1.MirrorReport;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The metadata tables of mirror links, and the relation between a link and its topics. */
+public final class MirrorLinks {
+    /** Links by name. */
+    public static final Table<String, MirrorLink> TABLE =
+            Table.of("mirror_links", MirrorLink.parser(), link -> link.getSpec().getName());
+
+    /** The result of each link's latest synchronization, by link name. */
+    public static final Table<String, MirrorReport> REPORTS =
+            Table.of("mirror_reports", MirrorReport.parser(), MirrorReport::getName);
+
+    /** The copier state of each mirror partition. It is kept after promotion. */
+    public static final Table<PartitionKey, MirrorPartitionRecord> PARTITIONS = Table.of(
+                    "mirror_partitions",
+                    MirrorPartitionRecord.parser(),
+                    row -> new PartitionKey(Uuids.of(row.getTopicId()), row.getPartition()))
+            .ownedByTopic(row -> Uuids.of(row.getTopicId()));
+
+    private static final String OWNER_PREFIX = "mirror:";
+
+    private MirrorLinks() {}
+
+    /** The owner of a link's topics. */
+    public static String owner(String linkName) {
+        return OWNER_PREFIX + linkName;
+    }
+
+    /** Whether the owner names a link, which may have been deleted. */
+    public static boolean isLinkOwner(String owner) {
+        return owner.startsWith(OWNER_PREFIX);
+    }
+
+    /** The link that an owner names, or null. */
+    public static @Nullable MirrorLink ownedBy(ClusterImage image, String owner) {
+        return isLinkOwner(owner) ? image.rows(TABLE).get(owner.substring(OWNER_PREFIX.length())) : null;
+    }
+
+    /** The link that mirrors or has promoted the topic, or null. */
+    public static @Nullable MirrorLink linkOf(ClusterImage image, TopicImage topic) {
+        return ownedBy(image, topic.status().getOwner());
+    }
+
+    /** The live topics that a link mirrors or has promoted, in order of name. Each has at least one origin. */
+    public static List<TopicImage> topicsOf(ClusterImage image, String linkName) {
+        String owner = owner(linkName);
+        return image.topics().values().stream()
+                .filter(topic -> !topic.isDeleted() && topic.status().getOwner().equals(owner))
+                .filter(topic -> topic.status().getOriginsCount() > 0)
+                .sorted(Comparator.comparing(TopicImage::name))
+                .toList();
+    }
+
+    /** Whether promotion has not begun, so that the source is still authoritative. */
+    public static boolean isFollowing(MirrorLink link) {
+        return link.getPhase() == MIRROR_PHASE_MIRRORING || link.getPhase() == MIRROR_PHASE_DRAINING;
+    }
+
+    /** Whether the link's partitions should fetch from the source. */
+    public static boolean isCopying(MirrorLink link) {
+        return isFollowing(link) && !link.getPaused();
+    }
+
+    /** The configured addresses of the source, followed by those of its known brokers. */
+    public static String sourceOf(MirrorLink link) {
+        String configured = link.getSpec().getSource();
+        return link.getSourceBrokersCount() == 0
+                ? configured
+                : configured + "," + String.join(",", link.getSourceBrokersList());
+    }
+}

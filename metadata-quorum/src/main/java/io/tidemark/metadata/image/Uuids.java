@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.metadata.image;
+
+import com.google.protobuf.ByteString;
+import java.nio.ByteBuffer;
+import java.util.UUID;
+
+/** Converts ids to and from their wire form: 16 bytes, big endian. */
+public final class Uuids {
+    /** The nil id, which is never assigned. */
+    public static final UUID NONE = new UUID(0, 0);
+
+    private Uuids() {}
+
+    /** Encodes an id. */
+    public static ByteString toBytes(UUID id) {
+        return ByteString.copyFrom(ByteBuffer.allocate(16)
+                .putLong(id.getMostSignificantBits())
+                .putLong(id.getLeastSignificantBits())
+                .flip());
+    }
+
+    /** Decodes an id; returns {@link #NONE} unless there are 16 bytes. */
+    public static UUID of(ByteString bytes) {
+        ByteBuffer buffer = bytes.asReadOnlyByteBuffer();
+        return bytes.size() == 16 ? new UUID(buffer.getLong(), buffer.getLong()) : NONE;
+    }
+}
