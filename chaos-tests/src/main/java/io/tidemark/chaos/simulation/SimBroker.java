@@ -7,21 +7,19 @@ import io.tidemark.engine.broker.LifecycleThread;
 import io.tidemark.engine.broker.LifecycleTimes;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.replication.DeleteInput;
-import io.tidemark.engine.replication.FetchInput;
-import io.tidemark.engine.replication.OffsetInput;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.replication.ReplicationConfig;
+import io.tidemark.engine.request.Refusal;
+import io.tidemark.engine.request.Responder;
+import io.tidemark.engine.request.WireIds;
 import io.tidemark.engine.runtime.BrokerIdentity;
 import io.tidemark.engine.runtime.CleanShutdownFile;
 import io.tidemark.engine.runtime.EngineThreads;
 import io.tidemark.engine.runtime.ImageProgress;
-import io.tidemark.engine.runtime.OffsetReply;
 import io.tidemark.engine.runtime.PartitionEngine;
 import io.tidemark.engine.runtime.PartitionHost;
 import io.tidemark.engine.runtime.PartitionShard;
-import io.tidemark.engine.runtime.ReadReply;
 import io.tidemark.engine.runtime.RecoveredPartition;
-import io.tidemark.engine.runtime.Rejection;
 import io.tidemark.engine.runtime.StopReport;
 import io.tidemark.engine.runtime.TopicDefaults;
 import io.tidemark.engine.runtime.TopicSettings;
@@ -32,13 +30,15 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.v1.DeleteRecordsPartition;
+import io.tidemark.v1.DeleteRecordsRequest;
+import io.tidemark.v1.DeleteRecordsResponse;
+import io.tidemark.v1.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.UUID;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** One life of a broker process: the production engine and life cycle over simulated ports. */
@@ -141,7 +141,7 @@ final class SimBroker extends SimProcess {
                 node(),
                 identity.incarnationId(),
                 new Endpoint("broker" + node(), 9000),
-                "rack" + node() % 2,
+                rackOf(node()),
                 machine.directoryId(),
                 report.previousBrokerEpoch(),
                 report.lossy(),
@@ -326,37 +326,34 @@ final class SimBroker extends SimProcess {
         return requests;
     }
 
-    boolean read(PartitionKey key, ReadReply reply, LongFunction<LongFunction<FetchInput>> input) {
-        return shard().submit(key, reply, (host, nowMs) -> host.fetch(reply, input.apply(nowMs), nowMs));
+    static String rackOf(int node) {
+        return "rack" + node % 2;
     }
 
     /** Asks to delete what is committed, or all that the log holds: what is not committed must stay. */
     void deleteRecords(PartitionKey key, boolean all) {
-        OffsetReply reply = new OffsetReply() {
+        ReplicaState state = stateOf(key);
+        DeleteRecordsRequest request = DeleteRecordsRequest.newBuilder()
+                .setTimeoutMs(2_000)
+                .addPartitions(DeleteRecordsPartition.newBuilder()
+                        .setTopicId(WireIds.toWire(key.topicId()))
+                        .setPartition(key.partition())
+                        .setBeforeOffset(all && state != null ? state.logEndOffset() : DeleteInput.HIGH_WATERMARK))
+                .build();
+        requests.offsets().delete(SimRequests.from(node()), request, new Responder<>() {
             @Override
-            public void found(long offset, long timestampMs, int leaderEpoch) {
-                world().reached("records deleted");
+            public void respond(DeleteRecordsResponse response) {
+                ErrorCode error = response.getPartitions(0).getError();
+                world().reached(
+                                error == ErrorCode.ERROR_CODE_UNSPECIFIED
+                                        ? "records deleted"
+                                        : "deletion rejected " + SimRequests.nameOf(error));
             }
 
             @Override
-            public void rejected(Rejection rejection) {
-                world().reached("deletion rejected " + rejection.error());
+            public void fail(String reason, Refusal refusal) {
+                world().violated("contract", "a valid deletion failed as a whole: " + refusal.message());
             }
-        };
-        shard().deliver(
-                        key,
-                        reply,
-                        (host, nowMs) -> host.delete(
-                                reply,
-                                token -> new DeleteInput(
-                                        token,
-                                        all ? host.state().logEndOffset() : DeleteInput.HIGH_WATERMARK,
-                                        OptionalInt.empty(),
-                                        nowMs + 2_000),
-                                nowMs));
-    }
-
-    boolean offsets(PartitionKey key, OffsetReply reply, LongFunction<OffsetInput> input) {
-        return shard().submit(key, reply, (host, nowMs) -> host.offsets(reply, input, nowMs));
+        });
     }
 }

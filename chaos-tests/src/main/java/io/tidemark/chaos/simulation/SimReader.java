@@ -2,22 +2,28 @@
 package io.tidemark.chaos.simulation;
 
 import io.tidemark.chaos.workload.PollOperation;
-import io.tidemark.engine.log.LogSlice;
-import io.tidemark.engine.replication.Effect;
-import io.tidemark.engine.replication.FetchInput;
-import io.tidemark.engine.replication.OffsetInput;
-import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicaState;
-import io.tidemark.engine.runtime.OffsetReply;
-import io.tidemark.engine.runtime.ReadReply;
-import io.tidemark.engine.runtime.Rejection;
+import io.tidemark.engine.request.FetchRequests;
+import io.tidemark.engine.request.Refusal;
+import io.tidemark.engine.request.Responder;
+import io.tidemark.engine.request.WireIds;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.record.Batches;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.FetchPartition;
+import io.tidemark.v1.FetchRequest;
+import io.tidemark.v1.FetchResponse;
+import io.tidemark.v1.FetchedPartition;
+import io.tidemark.v1.ListOffsetsPartition;
+import io.tidemark.v1.ListOffsetsRequest;
+import io.tidemark.v1.ListOffsetsResponse;
+import io.tidemark.v1.ListedOffset;
+import io.tidemark.v1.OffsetSpec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,47 +110,38 @@ final class SimReader extends SimClient {
         refresh();
     }
 
-    private List<Integer> nearReplicas() {
-        List<Integer> brokers = new ArrayList<>();
-        for (Machine machine : stage().machines()) {
-            if (readsNear && machine.node() % 2 == node() % 2) {
-                brokers.add(machine.node());
-            }
-        }
-        return List.copyOf(brokers);
-    }
-
     private void fetch(SimConnection call, PartitionKey wanted, int leaderEpoch) {
         long from = position;
-        OptionalInt epoch = prng().chance(0.8) ? OptionalInt.of(leaderEpoch) : OptionalInt.empty();
-        List<Integer> wishes = nearReplicas();
-        call.toServer(target -> {
-            Read read = new Read((SimBroker) target, call, wanted, from);
-            boolean accepted = ((SimBroker) target)
-                    .read(
-                            wanted,
-                            read,
-                            nowMs -> token ->
-                                    new FetchInput.Consumer(token, from, MAX_BYTES, 1, epoch, nowMs + 300, wishes));
-            if (!accepted) {
-                call.toClient(this, this::failed);
-            }
-        });
+        FetchPartition.Builder read = FetchPartition.newBuilder()
+                .setTopicId(WireIds.toWire(wanted.topicId()))
+                .setPartition(partition)
+                .setFetchOffset(from)
+                .setMaxBytes(MAX_BYTES);
+        if (prng().chance(0.8)) {
+            read.setCurrentLeaderEpoch(leaderEpoch);
+        }
+        FetchRequest request = FetchRequest.newBuilder()
+                .setMaxWaitMs(300)
+                .setRack(readsNear ? SimBroker.rackOf(node()) : "")
+                .addPartitions(read)
+                .build();
+        call.toServer(target -> new Read((SimBroker) target, call, wanted, from).start(request));
     }
 
     private void askOffset(SimConnection call, PartitionKey wanted, boolean latest) {
         long floor = latest ? stage().oracle().latestAnswered(wanted) : -1;
-        OffsetInput.Spec spec = latest ? OffsetInput.Spec.LATEST : OffsetInput.Spec.TIMESTAMP;
-        long timestampMs = latest ? -1 : Writes.TIMESTAMP_MS + prng().below(2_000);
+        ListOffsetsRequest request = ListOffsetsRequest.newBuilder()
+                .addPartitions(ListOffsetsPartition.newBuilder()
+                        .setTopicId(WireIds.toWire(wanted.topicId()))
+                        .setPartition(partition)
+                        .setSpec(latest ? OffsetSpec.OFFSET_SPEC_LATEST : OffsetSpec.OFFSET_SPEC_TIMESTAMP)
+                        .setTimestampMs(latest ? -1 : Writes.TIMESTAMP_MS + prng().below(2_000)))
+                .build();
         call.toServer(target -> {
-            boolean accepted = ((SimBroker) target)
-                    .offsets(
-                            wanted,
-                            new Lookup((SimBroker) target, call, wanted, floor, latest),
-                            token -> new OffsetInput(token, spec, timestampMs, OptionalInt.empty()));
-            if (!accepted) {
-                call.toClient(this, this::failed);
-            }
+            SimBroker broker = (SimBroker) target;
+            broker.requests()
+                    .offsets()
+                    .list(SimRequests.from(node()), request, new Lookup(broker, call, wanted, floor, latest));
         });
     }
 
@@ -164,16 +161,16 @@ final class SimReader extends SimClient {
         }
     }
 
-    private void onRejected(SimConnection call, Rejection rejection, PartitionKey of, long from) {
+    private void onRejected(SimConnection call, FetchedPartition rejection, PartitionKey of, long from) {
         call.close();
         failed();
-        world().reached("read rejected " + rejection.error());
-        world().reached("error " + rejection.error());
-        if (rejection.error() == ReplicaError.OFFSET_OUT_OF_RANGE && of.equals(key) && from == position) {
+        world().reached("read rejected " + SimRequests.nameOf(rejection.getError()));
+        world().reached("error " + SimRequests.nameOf(rejection.getError()));
+        if (rejection.getError() == ErrorCode.ERROR_CODE_OFFSET_OUT_OF_RANGE && of.equals(key) && from == position) {
             // A deletion that was not answered may be undone by a fail-over: what follows is another reading.
             jumps++;
-            if (rejection.logStartOffset() > position) {
-                position = rejection.logStartOffset();
+            if (rejection.getLogStartOffset() > position) {
+                position = rejection.getLogStartOffset();
             } else {
                 stage().oracle().onReaderOutOfRange(of, position, rejection);
                 position = 0;
@@ -182,11 +179,12 @@ final class SimReader extends SimClient {
     }
 
     /** A fetch at the leader. */
-    private final class Read implements ReadReply {
+    private final class Read implements Responder<FetchResponse> {
         private final SimBroker broker;
         private final SimConnection call;
         private final PartitionKey of;
         private final long from;
+        private FetchRequests.Fetch open = () -> {};
 
         Read(SimBroker broker, SimConnection call, PartitionKey of, long from) {
             this.broker = broker;
@@ -195,36 +193,45 @@ final class SimReader extends SimClient {
             this.from = from;
         }
 
-        @Override
-        public void served(Effect.ServeFetch limits, LogSlice slice) {
-            List<ByteBuffer> batches = List.copyOf(slice.buffers());
-            stage().oracle().onServedToReader(broker, of, limits.leaderEpoch(), batches);
-            call.toClient(SimReader.this, () -> onBatches(call, of, from, limits.leaderEpoch(), batches));
+        void start(FetchRequest request) {
+            open = broker.requests().fetch().fetch(SimRequests.from(node()), request, this);
         }
 
         @Override
-        public void redirected(Effect.RedirectRead answer) {
+        public void respond(FetchResponse response) {
+            FetchedPartition answer = response.getPartitions(0);
+            if (answer.getError() != ErrorCode.ERROR_CODE_UNSPECIFIED) {
+                call.toClient(SimReader.this, () -> onRejected(call, answer, of, from));
+            } else if (answer.hasPreferredReplica()) {
+                redirected(answer.getPreferredReplica().getLeaderId());
+            } else {
+                ReplicaState state = broker.stateOf(of);
+                int leaderEpoch = state == null ? newestEpoch : state.leaderEpoch();
+                List<ByteBuffer> batches =
+                        Batches.split(ByteBuffer.wrap(answer.getBatches().toByteArray()));
+                stage().oracle().onServedToReader(broker, of, leaderEpoch, batches);
+                call.toClient(SimReader.this, () -> onBatches(call, of, from, leaderEpoch, batches));
+            }
+            world().after(0, broker, World.TASK, () -> open.close());
+        }
+
+        private void redirected(int replica) {
             world().reached("effect RedirectRead");
             call.toClient(SimReader.this, () -> {
                 call.close();
                 asking = false;
-                near = answer.replica();
+                near = replica;
             });
         }
 
         @Override
-        public void diverging(Effect.AnswerDiverging answer) {
-            world().violated("contract", "a consumer was told of a diverging epoch");
-        }
-
-        @Override
-        public void rejected(Rejection rejection) {
-            call.toClient(SimReader.this, () -> onRejected(call, rejection, of, from));
+        public void fail(String reason, Refusal refusal) {
+            world().violated("contract", "a valid read failed as a whole: " + refusal.message());
         }
     }
 
     /** A look-up of the end, or of a time. */
-    private final class Lookup implements OffsetReply {
+    private final class Lookup implements Responder<ListOffsetsResponse> {
         private final SimConnection call;
         private final PartitionKey of;
         private final SimBroker broker;
@@ -240,7 +247,21 @@ final class SimReader extends SimClient {
         }
 
         @Override
-        public void found(long offset, long timestampMs, int leaderEpoch) {
+        public void respond(ListOffsetsResponse response) {
+            ListedOffset answer = response.getPartitions(0);
+            if (answer.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED) {
+                found(answer.getOffset(), answer.getLeaderEpoch());
+            } else {
+                rejected(answer);
+            }
+        }
+
+        @Override
+        public void fail(String reason, Refusal refusal) {
+            world().violated("contract", "a valid read failed as a whole: " + refusal.message());
+        }
+
+        private void found(long offset, int leaderEpoch) {
             world().reached(latest ? "effect AnswerOffset" : "effect LookUpTime");
             call.toClient(SimReader.this, () -> {
                 call.close();
@@ -253,10 +274,9 @@ final class SimReader extends SimClient {
             });
         }
 
-        @Override
-        public void rejected(Rejection rejection) {
-            world().reached((latest ? "latest" : "time") + " rejected " + rejection.error());
-            world().reached("error " + rejection.error());
+        private void rejected(ListedOffset rejection) {
+            world().reached((latest ? "latest" : "time") + " rejected " + SimRequests.nameOf(rejection.getError()));
+            world().reached("error " + SimRequests.nameOf(rejection.getError()));
             ReplicaState state = broker.stateOf(of);
             if (state != null && state.role() == ReplicaState.Role.LEADER && state.highWatermark() < floor) {
                 world().reached("an old end was kept back");
