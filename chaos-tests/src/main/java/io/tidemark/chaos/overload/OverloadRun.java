@@ -3,13 +3,12 @@ package io.tidemark.chaos.overload;
 
 import io.tidemark.chaos.process.ClusterSetup;
 import io.tidemark.chaos.process.LoopbackNetwork;
+import io.tidemark.chaos.process.MetadataStreams;
 import io.tidemark.chaos.process.NodePlan;
 import io.tidemark.chaos.process.ProcessCluster;
 import io.tidemark.chaos.process.Shell;
 import io.tidemark.chaos.process.Storage;
 import io.tidemark.chaos.soak.FencingCount;
-import io.tidemark.client.admin.Admin;
-import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.remote.RemoteMetadataClient;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -55,7 +54,7 @@ final class OverloadRun implements AutoCloseable {
         List<String> failures = new ArrayList<>();
         FencingCount fencings = new FencingCount();
         Duration slowestWrite = null;
-        try (RemoteMetadataClient metadata = followMetadata();
+        try (RemoteMetadataClient metadata = MetadataStreams.follow(cluster);
                 Canary canary = new Canary(new Target(cluster, load.name() + "-canary", scale))) {
             metadata.addListener(fencings);
             load.action().accept(new Target(cluster, load.name(), scale));
@@ -69,17 +68,6 @@ final class OverloadRun implements AutoCloseable {
             failures.add("a running broker was fenced " + unplanned + " times");
         }
         return new Result(failures, Duration.ofNanos(System.nanoTime() - startNanos), slowestWrite);
-    }
-
-    private RemoteMetadataClient followMetadata() {
-        try (Admin admin = Admin.create(cluster.config())) {
-            return RemoteMetadataClient.connect(
-                    admin.describeQuorum().getClusterId(),
-                    cluster.nodes().stream()
-                            .map(node -> new Endpoint(
-                                    node.reachedHost(), node.reachedPorts().broker()))
-                            .toList());
-        }
     }
 
     /** Kills the nodes and deletes their data. Their log files stay. */

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The process of one node, in one life after the other. It ends when the harness does. Not thread-safe but for reading. */
@@ -117,6 +118,7 @@ final class NodeProcess {
         if (jvmOptions.stream().noneMatch(option -> option.startsWith("@"))) {
             words.add("@" + home.resolve("conf").resolve("jvm-small.options"));
         }
+        words.addAll(classArchive(home));
         words.addAll(jvmOptions);
         words.add("-Dlogback.configurationFile=" + home.resolve("conf").resolve("logback.xml"));
         words.add("-Djava.util.logging.config.file=" + home.resolve("conf").resolve("logging.properties"));
@@ -125,5 +127,17 @@ final class NodeProcess {
         words.addAll(
                 List.of("io.tidemark.cli.Main", "server", "--config", configFile.toString(), "--until-input-ends"));
         return words;
+    }
+
+    /** Options for the launcher's class archive, if it has made one. A JVM ignores an archive that does not match. */
+    private static List<String> classArchive(Path home) {
+        try (Stream<Path> files = Files.find(home.resolve("cds"), 2, (file, unused) -> file.endsWith("node.jsa"))) {
+            return files.findFirst()
+                    .map(archive ->
+                            List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds=off", "-Xlog:cds+dynamic=off"))
+                    .orElse(List.of());
+        } catch (IOException noArchives) {
+            return List.of();
+        }
     }
 }

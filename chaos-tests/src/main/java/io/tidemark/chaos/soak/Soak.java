@@ -3,12 +3,11 @@ package io.tidemark.chaos.soak;
 
 import io.tidemark.chaos.process.ClusterSetup;
 import io.tidemark.chaos.process.LoopbackNetwork;
-import io.tidemark.chaos.process.NodePlan;
+import io.tidemark.chaos.process.MetadataStreams;
 import io.tidemark.chaos.process.ProcessCluster;
 import io.tidemark.chaos.process.Storage;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.producer.Producer;
-import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.remote.RemoteMetadataClient;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -75,8 +74,7 @@ public final class Soak implements Callable<Integer> {
         FencingCount fencings = new FencingCount();
         DemotionCount demotions = new DemotionCount();
         try (Admin admin = Admin.create(cluster.config());
-                RemoteMetadataClient metadata =
-                        RemoteMetadataClient.connect(admin.describeQuorum().getClusterId(), addresses(cluster));
+                RemoteMetadataClient metadata = MetadataStreams.follow(cluster);
                 Producer producer = Producer.create(cluster.config())) {
             metadata.addListener(fencings);
             metadata.addListener(demotions);
@@ -97,15 +95,5 @@ public final class Soak implements Callable<Integer> {
                     elections,
                     electionsMax);
         }
-    }
-
-    private static List<Endpoint> addresses(ProcessCluster cluster) {
-        return cluster.nodes().stream()
-                .map(NodePlan::address)
-                .map(address -> {
-                    int colon = address.lastIndexOf(':');
-                    return new Endpoint(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
-                })
-                .toList();
     }
 }

@@ -18,8 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Each interaction file that the table of guards in docs/internals/guards.md names for a guard is told otherwise by a replica whose
- * guard is switched off: the file would fail.
+ * Each interaction file that docs/internals/guards.md lists for a guard fails when that guard is disabled.
  */
 class GoldenFilesTest {
     private static final Path ROOT = Path.of("..");
