@@ -48,6 +48,7 @@
     <micrometer.version>1.17.2</micrometer.version>
     <picocli.version>4.7.7</picocli.version>
     <gson.version>2.13.2</gson.version>
+    <tink.version>1.24.0</tink.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <pcollections.version>5.0.0</pcollections.version>
     <lz4.version>1.11.2</lz4.version>
@@ -114,6 +115,7 @@
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
+      <dependency><groupId>com.google.crypto.tink</groupId><artifactId>tink</artifactId><version>${tink.version}</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-csv</artifactId><version>${commons-csv.version}</version></dependency>
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>

@@ -6,6 +6,8 @@
   <name>Tidemark: backup and restore</name>
   <dependencies>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-client</artifactId></dependency>
+    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
+    <dependency><groupId>com.google.crypto.tink</groupId><artifactId>tink</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli;
 
+import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.store.StoreException;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.Session;
@@ -30,7 +32,10 @@ final class Failures {
     }
 
     static String line(Throwable failure) {
-        if (failure instanceof CommandException || failure instanceof TidemarkException) {
+        if (failure instanceof CommandException
+                || failure instanceof TidemarkException
+                || failure instanceof BackupException
+                || failure instanceof StoreException) {
             return String.valueOf(failure.getMessage());
         }
         if (failure instanceof UncheckedIOException unchecked && unchecked.getCause() != null) {

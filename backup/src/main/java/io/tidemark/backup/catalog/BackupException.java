@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.catalog;
+
+import org.jspecify.annotations.Nullable;
+
+/** A backup, restore or repository operation failed. The message is written for the operator. */
+public final class BackupException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    /** Why the operation failed. */
+    public enum Kind {
+        /** The location is empty or holds something else. */
+        NOT_A_REPOSITORY,
+        /** A later release wrote the repository. */
+        NEWER_FORMAT,
+        /** The passphrase is missing, wrong, or given for an unencrypted repository. */
+        WRONG_KEY,
+        /** The repository belongs to another cluster. */
+        WRONG_CLUSTER,
+        /** An object is missing or corrupt. */
+        CORRUPT,
+        /** Another process is writing or has taken over. */
+        FENCED,
+        /** The cluster did not respond in time. */
+        UNAVAILABLE,
+        /** The request cannot be carried out as given. */
+        REFUSED,
+        /** The operation was stopped, or its thread was interrupted. */
+        INTERRUPTED
+    }
+
+    private final Kind kind;
+
+    public BackupException(Kind kind, String message) {
+        this(kind, message, null);
+    }
+
+    public BackupException(Kind kind, String message, @Nullable Throwable cause) {
+        super(message, cause);
+        this.kind = kind;
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+}

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.catalog;
+
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * The changes of one topic. A topic that is recreated under the same name has another id and its own history.
+ *
+ * @param notBeforeMs the topic was absent from the backup's topic listings until this time; 0 if it was in the first
+ * @param prunedBeforeMs earlier points in time have been pruned
+ * @param selected whether the latest backup's topic filter included it
+ * @param versions at least one, oldest first
+ */
+public record TopicHistory(UUID id, long notBeforeMs, long prunedBeforeMs, boolean selected, List<Version> versions) {
+    /** The topic as the backup saw it from {@code seenMs} on. */
+    public record Version(long seenMs, boolean deleted, TopicSettings settings) {}
+
+    public TopicHistory {
+        versions = List.copyOf(versions);
+    }
+
+    /** The last version seen at or before a time, or else the first one. */
+    public Version versionAt(long timeMs) {
+        return versions.get(positionAt(timeMs));
+    }
+
+    public Version latest() {
+        return versions.get(versions.size() - 1);
+    }
+
+    /** The latest name. */
+    public String name() {
+        return latest().settings().name();
+    }
+
+    /** Whether the topic still existed and was selected at the latest backup. */
+    public boolean isActive() {
+        return selected && !latest().deleted();
+    }
+
+    /** Forgets the versions that were replaced by {@code beforeMs}. */
+    public TopicHistory pruned(long beforeMs) {
+        return beforeMs <= prunedBeforeMs
+                ? this
+                : new TopicHistory(
+                        id, notBeforeMs, beforeMs, selected, versions.subList(positionAt(beforeMs), versions.size()));
+    }
+
+    private int positionAt(long timeMs) {
+        int position = versions.size() - 1;
+        while (position > 0 && versions.get(position).seenMs() > timeMs) {
+            position--;
+        }
+        return position;
+    }
+}

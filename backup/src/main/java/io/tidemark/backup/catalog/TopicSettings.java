@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.catalog;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * A topic's definition.
+ *
+ * @param configs the configs set on the topic
+ * @param inheritedConfigs the cluster-wide and broker defaults that replaced the built-in ones
+ */
+public record TopicSettings(
+        String name,
+        int partitionCount,
+        int replicationFactor,
+        Map<String, String> configs,
+        Map<String, String> inheritedConfigs) {
+    /** The internal topic of committed group offsets, which every backup includes. */
+    public static final String GROUP_OFFSETS = "__consumer_offsets";
+
+    public TopicSettings {
+        configs = Collections.unmodifiableSortedMap(new TreeMap<>(configs));
+        inheritedConfigs = Collections.unmodifiableSortedMap(new TreeMap<>(inheritedConfigs));
+    }
+
+    /** A config's effective value; nothing if the built-in default applied. */
+    public Optional<String> effective(String config) {
+        return Optional.ofNullable(configs.getOrDefault(config, inheritedConfigs.get(config)));
+    }
+
+    /** Whether the effective cleanup policy includes compaction. */
+    public boolean isCompacted() {
+        return effective("cleanup.policy").orElse("").contains("compact");
+    }
+}

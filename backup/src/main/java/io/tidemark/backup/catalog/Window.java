@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.catalog;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** The points in time from {@code firstMs} to {@code lastMs}, both included. Empty if the last is before the first. */
+public record Window(long firstMs, long lastMs) {
+    public boolean contains(long timeMs) {
+        return firstMs <= timeMs && timeMs <= lastMs;
+    }
+
+    /** Sorts windows, drops empty ones, and joins those that touch. */
+    static List<Window> union(List<Window> windows) {
+        List<Window> sorted = windows.stream()
+                .filter(each -> each.firstMs <= each.lastMs)
+                .sorted(Comparator.comparingLong(Window::firstMs))
+                .toList();
+        List<Window> joined = new ArrayList<>();
+        for (Window next : sorted) {
+            int last = joined.size() - 1;
+            if (last >= 0 && next.firstMs - 1 <= joined.get(last).lastMs) {
+                joined.set(last, new Window(joined.get(last).firstMs, Math.max(joined.get(last).lastMs, next.lastMs)));
+            } else {
+                joined.add(next);
+            }
+        }
+        return joined;
+    }
+
+    static List<Window> subtract(List<Window> windows, List<Window> removed) {
+        List<Window> holes = union(removed);
+        List<Window> rest = new ArrayList<>();
+        for (Window window : union(windows)) {
+            long lastMs = window.lastMs;
+            for (int i = holes.size() - 1; i >= 0; i--) {
+                Window hole = holes.get(i);
+                if (hole.lastMs < lastMs) {
+                    rest.add(new Window(Math.max(window.firstMs, hole.lastMs + 1), lastMs));
+                }
+                lastMs = Math.min(lastMs, hole.firstMs - 1);
+            }
+            rest.add(new Window(window.firstMs, lastMs));
+        }
+        return union(rest);
+    }
+}

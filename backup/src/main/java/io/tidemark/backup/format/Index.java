@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.format;
+
+import io.tidemark.backup.catalog.Pack;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A stretch of the repository's history: packs and log start changes, each in the order in which they were read. */
+public record Index(List<Pack> packs, List<LogStart> logStarts) {
+    public static final Index EMPTY = new Index(List.of(), List.of());
+
+    /** The number of entries at which an index becomes an object of its own. */
+    public static final int ENTRIES_TARGET = 32_768;
+
+    /** From {@code seenMs} on, the source's log began at {@code offset}. */
+    public record LogStart(int timelineId, long seenMs, long offset) {}
+
+    public Index {
+        packs = List.copyOf(packs);
+        logStarts = List.copyOf(logStarts);
+    }
+
+    public int entries() {
+        return logStarts.size()
+                + packs.stream().mapToInt(pack -> pack.chunks().size()).sum();
+    }
+
+    public Index plus(Index later) {
+        return new Index(
+                Stream.concat(packs.stream(), later.packs.stream()).toList(),
+                Stream.concat(logStarts.stream(), later.logStarts.stream()).toList());
+    }
+}

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.repository;
+
+import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.format.Commit;
+import io.tidemark.backup.format.DocumentCodec;
+import io.tidemark.backup.format.Layout;
+import io.tidemark.backup.format.RepositoryState;
+import io.tidemark.backup.store.ObjectStore;
+import java.util.NavigableSet;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** Rebuilds the repository's state from the newest intact checkpoint and the commits after it. */
+final class Journal {
+    private static final int ATTEMPTS_MAX = 20;
+
+    private final Storage storage;
+
+    /**
+     * The state as far as it could be rebuilt.
+     *
+     * @param problem why the next commit could not be applied, or null
+     */
+    record Replay(RepositoryState state, @Nullable String problem) {
+        RepositoryState intact() {
+            if (problem != null) {
+                throw new BackupException(BackupException.Kind.CORRUPT, problem);
+            }
+            return state;
+        }
+    }
+
+    Journal(Storage storage) {
+        this.storage = storage;
+    }
+
+    Replay load(long lastCommit) {
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            NavigableSet<Long> checkpoints = storage.checkpoints();
+            long newest = checkpoints.isEmpty() ? 0 : checkpoints.last();
+            RepositoryState base = checkpoints.headSet(lastCommit, true).descendingSet().stream()
+                    .flatMap(number -> storage.readIfIntact(Layout.checkpoint(number), RepositoryState.class).stream())
+                    .findFirst()
+                    .orElse(RepositoryState.EMPTY);
+            Replay replay = replay(base, Math.min(lastCommit, Math.max(newest, lastListedCommit())));
+            // Commits are deleted, and can then be recreated by a fenced writer, only behind two checkpoints.
+            if (storage.checkpoints().tailSet(newest, false).size() < 2) {
+                return replay;
+            }
+        }
+        throw new BackupException(
+                BackupException.Kind.UNAVAILABLE,
+                "The repository " + storage.store().location()
+                        + " changes faster than it can be read. Raise the running backup's --interval.");
+    }
+
+    RepositoryState apply(RepositoryState state, byte[] object) {
+        String key = Layout.commit(state.commit() + 1);
+        Commit commit = storage.decode(key, object, Commit.class);
+        if (!commit.previousHash().equals(state.hash())) {
+            throw storage.corrupt(key, "does not continue the preceding commit");
+        }
+        return state.apply(commit, DocumentCodec.hashOf(object));
+    }
+
+    /** Whether a checkpoint includes this commit number, so that the original commit may have been deleted. */
+    boolean isCheckpointed(long commit) {
+        return storage.checkpoints().ceiling(commit) != null;
+    }
+
+    /** Keeps two checkpoints and the commits after the older one, so that either checkpoint suffices. */
+    void deleteObsolete() {
+        NavigableSet<Long> checkpoints = storage.checkpoints();
+        Long older = checkpoints.isEmpty() ? null : checkpoints.lower(checkpoints.last());
+        if (older != null) {
+            deleteBelow(Layout.CHECKPOINTS, older);
+            deleteBelow(Layout.COMMITS, older + 1);
+        }
+    }
+
+    /** Stops at the first locked object, since younger ones are locked too. */
+    private void deleteBelow(String prefix, long number) {
+        String token = null;
+        do {
+            ObjectStore.Page page = storage.store().list(prefix, token, ObjectStore.PAGE_MAX);
+            for (ObjectStore.Entry entry : page.entries()) {
+                if (Layout.number(entry.key()).orElse(number) < number && !storage.tryDelete(entry.key())) {
+                    return;
+                }
+            }
+            token = page.nextToken();
+        } while (token != null);
+    }
+
+    private long lastListedCommit() {
+        // Packs are written only after the first commit, so a repository that has lost its journal is not empty.
+        AtomicLong last =
+                new AtomicLong(Storage.firstKey(storage.store(), Layout.PACKS).isPresent() ? 1 : 0);
+        storage.store()
+                .forEach(
+                        Layout.COMMITS,
+                        entry ->
+                                last.accumulateAndGet(Layout.number(entry.key()).orElse(0), Math::max));
+        return last.get();
+    }
+
+    private Replay replay(RepositoryState base, long lastCommit) {
+        RepositoryState state = base;
+        try {
+            while (state.commit() < lastCommit) {
+                state = apply(state, storage.get(Layout.commit(state.commit() + 1)));
+            }
+            return new Replay(state, null);
+        } catch (BackupException e) {
+            String remedy = state.commit() == 0
+                    ? " No intact checkpoint replaces it. Recover commits/ and checkpoints/ from a copy."
+                    : " Recover it from a copy, or list and restore the earlier data with --at-commit " + state.commit()
+                            + ".";
+            return new Replay(state, Storage.corruption(e) + remedy);
+        }
+    }
+}

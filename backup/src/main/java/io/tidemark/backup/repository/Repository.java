@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.repository;
+
+import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.catalog.Chunk;
+import io.tidemark.backup.catalog.Pack;
+import io.tidemark.backup.catalog.Timeline;
+import io.tidemark.backup.format.ChunkDecoder;
+import io.tidemark.backup.format.Index;
+import io.tidemark.backup.format.Layout;
+import io.tidemark.backup.format.RepositoryState;
+import io.tidemark.backup.store.ObjectStore;
+import io.tidemark.backup.store.StoreException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A read-only snapshot of a repository. It is thread-safe, takes no lock, and stays readable while a backup runs and for
+ * the grace period after a prune. The caller closes the store.
+ */
+public final class Repository {
+    private final Storage storage;
+    private final RepositoryState state;
+    private final Catalog catalog;
+
+    Repository(Storage storage, RepositoryState state) {
+        this.storage = storage;
+        this.state = state;
+        this.catalog = state.toCatalog();
+    }
+
+    /** Opens the latest state. The passphrase is null for an unencrypted repository. */
+    public static Repository open(ObjectStore store, @Nullable String passphrase) {
+        return open(store, passphrase, Long.MAX_VALUE);
+    }
+
+    /** Ignores the commits after {@code lastCommit}, for reading a repository that has lost one of them. */
+    public static Repository open(ObjectStore store, @Nullable String passphrase, long lastCommit) {
+        Storage storage = Storage.open(store, passphrase);
+        return new Repository(storage, new Journal(storage).load(lastCommit).intact());
+    }
+
+    /**
+     * Opens a cluster's repository, and creates it first if the location is empty.
+     *
+     * @param passphrase encrypts a new repository, unless it is null
+     * @param singleWriter skips the test of the store's conditional writes
+     */
+    public static Repository openOrCreate(
+            ObjectStore store, @Nullable String passphrase, String clusterId, boolean singleWriter) {
+        Storage.createIfEmpty(store, clusterId, passphrase, singleWriter);
+        Repository repository = open(store, passphrase);
+        repository.requireCluster(clusterId);
+        return repository;
+    }
+
+    /** Fails unless the repository holds the backups of this cluster. */
+    public void requireCluster(String clusterId) {
+        if (!clusterId().equals(clusterId)) {
+            throw new BackupException(
+                    BackupException.Kind.WRONG_CLUSTER,
+                    "The repository " + location() + " belongs to cluster " + clusterId() + ", but this is cluster "
+                            + clusterId + ". Use a separate location for each cluster.");
+        }
+    }
+
+    /** A new snapshot with the latest commits. */
+    public Repository refresh() {
+        return new Repository(storage, new Journal(storage).load(Long.MAX_VALUE).intact());
+    }
+
+    public UUID id() {
+        return storage.config().repositoryId();
+    }
+
+    /** The cluster that was backed up. */
+    public String clusterId() {
+        return storage.config().clusterId();
+    }
+
+    public String location() {
+        return storage.store().location();
+    }
+
+    public boolean isEncrypted() {
+        return storage.config().key() != null;
+    }
+
+    public Catalog catalog() {
+        return catalog;
+    }
+
+    /** The state as it is stored, including the commit number and the latest writers. */
+    public RepositoryState state() {
+        return state;
+    }
+
+    /**
+     * All packs, ordered so that each timeline's chunks come in offset order. Every iteration reads the index objects
+     * again, one at a time. Packs can still list pruned chunks: those of timelines that are not in the catalog, and
+     * those below a timeline's start offset.
+     */
+    public Iterable<Pack> packs() {
+        return () -> indexes().flatMap(index -> index.packs().stream()).iterator();
+    }
+
+    /** The log start offset last seen at or before a time, by timeline id. Reads every index object. */
+    public Map<Integer, Long> logStartsAt(long timeMs) {
+        return logStarts(timeline -> timeMs);
+    }
+
+    /** Reads and verifies one chunk. */
+    public List<ArrivedBatch> read(Pack pack, Chunk chunk) {
+        return decode(pack, chunk, range(pack, chunk, chunk.storedBytes()), 0);
+    }
+
+    /** Reads some of a pack's chunks, given in pack order, with one request. Verifies and decodes one at a time. */
+    public void read(Pack pack, List<Chunk> chunks, BiConsumer<Chunk, List<ArrivedBatch>> action) {
+        if (chunks.isEmpty()) {
+            return;
+        }
+        Chunk first = chunks.get(0);
+        Chunk last = chunks.get(chunks.size() - 1);
+        byte[] stored = range(pack, first, last.position() + last.storedBytes() - first.position());
+        chunks.forEach(chunk -> action.accept(chunk, decode(pack, chunk, stored, chunk.position() - first.position())));
+    }
+
+    /** Lists the store once, and returns a test for whether a pack was in the listing. */
+    public Predicate<Pack> listPresentPacks() {
+        ObjectSet present = new ObjectSet();
+        storage.store().forEach(Layout.PACKS, entry -> present.add(entry.key()));
+        return pack -> present.contains(pack.key());
+    }
+
+    Storage storage() {
+        return storage;
+    }
+
+    Map<Integer, Long> logStarts(Function<Timeline, Long> timeMs) {
+        Map<Integer, Long> starts = new TreeMap<>();
+        state.timelines().forEach(timeline -> starts.put(timeline.id(), timeline.startOffset()));
+        indexes().flatMap(index -> index.logStarts().stream()).forEach(start -> catalog.timeline(start.timelineId())
+                .filter(timeline -> start.seenMs() <= timeMs.apply(timeline))
+                .ifPresent(timeline -> starts.merge(timeline.id(), start.offset(), Math::max)));
+        return starts;
+    }
+
+    List<ArrivedBatch> decode(Pack pack, Chunk chunk, byte[] stored, int offset) {
+        try {
+            return ChunkDecoder.decode(storage.encryption(), chunk, stored, offset);
+        } catch (IOException e) {
+            throw unreadable(pack, chunk, "is corrupt (" + e.getMessage() + ")");
+        }
+    }
+
+    private Stream<Index> indexes() {
+        return Stream.concat(state.indexes().stream().map(this::index), Stream.of(state.tail()));
+    }
+
+    Index index(String key) {
+        try {
+            return storage.read(key, Index.class);
+        } catch (BackupException e) {
+            throw new BackupException(
+                    e.kind(), Storage.corruption(e) + " Run 'tidemark backup verify' to list the affected offsets.", e);
+        }
+    }
+
+    private byte[] range(Pack pack, Chunk first, int length) {
+        try {
+            return storage.store().get(pack.key(), first.position(), length);
+        } catch (StoreException e) {
+            throw switch (e.kind()) {
+                case NOT_FOUND -> unreadable(pack, first, "is missing");
+                case OUT_OF_RANGE -> unreadable(pack, first, "is corrupt (truncated)");
+                default -> e;
+            };
+        }
+    }
+
+    private BackupException unreadable(Pack pack, Chunk chunk, String problem) {
+        String partition =
+                catalog.timeline(chunk.timelineId()).map(catalog::nameOf).orElse("a pruned partition");
+        return storage.corrupt(
+                pack.key(),
+                problem + ". It holds offsets " + chunk.startOffset() + " to " + (chunk.endOffset() - 1) + " of "
+                        + partition + ". Run 'tidemark backup verify' to list all affected offsets");
+    }
+}

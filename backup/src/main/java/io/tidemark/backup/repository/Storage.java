@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.repository;
+
+import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.format.DocumentCodec;
+import io.tidemark.backup.format.Encryption;
+import io.tidemark.backup.format.Layout;
+import io.tidemark.backup.format.RepositoryConfig;
+import io.tidemark.backup.store.CreateProbe;
+import io.tidemark.backup.store.ObjectStore;
+import io.tidemark.backup.store.StoreException;
+import java.io.IOException;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** A store, together with the identity and key of the repository in it. Thread-safe. */
+record Storage(ObjectStore store, RepositoryConfig config, Encryption encryption) {
+    static Storage open(ObjectStore store, @Nullable String passphrase) {
+        byte[] object = store.find(Layout.CONFIG).orElseThrow(() -> withoutConfig(store));
+        try {
+            RepositoryConfig config = RepositoryConfig.decode(object).orElseThrow(() -> withoutConfig(store));
+            return new Storage(store, config, config.unlock(passphrase, store.location()));
+        } catch (IOException e) {
+            throw lostConfig(store);
+        }
+    }
+
+    static void createIfEmpty(ObjectStore store, String clusterId, @Nullable String passphrase, boolean singleWriter) {
+        if (store.find(Layout.CONFIG).isPresent() || firstKey(store, "").isPresent()) {
+            return;
+        }
+        if (!singleWriter && !CreateProbe.isAtomic(store)) {
+            throw new BackupException(
+                    BackupException.Kind.REFUSED,
+                    "The store at " + store.location()
+                            + " does not enforce conditional writes, so concurrent writers would corrupt the repository."
+                            + " Use another store, or pass --single-writer and run only one backup or prune at a time.");
+        }
+        store.createIfAbsent(
+                Layout.CONFIG,
+                RepositoryConfig.create(clusterId, passphrase, RepositoryConfig.ITERATIONS)
+                        .encode());
+    }
+
+    byte[] encode(String key, Object document) {
+        return new DocumentCodec(encryption).encode(key, document);
+    }
+
+    <T> T read(String key, Class<T> type) {
+        return decode(key, get(key), type);
+    }
+
+    /** Returns nothing if the object is missing or corrupt. */
+    <T> Optional<T> readIfIntact(String key, Class<T> type) {
+        try {
+            return Optional.of(read(key, type));
+        } catch (BackupException e) {
+            if (e.kind() != BackupException.Kind.CORRUPT) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    byte[] get(String key) {
+        return store.find(key).orElseThrow(() -> corrupt(key, "is missing"));
+    }
+
+    <T> T decode(String key, byte[] object, Class<T> type) {
+        try {
+            return new DocumentCodec(encryption).decode(key, object, type);
+        } catch (IOException e) {
+            throw corrupt(key, "is corrupt (" + e.getMessage() + ")");
+        }
+    }
+
+    NavigableSet<Long> checkpoints() {
+        NavigableSet<Long> numbers = new TreeSet<>();
+        store.forEach(Layout.CHECKPOINTS, entry -> Layout.number(entry.key()).ifPresent(numbers::add));
+        return numbers;
+    }
+
+    /** Returns false if an object lock or missing permission prevents the deletion. */
+    boolean tryDelete(String key) {
+        try {
+            store.delete(key);
+            return true;
+        } catch (StoreException e) {
+            if (e.kind() == StoreException.Kind.LOCKED || e.kind() == StoreException.Kind.DENIED) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    BackupException corrupt(String key, String problem) {
+        return new BackupException(
+                BackupException.Kind.CORRUPT, "Object " + key + " in " + store.location() + " " + problem + ".");
+    }
+
+    /** The message of a failure that reports corruption. Any other failure is rethrown. */
+    static String corruption(BackupException failure) {
+        if (failure.kind() != BackupException.Kind.CORRUPT) {
+            throw failure;
+        }
+        return String.valueOf(failure.getMessage());
+    }
+
+    static Optional<String> firstKey(ObjectStore store, String prefix) {
+        String token = null;
+        do {
+            ObjectStore.Page page = store.list(prefix, token, 16);
+            for (ObjectStore.Entry entry : page.entries()) {
+                // Cloud consoles represent a folder as an empty object.
+                boolean folder = entry.key().isEmpty() || entry.key().endsWith("/");
+                if (!folder && !entry.key().startsWith(CreateProbe.PREFIX)) {
+                    return Optional.of(entry.key());
+                }
+            }
+            token = page.nextToken();
+        } while (token != null);
+        return Optional.empty();
+    }
+
+    private static BackupException withoutConfig(ObjectStore store) {
+        if (firstKey(store, Layout.COMMITS)
+                .filter(key -> Layout.number(key).isPresent())
+                .isPresent()) {
+            return lostConfig(store);
+        }
+        return new BackupException(
+                BackupException.Kind.NOT_A_REPOSITORY,
+                firstKey(store, "")
+                        .map(key -> store.location()
+                                + " is not a Tidemark backup repository: it holds other data, such as '" + key
+                                + "'. Check the location; a new repository needs an empty one.")
+                        .orElse("There is no backup repository at " + store.location()
+                                + ". Check the location, or create one with 'tidemark backup run'."));
+    }
+
+    private static BackupException lostConfig(ObjectStore store) {
+        return new BackupException(
+                BackupException.Kind.CORRUPT,
+                "Object config in " + store.location()
+                        + " is missing or corrupt. Recover it from a copy or from the store's version history.");
+    }
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.source;
+
+import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.TopicSettings;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * The cluster as a backup sees it. One thread calls it. Every call has a deadline, and fails with {@code
+ * TidemarkException} if the cluster is unavailable; the backup then retries.
+ */
+public interface BackupSource extends AutoCloseable {
+    /**
+     * Where to continue reading a partition.
+     *
+     * @param lastLeaderEpoch the epoch of the batch before {@code offset}, or -1
+     */
+    record Position(UUID topicId, String topic, int partition, long offset, int lastLeaderEpoch) {}
+
+    /** The result for one position. */
+    sealed interface Read {}
+
+    /**
+     * Committed batches from the position on. There are none if the position is below the log start or at the end, or
+     * if the response was full.
+     *
+     * @param cleanedEndOffset the records that replaced any that these batches lack lie below this offset
+     * @param approximateEndOffset batches below this offset may have approximate arrival times
+     * @param completeUntilMs every record after these batches arrived or will arrive later than this; 0 if unknown
+     */
+    record Records(
+            List<ArrivedBatch> batches,
+            long logStartOffset,
+            long highWatermark,
+            long cleanedEndOffset,
+            long approximateEndOffset,
+            long completeUntilMs)
+            implements Read {}
+
+    /** The log no longer has the history that led to the position, as after an unclean election. */
+    record Diverged() implements Read {}
+
+    /** The partition cannot be read at the moment. */
+    record Unavailable(String reason) implements Read {}
+
+    String clusterId();
+
+    /** The time on the cluster's clock. A single backup ends when every partition is complete up to its start. */
+    long nowMs();
+
+    /** All readable topics by id, including the internal topic of group offsets. */
+    Map<UUID, TopicSettings> topics();
+
+    /**
+     * Reads about {@code maxBytes} without waiting for new records. Earlier positions have priority, and positions may
+     * be left out of the result.
+     */
+    Map<Position, Read> read(List<Position> positions, int maxBytes);
+
+    /** Reports the last restorable time of each topic to the cluster, for its health checks. */
+    default void report(Map<UUID, Long> restorableUntilMs) {}
+
+    @Override
+    default void close() {}
+}

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.backup;
+
+import io.tidemark.cli.terminal.Session;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** {@code tidemark backup}: the commands on backup repositories. */
+@Command(
+        name = "backup",
+        description = "Back up topics and group offsets, and restore them to a point in time.",
+        footer = {
+            "",
+            "Examples:",
+            "  tidemark backup run --repo /mnt/backup --follow",
+            "  tidemark backup list --repo /mnt/backup"
+        })
+public final class BackupCommand {
+    private BackupCommand() {}
+
+    /** The command with its subcommands. */
+    public static CommandLine commandLine(Session session) {
+        CommandLine backup = new CommandLine(new BackupCommand());
+        backup.addSubcommand(new BackupList(session));
+        return backup;
+    }
+}

@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.backup;
+
+import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.catalog.Gap;
+import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.catalog.Window;
+import io.tidemark.backup.repository.Repository;
+import io.tidemark.backup.store.ObjectStore;
+import io.tidemark.cli.terminal.ExitCode;
+import io.tidemark.cli.terminal.OutputOptions;
+import io.tidemark.cli.terminal.Session;
+import io.tidemark.cli.terminal.Table;
+import io.tidemark.cli.terminal.Terminal;
+import java.util.List;
+import java.util.Locale;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "list",
+        description = "Show the restorable time windows and the gaps of each topic. Needs no cluster.",
+        footer = {"", "Example:", "  tidemark backup list --repo /mnt/backup"})
+final class BackupList implements Callable<Integer> {
+    private final Session session;
+
+    @Mixin
+    private SnapshotOptions snapshot = new SnapshotOptions();
+
+    @Option(
+            names = "--topic",
+            paramLabel = "REGEX",
+            description = "Only topics whose whole name matches. Default: all.")
+    private @Nullable Pattern filter;
+
+    @Mixin
+    private OutputOptions output = new OutputOptions();
+
+    record Listing(
+            UUID repositoryId,
+            String clusterId,
+            boolean encrypted,
+            long commit,
+            List<Window> windows,
+            List<Topic> topics) {}
+
+    record Topic(
+            String name, UUID topicId, String state, int partitionCount, List<Window> windows, List<Log> timelines) {}
+
+    record Log(
+            int timeline, int partition, long startOffset, long endOffset, long approximateEndOffset, List<Gap> gaps) {}
+
+    BackupList(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+        try (ObjectStore store = snapshot.openStore()) {
+            Repository repository = snapshot.open(store);
+            Catalog catalog = repository.catalog();
+            List<TopicHistory> topics = catalog.topics().stream()
+                    .filter(topic ->
+                            filter == null || filter.matcher(topic.name()).matches())
+                    .toList();
+            Listing listing = new Listing(
+                    repository.id(),
+                    repository.clusterId(),
+                    repository.isEncrypted(),
+                    repository.state().commit(),
+                    filter == null ? catalog.windows() : catalog.windows(topics),
+                    topics.stream().map(topic -> describe(catalog, topic)).toList());
+            if (output.isJson()) {
+                session.terminal().json(listing);
+            } else {
+                print(listing, session.terminal());
+            }
+        }
+        return ExitCode.OK;
+    }
+
+    private static Topic describe(Catalog catalog, TopicHistory topic) {
+        String state = topic.isActive() ? "active" : topic.latest().deleted() ? "deleted" : "excluded";
+        List<Log> logs = catalog.timelines(topic).stream()
+                .map(log -> new Log(
+                        log.id(),
+                        log.partition(),
+                        log.startOffset(),
+                        log.endOffset(),
+                        log.approximateEndOffset(),
+                        log.gaps()))
+                .toList();
+        return new Topic(
+                topic.name(),
+                topic.id(),
+                state,
+                topic.latest().settings().partitionCount(),
+                catalog.windows(topic),
+                logs);
+    }
+
+    private void print(Listing listing, Terminal terminal) {
+        terminal.line("Cluster " + listing.clusterId() + ", commit " + listing.commit()
+                + (listing.encrypted() ? ", encrypted" : ", not encrypted"));
+        if (listing.topics().isEmpty()) {
+            terminal.line(filter == null ? "No topics have been backed up." : "No topic matches " + filter + ".");
+            return;
+        }
+        Table table = new Table("TOPIC", "STATE", "PARTITIONS", "RESTORABLE");
+        for (Topic topic : listing.topics()) {
+            windows(topic.windows())
+                    .forEach(window -> table.row(topic.name(), topic.state(), topic.partitionCount(), window));
+        }
+        table.print(terminal);
+        windows(listing.windows()).forEach(window -> terminal.line("Restorable together: " + window));
+        listing.topics().forEach(topic -> topic.timelines().forEach(log -> printDetails(topic, log, terminal)));
+    }
+
+    private void printDetails(Topic topic, Log log, Terminal terminal) {
+        String name = topic.name() + "-" + log.partition();
+        if (output.isWide()) {
+            terminal.line("Timeline " + log.timeline() + ": " + name + " of topic " + topic.topicId() + ", "
+                    + (log.startOffset() == log.endOffset()
+                            ? "empty"
+                            : BackupText.offsets(log.startOffset(), log.endOffset())));
+        }
+        if (log.approximateEndOffset() > log.startOffset()) {
+            terminal.line(
+                    "Note: " + name + " has approximate arrival times below offset " + log.approximateEndOffset());
+        }
+        for (Gap gap : log.gaps()) {
+            terminal.line("Gap: " + name + ", " + BackupText.offsets(gap.startOffset(), gap.endOffset()) + " were "
+                    + gap.cause().name().toLowerCase(Locale.ROOT) + " before the backup read them");
+        }
+    }
+
+    private static List<String> windows(List<Window> windows) {
+        return windows.isEmpty()
+                ? List.of("none")
+                : windows.stream().map(BackupText::window).toList();
+    }
+}
