@@ -38,6 +38,7 @@ import io.tidemark.engine.transport.ProduceService;
 import io.tidemark.engine.transport.ReplicaFetchClient;
 import io.tidemark.engine.transport.ReplicaFetchService;
 import io.tidemark.engine.transport.TopicStateService;
+import io.tidemark.engine.transport.TransferService;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
 import io.tidemark.metadata.control.HealthGrade;
@@ -156,6 +157,7 @@ final class BrokerRole {
                         List.of(
                                 new ProduceService(shared, settings, context.producerIds(), parts.clock()),
                                 new FetchService(shared),
+                                new TransferService(shared),
                                 new GroupService(context.groups()),
                                 new ReplicaFetchService(shared)),
                         List.of(

@@ -7,10 +7,12 @@ import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchInput;
 import io.tidemark.engine.runtime.Rejection;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.DivergingEpoch;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchedPartition;
+import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TransferInfo;
 import java.util.List;
 import java.util.Objects;
@@ -51,7 +53,21 @@ final class PartitionRead {
                 Permission.TOPIC_READ,
                 new PartitionRef(wanted.getTopic(), wanted.getTopicId(), wanted.getPartition()));
         this.key = target.key();
-        this.refusal = key == null ? new Refusal(target.error(), target.message()) : null;
+        this.refusal = refusalOf(target, wanted.getOwner());
+    }
+
+    private static @Nullable Refusal refusalOf(TopicAccess.Resolved target, String owner) {
+        TopicImage topic = target.topic();
+        if (topic == null) {
+            return new Refusal(target.error(), target.message());
+        }
+        if (topic.state() == TopicState.TOPIC_STATE_RESTORING
+                && !topic.status().getOwner().equals(owner)) {
+            return new Refusal(
+                    ErrorCode.ERROR_CODE_TOPIC_RESTORING,
+                    "topic \"" + topic.name() + "\" is being restored; read it when the restore has finished");
+        }
+        return null;
     }
 
     /** Only for a partition that was found. */

@@ -53,7 +53,8 @@ public final class AssignmentTracker implements ImageListener {
         last = after;
         boolean brokersChanged = !before.brokers().equals(after.brokers())
                 || !Demotion.all(before).equals(Demotion.all(after));
-        boolean clusterConfigsChanged = !before.clusterConfigs().equals(after.clusterConfigs());
+        boolean clusterConfigsChanged = !before.clusterConfigs().equals(after.clusterConfigs())
+                || before.featureLevel() != after.featureLevel();
         for (TopicImage topic : after.topics().values()) {
             TopicImage old = before.topics().get(topic.topicId());
             if (brokersChanged || clusterConfigsChanged || !topic.equals(old)) {
@@ -81,7 +82,15 @@ public final class AssignmentTracker implements ImageListener {
             if (partition.replicas().contains(brokerId)) {
                 if (isNewToAll || !partition.equals(before)) {
                     count(before, partition);
-                    directory.assign(key, topic, Assignments.of(image, topic.topicId(), partition, before));
+                    directory.assign(
+                            key,
+                            topic,
+                            Assignments.of(
+                                    image,
+                                    topic.topicId(),
+                                    partition,
+                                    before,
+                                    Assignments.access(image, topic, number)));
                 }
             } else if (before != null && before.replicas().contains(brokerId)) {
                 directory.unassign(key, partition.leaderEpoch());

@@ -3,12 +3,15 @@ package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.replication.PartitionAssignment;
 import io.tidemark.engine.replication.ReplicaLife;
+import io.tidemark.engine.replication.WriteAccess;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.RecoveryState;
+import io.tidemark.metadata.image.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -27,7 +30,11 @@ final class Assignments {
      * @param before the partition in the image that this broker had before; null when it was not there
      */
     static PartitionAssignment of(
-            ClusterImage image, UUID topicId, PartitionImage partition, @Nullable PartitionImage before) {
+            ClusterImage image,
+            UUID topicId,
+            PartitionImage partition,
+            @Nullable PartitionImage before,
+            WriteAccess access) {
         return new PartitionAssignment(
                 image.index(),
                 partition.replicas(),
@@ -41,7 +48,18 @@ final class Assignments {
                 predecessorServes(image, partition, before),
                 lives(image, partition, broker -> mayJoinIsr(image, partition, broker)),
                 lives(image, partition, broker -> true),
-                mayElectOutsideIsr(image, topicId, partition));
+                mayElectOutsideIsr(image, topicId, partition),
+                access);
+    }
+
+    static WriteAccess access(ClusterImage image, TopicImage topic, int partition) {
+        WriteAccess.Mode mode =
+                switch (topic.state(partition)) {
+                    case TOPIC_STATE_WRITABLE -> WriteAccess.Mode.PRODUCE;
+                    case TOPIC_STATE_RESTORING, TOPIC_STATE_MIRROR -> WriteAccess.Mode.IMPORT;
+                    default -> WriteAccess.Mode.SEALED;
+                };
+        return new WriteAccess(mode, topic.status().getOwner(), image.featureLevel() >= FeatureLevel.TOPIC_STATES);
     }
 
     /** Whether the controller may, without an operator, elect a replica that the leader does not wait for (R15). */

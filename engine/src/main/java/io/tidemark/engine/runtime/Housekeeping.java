@@ -8,6 +8,7 @@ import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.v1.TopicState;
 import java.io.IOException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -20,6 +21,7 @@ import org.slf4j.LoggerFactory;
 /** What a broker does now and then: retention, and writing high watermarks down. One thread of its own. */
 final class Housekeeping {
     private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
+    private static final RetentionPolicy KEEP_ALL = new RetentionPolicy(-1, -1);
     private static final long HINTS_MS = 5_000;
     private static final long REPORTS_MS = 1_000;
     private static final long REMOVED_MS = 10_000;
@@ -77,8 +79,8 @@ final class Housekeeping {
         for (PartitionKey key : directory.assigned()) {
             TopicImage topic = current.topics().get(key.topicId());
             if (topic != null) {
-                RetentionPolicy policy = settings.retention(topic);
-                CompactionPolicy compaction = settings.compaction(topic);
+                RetentionPolicy policy = mayExpire(topic, key) ? settings.retention(topic) : KEEP_ALL;
+                CompactionPolicy compaction = isHeld(topic) ? null : settings.compaction(topic);
                 LogConfig layout = settings.logConfig(topic);
                 directory.shardFor(key).deliver(key, (host, nowMs) -> {
                     host.retain(policy, wallMs, nowMs);
@@ -89,6 +91,16 @@ final class Housekeeping {
                 });
             }
         }
+    }
+
+    private static boolean isHeld(TopicImage topic) {
+        return topic.status().getCleanupHeld() || topic.state() == TopicState.TOPIC_STATE_RESTORING;
+    }
+
+    /** A mirror's log start follows its source, so it keeps what may be the only copy while the source is down. */
+    private static boolean mayExpire(TopicImage topic, PartitionKey key) {
+        TopicState state = topic.state(key.partition());
+        return !isHeld(topic) && state != TopicState.TOPIC_STATE_MIRROR && state != TopicState.TOPIC_STATE_PROMOTING;
     }
 
     /** The lowest log end among the followers that have fetched from this leader; no bound if there is none. */

@@ -11,6 +11,7 @@ import io.tidemark.v1.MirrorServiceGrpc;
 import io.tidemark.v1.ProduceServiceGrpc;
 import io.tidemark.v1.ReplicaServiceGrpc;
 import io.tidemark.v1.TopicStateServiceGrpc;
+import io.tidemark.v1.TransferServiceGrpc;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ final class RpcPermissions {
         declare(produce, Permission.TOPIC_DELETE, "DeleteRecords");
         declare(FetchServiceGrpc.SERVICE_NAME, Permission.TOPIC_READ, "Fetch");
         declare(FetchServiceGrpc.SERVICE_NAME, Permission.TOPIC_DESCRIBE, "ListOffsets");
+        declare(TransferServiceGrpc.SERVICE_NAME, Permission.TOPIC_IMPORT, "Import");
         declare(ReplicaServiceGrpc.SERVICE_NAME, Permission.CLUSTER_ACTION, "ReplicaFetch");
 
         String controller = ControllerServiceGrpc.SERVICE_NAME;

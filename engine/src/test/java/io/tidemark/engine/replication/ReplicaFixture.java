@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** One replica (broker 1 of 1, 2, 3), inputs in short words, and the effects of the last input. */
 final class ReplicaFixture {
     static final int SELF = 1;
+    static final String OWNER = "restore";
     static final long LAG_MAX_MS = 1_000;
     static final long LEASE_MS = 1_500;
     static final long FETCH_RETRY_MS = 50;
@@ -89,6 +90,10 @@ final class ReplicaFixture {
     List<Effect> produce(long token, ByteBuffer batch, int acks, long deadlineMs) {
         ProduceInput input = new ProduceInput(token, batch, acks, OptionalInt.empty(), deadlineMs);
         return take(() -> replica.onProduce(input, nowMs, effects::add));
+    }
+
+    List<Effect> importing(ImportInput input) {
+        return take(() -> replica.onImport(input, nowMs, effects::add));
     }
 
     List<Effect> appended(long endOffset) {
@@ -263,6 +268,7 @@ final class ReplicaFixture {
         private boolean recovering;
         private int lastUncleanLeaderEpoch = -1;
         private boolean predecessorServes;
+        private WriteAccess access = WriteAccess.LEGACY;
         private @Nullable List<ReplicaLife> eligible;
         private @Nullable List<ReplicaLife> registered;
 
@@ -289,6 +295,11 @@ final class ReplicaFixture {
 
         AssignmentBuilder minIsr(int minimum) {
             minIsr = minimum;
+            return this;
+        }
+
+        AssignmentBuilder mode(WriteAccess.Mode mode) {
+            access = new WriteAccess(mode, OWNER, true);
             return this;
         }
 
@@ -333,7 +344,9 @@ final class ReplicaFixture {
                     lastUncleanLeaderEpoch,
                     predecessorServes,
                     eligible == null ? known : eligible,
-                    known);
+                    known,
+                    true,
+                    access);
         }
     }
 
@@ -356,6 +369,7 @@ final class ReplicaFixture {
         private boolean hasReaders;
         private long deadlineMs;
         private long token;
+        private long arrivalFloorMs;
 
         FollowerFetch(int broker, long fetchOffset) {
             this.broker = broker;
@@ -408,6 +422,11 @@ final class ReplicaFixture {
             return this;
         }
 
+        FollowerFetch floor(long timeMs) {
+            arrivalFloorMs = timeMs;
+            return this;
+        }
+
         FollowerFetch waiting() {
             deadlineMs = FAR;
             return this;
@@ -431,7 +450,8 @@ final class ReplicaFixture {
                     wantsProducers,
                     hasReaders,
                     1_000,
-                    deadlineMs);
+                    deadlineMs,
+                    arrivalFloorMs);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.engine.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.engine.replication.WriteAccess;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
@@ -38,7 +39,12 @@ class AssignmentsTest {
                 0,
                 FeatureLevel.LATEST);
 
-        assertThat(Assignments.of(fenced, TestCluster.TOPIC_ID, TestCluster.partition(1, 5, 5, List.of(1, 3)), LED_BY_2)
+        assertThat(Assignments.of(
+                                fenced,
+                                TestCluster.TOPIC_ID,
+                                TestCluster.partition(1, 5, 5, List.of(1, 3)),
+                                LED_BY_2,
+                                WriteAccess.LEGACY)
                         .predecessorServes())
                 .isFalse();
     }
@@ -57,19 +63,34 @@ class AssignmentsTest {
     void aPartitionThatIsSeenForTheFirstTimeHasAPastUnlessItIsNew() {
         ClusterImage image = TestCluster.image(9);
 
-        assertThat(Assignments.of(image, TestCluster.TOPIC_ID, TestCluster.partition(1, 0, 0, List.of(1, 2)), null)
+        assertThat(Assignments.of(
+                                image,
+                                TestCluster.TOPIC_ID,
+                                TestCluster.partition(1, 0, 0, List.of(1, 2)),
+                                null,
+                                WriteAccess.LEGACY)
                         .predecessorServes())
                 .isFalse();
-        assertThat(Assignments.of(image, TestCluster.TOPIC_ID, TestCluster.partition(1, 3, 3, List.of(1, 2)), null)
+        assertThat(Assignments.of(
+                                image,
+                                TestCluster.TOPIC_ID,
+                                TestCluster.partition(1, 3, 3, List.of(1, 2)),
+                                null,
+                                WriteAccess.LEGACY)
                         .predecessorServes())
                 .isTrue();
-        assertThat(Assignments.of(image, TestCluster.TOPIC_ID, TestCluster.partition(1, 3, 3, List.of(1, 2, 3)), null)
+        assertThat(Assignments.of(
+                                image,
+                                TestCluster.TOPIC_ID,
+                                TestCluster.partition(1, 3, 3, List.of(1, 2, 3)),
+                                null,
+                                WriteAccess.LEGACY)
                         .predecessorServes())
                 .isFalse();
     }
 
     private static boolean mayServe(PartitionImage before, PartitionImage after) {
-        return Assignments.of(TestCluster.image(9), TestCluster.TOPIC_ID, after, before)
+        return Assignments.of(TestCluster.image(9), TestCluster.TOPIC_ID, after, before, WriteAccess.LEGACY)
                 .predecessorServes();
     }
 }

@@ -43,7 +43,7 @@ public final class ChronicleLogStore implements LogStore {
     private final DeletedLogs deleted;
     private @Nullable Scrubber scrubber;
     private final ConcurrentHashMap<LogIdentity, Opening> open = new ConcurrentHashMap<>();
-    /** Where the logs lie that were open once: looking through thousands of directories for each deleted one takes long. */
+    /** The directory of each known log, which saves searching thousands of directories for a renamed or deleted one. */
     private final ConcurrentHashMap<LogIdentity, Path> places = new ConcurrentHashMap<>();
 
     /** Holds the place of a log while it is being opened. */
@@ -102,6 +102,7 @@ public final class ChronicleLogStore implements LogStore {
             throws IOException {
         ChronicleLogStore store = new ChronicleLogStore(topicsDir, space, clockMs, folds, new AwakeLogs(awakeLogs));
         store.parts.reserve().restore();
+        store.findLogs();
         store.purgeDeleted();
         return store;
     }
@@ -123,7 +124,8 @@ public final class ChronicleLogStore implements LogStore {
     @Override
     public OpenedLog open(String topic, UUID topicId, int partition, LogConfig config) throws IOException {
         LogIdentity identity = new LogIdentity(topicId, partition);
-        Path path = directory.resolve(LogDirectory.name(topic, identity));
+        // The log of a renamed topic stays in the directory that it was created in.
+        Path path = places.getOrDefault(identity, directory.resolve(LogDirectory.name(topic, identity)));
         Opening opening = new Opening();
         if (open.putIfAbsent(identity, opening) != null) {
             throw new IOException("the log of " + topic + "-" + partition + " is open already");
@@ -240,6 +242,15 @@ public final class ChronicleLogStore implements LogStore {
             stream.forEach(found::add);
         }
         return found;
+    }
+
+    private void findLogs() throws IOException {
+        for (Path path : directories()) {
+            StoredLog stored = LogDirectory.parse(path.getFileName().toString());
+            if (stored != null) {
+                places.put(new LogIdentity(stored.topicId(), stored.partition()), path);
+            }
+        }
     }
 
     private void purgeDeleted() throws IOException {
