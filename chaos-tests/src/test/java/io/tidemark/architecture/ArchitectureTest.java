@@ -35,6 +35,7 @@ class ArchitectureTest {
             "io.tidemark.record..",
             "io.tidemark.engine.replication..",
             "io.tidemark.engine.group..",
+            "io.tidemark.mirror.copy..",
             "io.tidemark.metadata.image..",
             "io.tidemark.metadata.command..",
             "io.tidemark.metadata.recovery..",

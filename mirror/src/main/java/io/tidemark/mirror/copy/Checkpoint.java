@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.copy;
+
+import io.tidemark.engine.request.WireIds;
+import io.tidemark.v1.MirrorGap;
+import io.tidemark.v1.MirrorPartitionRecord;
+import io.tidemark.v1.MirrorPartitionRecordOrBuilder;
+import io.tidemark.v1.SourceEpoch;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A partition's metadata row: what its next leader cannot read from the log. Changes that safety depends on get a sequence
+ * number, and the batches that caused them are imported only once the metadata image has that number.
+ */
+final class Checkpoint {
+    static final int NO_EPOCH = -1;
+
+    private static final int ENTRIES_MAX = 32;
+    private static final long RETRY_MS = 500;
+    private static final long PERIOD_MS = 30_000;
+    private static final long STALLED_MS = 2_000;
+
+    private final MirrorPartitionRecord.Builder row;
+    private long storedSequence;
+    private long sentSequence;
+    private long sentAtMs;
+
+    Checkpoint(CopyTask task, @Nullable MirrorPartitionRecord stored, long nowMs) {
+        row = stored == null ? MirrorPartitionRecord.newBuilder() : stored.toBuilder();
+        row.setTopicId(WireIds.toWire(task.key().topicId()))
+                .setPartition(task.key().partition())
+                .setLeaderEpoch(task.leaderEpoch());
+        storedSequence = row.getSequence();
+        sentSequence = storedSequence;
+        sentAtMs = nowMs;
+    }
+
+    MirrorPartitionRecordOrBuilder row() {
+        return row;
+    }
+
+    /** The source's leader epoch of an offset. */
+    int epochAt(long offset) {
+        for (int i = row.getSourceEpochsCount() - 1; i >= 0; i--) {
+            if (row.getSourceEpochs(i).getStartOffset() <= offset) {
+                return row.getSourceEpochs(i).getEpoch();
+            }
+        }
+        return NO_EPOCH;
+    }
+
+    /**
+     * Records the epoch of offsets that are about to be imported.
+     *
+     * @return false if that would push out the epoch of the committed end
+     */
+    boolean putEpoch(int epoch, long startOffset, long endOffset, long committedOffset) {
+        if (epochAt(startOffset) == epoch && epochAt(endOffset - 1) == epoch) {
+            return true;
+        }
+        List<SourceEpoch> epochs = new ArrayList<>(row.getSourceEpochsList());
+        epochs.removeIf(entry -> entry.getStartOffset() >= startOffset);
+        if (epochs.size() >= ENTRIES_MAX) {
+            if (epochs.get(1).getStartOffset() >= committedOffset) {
+                return false;
+            }
+            epochs.remove(0);
+        }
+        epochs.add(SourceEpoch.newBuilder()
+                .setEpoch(epoch)
+                .setStartOffset(startOffset)
+                .build());
+        change().clearSourceEpochs().addAllSourceEpochs(epochs);
+        return true;
+    }
+
+    /** Merges with the gaps that it touches, so that a retry counts nothing twice. */
+    void putGap(long startOffset, long endOffset) {
+        MirrorGap.Builder gap =
+                MirrorGap.newBuilder().setStartOffset(startOffset).setEndOffset(endOffset);
+        for (int i = row.getGapsCount() - 1; i >= 0 && row.getGaps(i).getEndOffset() >= startOffset; i--) {
+            gap.setStartOffset(Math.min(gap.getStartOffset(), row.getGaps(i).getStartOffset()));
+            row.removeGaps(i);
+        }
+        if (row.getGapsCount() >= ENTRIES_MAX) {
+            row.removeGaps(0);
+        }
+        change().addGaps(gap);
+    }
+
+    long skippedOffsets() {
+        return row.getGapsList().stream()
+                .mapToLong(gap -> gap.getEndOffset() - gap.getStartOffset())
+                .sum();
+    }
+
+    /** The copy has no records, and begins now. */
+    void begin(long wallMs, long compactedEndOffset) {
+        change().setStartedMs(wallMs).setCleanedEndOffset(compactedEndOffset);
+    }
+
+    /** Another source replica may be less compacted than the one that the copy began with. */
+    void lowerCompactedEnd(long offset) {
+        if (offset < row.getCleanedEndOffset()) {
+            change().setCleanedEndOffset(offset);
+        }
+    }
+
+    void stop(String reason) {
+        change().setStopReason(reason);
+    }
+
+    /**
+     * Saves progress periodically, and as soon as it stalls: a leader that cannot reach the source reports from the row.
+     *
+     * @param silentMs time since the source last responded
+     */
+    void offerProgress(long completeUntilMs, long endOffset, long sourceEndOffset, long silentMs, long nowMs) {
+        boolean first = row.getCompleteUntilMs() == 0 && completeUntilMs > 0;
+        boolean stalled = silentMs >= STALLED_MS && nowMs - sentAtMs >= STALLED_MS;
+        // Fixed periods let all partitions share one command.
+        boolean periodic = Math.floorDiv(nowMs, PERIOD_MS) != Math.floorDiv(sentAtMs, PERIOD_MS);
+        boolean differs = completeUntilMs != row.getCompleteUntilMs() || endOffset != row.getEndOffset();
+        if (differs && (first || stalled || periodic) && sourceEndOffset >= 0 && !isPending()) {
+            change().setCompleteUntilMs(completeUntilMs).setEndOffset(endOffset).setSourceEndOffset(sourceEndOffset);
+        }
+    }
+
+    boolean isPending() {
+        return !isStored(row.getSequence());
+    }
+
+    boolean isStored(long sequence) {
+        return storedSequence >= sequence;
+    }
+
+    void onStored(@Nullable MirrorPartitionRecord stored) {
+        if (stored != null && stored.getLeaderEpoch() == row.getLeaderEpoch()) {
+            storedSequence = Math.max(storedSequence, stored.getSequence());
+        }
+    }
+
+    /** The row to submit now, if any. */
+    @Nullable
+    MirrorPartitionRecord poll(long nowMs) {
+        if (!isPending() || (sentSequence == row.getSequence() && nowMs - sentAtMs < RETRY_MS)) {
+            return null;
+        }
+        sentSequence = row.getSequence();
+        sentAtMs = nowMs;
+        return row.build();
+    }
+
+    private MirrorPartitionRecord.Builder change() {
+        return row.setSequence(row.getSequence() + 1);
+    }
+}

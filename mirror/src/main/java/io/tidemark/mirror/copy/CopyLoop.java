@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.copy;
+
+import io.tidemark.engine.runtime.Clock;
+import io.tidemark.v1.ImportRequest;
+import io.tidemark.v1.MirrorPartitionRecord;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** All copying of one broker. One thread calls it; results return to that thread through {@link CopyPorts#post}. */
+public final class CopyLoop {
+    /** How often {@link #step} must run when nothing is posted. */
+    public static final long TICK_MS = 20;
+
+    private static final int ROWS_MAX = 250;
+
+    private final CopyPorts ports;
+    private final CopyLimits limits;
+    private final Clock clock;
+    private final Buffers buffers;
+
+    /** In order of priority. */
+    private final Map<String, LinkCopier> links = new LinkedHashMap<>();
+
+    private long importingBytes;
+    private boolean storing;
+
+    /** A loop without work. */
+    public CopyLoop(CopyPorts ports, CopyLimits limits, Clock clock) {
+        this.ports = ports;
+        this.limits = limits;
+        this.clock = clock;
+        this.buffers = new Buffers(limits.bufferBytes());
+    }
+
+    /** Replaces the work. An empty list releases all sources. */
+    public void assign(List<LinkPlan> plans) {
+        Map<String, LinkCopier> removed = new LinkedHashMap<>(links);
+        for (LinkPlan plan : plans) {
+            removed.remove(plan.name());
+            links.computeIfAbsent(plan.name(), name -> new LinkCopier(plan, ports, limits, clock, buffers))
+                    .update(plan);
+        }
+        removed.values().forEach(LinkCopier::close);
+        links.keySet().removeAll(removed.keySet());
+    }
+
+    /** Starts every fetch, checkpoint and import that is due. */
+    public void step() {
+        long nowMs = clock.monotonicMs();
+        fetch(nowMs);
+        List<MirrorPartitionRecord> rows = new ArrayList<>();
+        for (LinkCopier link : links.values()) {
+            for (PartitionCopier copier : link.copiers()) {
+                if (copier.checkpoint().isPending()) {
+                    copier.checkpoint().onStored(ports.stored(copier.task().key()));
+                }
+                MirrorPartitionRecord row = storing || rows.size() == ROWS_MAX ? null : copier.pollCheckpoint(nowMs);
+                if (row != null) {
+                    rows.add(row);
+                }
+                importNext(copier, nowMs);
+            }
+        }
+        if (!rows.isEmpty()) {
+            storing = true;
+            ports.store(rows, () -> ports.post(() -> storing = false));
+        }
+    }
+
+    /** Links take turns. A fetch that lacks memory is not overtaken, or a large batch would wait forever. */
+    private void fetch(long nowMs) {
+        Deque<LinkCopier> turns = new ArrayDeque<>(links.values());
+        turns.forEach(link -> link.route(nowMs));
+        while (!turns.isEmpty()) {
+            LinkCopier link = turns.removeFirst();
+            LinkCopier.Attempt attempt = link.fetch(limits.bufferBytes() / links.size(), nowMs);
+            if (attempt == LinkCopier.Attempt.NO_MEMORY) {
+                return;
+            } else if (attempt == LinkCopier.Attempt.SENT) {
+                links.remove(link.name());
+                links.put(link.name(), link);
+                turns.addLast(link);
+            }
+        }
+    }
+
+    private void importNext(PartitionCopier copier, long nowMs) {
+        ImportRequest request = importingBytes < limits.importingBytes() ? copier.pollImport(nowMs) : null;
+        if (request != null) {
+            importingBytes += request.getBatches().size();
+            ports.importBatches(
+                    request,
+                    response -> ports.post(() -> {
+                        importingBytes -= request.getBatches().size();
+                        copier.onImported(request, response);
+                    }));
+        }
+    }
+
+    /** The status of every partition, in order of key. */
+    public List<CopyStatus> statuses() {
+        return links.values().stream()
+                .flatMap(link -> link.statuses().stream())
+                .sorted(Comparator.comparing(CopyStatus::partition))
+                .toList();
+    }
+
+    /** The bytes of batches that each link has fetched. */
+    public Map<String, Long> fetchedBytes() {
+        Map<String, Long> bytes = new TreeMap<>();
+        links.forEach((name, link) -> bytes.put(name, link.fetchedBytes()));
+        return bytes;
+    }
+
+    /** The memory of fetches in flight and of batches that are not committed yet. */
+    public long bufferedBytes() {
+        return buffers.usedBytes();
+    }
+}

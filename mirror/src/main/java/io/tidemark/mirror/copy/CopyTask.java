@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.copy;
+
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.mirror.source.SourcePartition;
+
+/**
+ * One partition to copy during one local leader epoch.
+ *
+ * @param topic the local topic's name
+ * @param owner the local topic's owner
+ * @param tombstoneRetentionMs {@code delete.retention.ms} of a compacted topic; otherwise {@link Long#MAX_VALUE}
+ */
+public record CopyTask(
+        PartitionKey key,
+        String topic,
+        int leaderEpoch,
+        String owner,
+        SourcePartition source,
+        long tombstoneRetentionMs) {}

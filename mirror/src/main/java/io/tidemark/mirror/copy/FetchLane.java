@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.copy;
+
+import io.tidemark.mirror.source.SourceFetch;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+
+/**
+ * The fetches of one link from one source broker. Partitions that are caught up share a long poll. Those that are behind
+ * are spread over several fetches, whose size grows while responses are quick, so that a long round trip stays filled.
+ */
+final class FetchLane {
+    static final int BULK_FETCHES = 4;
+
+    private static final int PARTITIONS_MAX = 500;
+
+    /** Under a steady load, this pause between polls lets each one carry several batches. */
+    private static final long LINGER_MS = 10;
+
+    private static final long QUICK_MS = 1_000;
+    private static final long SLOW_MS = 3_000;
+
+    private final CopyLimits limits;
+    private final List<PartitionCopier> ready = new ArrayList<>();
+    private int partitions;
+    private int polls;
+    private int bulkFetches;
+    private long nextPollMs = Long.MIN_VALUE;
+    private int windowBytes;
+
+    FetchLane(CopyLimits limits) {
+        this.limits = limits;
+        this.windowBytes = limits.chunkBytes();
+    }
+
+    int windowBytes() {
+        return windowBytes;
+    }
+
+    boolean isUnused() {
+        return partitions == 0 && polls == 0 && bulkFetches == 0;
+    }
+
+    void clearPartitions() {
+        partitions = 0;
+        ready.clear();
+    }
+
+    void add(PartitionCopier copier, boolean wantsFetch) {
+        partitions++;
+        if (wantsFetch) {
+            ready.add(copier);
+        }
+    }
+
+    /** The partitions of the next fetch, either all behind or all caught up; empty if none is due. */
+    List<PartitionCopier> next(long nowMs) {
+        boolean mayPoll = polls * PARTITIONS_MAX < partitions && nowMs >= nextPollMs;
+        for (PartitionCopier first : ready) {
+            if (first.isBehind() ? bulkFetches < BULK_FETCHES : mayPoll) {
+                return first.isAlone() ? List.of(first) : alike(first.isBehind());
+            }
+        }
+        return List.of();
+    }
+
+    private List<PartitionCopier> alike(boolean behind) {
+        int count = behind ? (partitions + BULK_FETCHES - 1) / BULK_FETCHES : partitions;
+        return ready.stream()
+                .filter(copier -> copier.isBehind() == behind && !copier.isAlone())
+                .limit(Math.min(count, PARTITIONS_MAX))
+                .toList();
+    }
+
+    void onSent(SourceFetch fetch, List<PartitionCopier> copiers, long nowMs) {
+        ready.removeAll(new HashSet<>(copiers));
+        if (fetch.maxWaitMs() > 0) {
+            polls++;
+            nextPollMs = nowMs + LINGER_MS;
+        } else {
+            bulkFetches++;
+        }
+    }
+
+    void onResponse(SourceFetch fetch, long bytes, long elapsedMs) {
+        if (fetch.maxWaitMs() > 0) {
+            polls--;
+        } else {
+            bulkFetches--;
+        }
+        if (elapsedMs > SLOW_MS) {
+            windowBytes = Math.max(limits.chunkBytes() / 16, windowBytes / 2);
+        } else if (elapsedMs < QUICK_MS && bytes > windowBytes / 8) {
+            windowBytes = Math.min(limits.batchMaxBytes(), 2 * windowBytes);
+        }
+    }
+}

@@ -1,0 +1,380 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.copy;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.tidemark.engine.runtime.Clock;
+import io.tidemark.mirror.source.SourceFetch;
+import io.tidemark.mirror.source.SourceRead;
+import io.tidemark.record.Batches;
+import io.tidemark.record.CompactedBatches;
+import io.tidemark.record.CorruptBatchException;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.v1.ImportRequest;
+import io.tidemark.v1.ImportResponse;
+import io.tidemark.v1.MirrorPartitionRecord;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The state machine that copies one partition during one local leader epoch. It never truncates the local log. */
+final class PartitionCopier {
+    private static final long SILENT_MS = 5_000;
+    private static final int CHUNK_BATCHES_MAX = 2_048;
+    private static final String TRUNCATED = "the source was truncated";
+    private static final String REMEDY = ". The mirror keeps its records; resync it to copy the topic again";
+
+    private final CopyLimits limits;
+    private final Clock clock;
+    private final Checkpoint checkpoint;
+    private final ImportQueue queue;
+    private final RecoveryPoint recoveryPoint;
+    private final Retry source = new Retry(CopyState.STARTING);
+    private final Retry target = new Retry(CopyState.COPYING);
+    private CopyTask task;
+    private @Nullable Flight flight;
+    private long sourceStartOffset;
+    private long sourceEndOffset;
+    private long respondedMs;
+    private boolean behind = true;
+
+    /** The checkpoint that further imports wait for. Saved progress is not among its changes. */
+    private long requiredSequence;
+
+    /** After an oversized response, the partition is fetched by itself to find out whether it was the cause. */
+    private boolean alone;
+
+    private int largestBatchBytes;
+
+    /** Batches below this offset are imported one by one, so that all before a rejected one are copied. */
+    private long suspectEndOffset;
+
+    PartitionCopier(CopyTask task, @Nullable MirrorPartitionRecord stored, CopyLimits limits, Clock clock) {
+        this.task = task;
+        this.limits = limits;
+        this.clock = clock;
+        this.respondedMs = clock.monotonicMs();
+        this.checkpoint = new Checkpoint(task, stored, respondedMs);
+        this.queue = new ImportQueue(task);
+        this.recoveryPoint = new RecoveryPoint(checkpoint.row().getCompleteUntilMs());
+        this.sourceEndOffset =
+                checkpoint.row().hasSourceEndOffset() ? checkpoint.row().getSourceEndOffset() : -1;
+    }
+
+    CopyTask task() {
+        return task;
+    }
+
+    /** Takes new settings within the same leader epoch. */
+    void update(CopyTask changed) {
+        task = changed;
+    }
+
+    Checkpoint checkpoint() {
+        return checkpoint;
+    }
+
+    boolean isBehind() {
+        return behind;
+    }
+
+    boolean isAlone() {
+        return alone;
+    }
+
+    /** The memory that the next batch is expected to need at most. */
+    int batchBytes() {
+        return alone ? limits.batchMaxBytes() : Math.max(limits.chunkBytes(), largestBatchBytes);
+    }
+
+    /** Whether to fetch now. A fetch from a former leader, which may be frozen, is not waited for. */
+    boolean wantsFetch(int leader, long nowMs) {
+        return (flight == null || flight.leader() != leader) && queue.hasRoom() && source.isDue(nowMs) && !isStopped();
+    }
+
+    SourceFetch.Position startFetch(Flight started) {
+        flight = started;
+        return new SourceFetch.Position(task.source(), queue.endOffset(), checkpoint.epochAt(queue.endOffset() - 1));
+    }
+
+    void abandonFetch() {
+        flight = null;
+    }
+
+    /**
+     * Handles this partition's part of a response.
+     *
+     * @param responseBytes the batches of all its partitions
+     */
+    void onRead(Flight answered, SourceRead read, long responseBytes) {
+        if (!answered.equals(flight)) {
+            return;
+        }
+        flight = null;
+        behind = true;
+        if (read instanceof SourceRead.Failed failed) {
+            onFailed(failed);
+        } else if (read instanceof SourceRead.Diverged diverged) {
+            checkpoint.stop(TRUNCATED + ": " + task.source() + " lost its records from offset " + diverged.endOffset()
+                    + " or earlier, and they were copied up to " + queue.endOffset() + REMEDY);
+        } else if (read instanceof SourceRead.BelowStart below) {
+            skipTo(below.logStartOffset(), answered);
+        } else if (read instanceof SourceRead.Records records) {
+            onRecords(records, answered);
+            // An open Kafka transaction withholds records below the high watermark, and needs a long poll too.
+            behind = responseBytes > 0 && queue.endOffset() < records.highWatermark();
+        }
+    }
+
+    private void onFailed(SourceRead.Failed failed) {
+        long nowMs = clock.monotonicMs();
+        switch (failed.cause()) {
+            case RESOLVING -> source.fail(source.state(), source.message(), nowMs);
+            case UNAVAILABLE -> source.fail(CopyState.SOURCE_UNAVAILABLE, failed.message(), nowMs);
+            case DELETED -> source.fail(CopyState.SOURCE_DELETED, failed.message(), nowMs);
+            case RECREATED -> source.fail(CopyState.SOURCE_RECREATED, failed.message(), nowMs);
+            case UNREADABLE -> reject(source, queue.endOffset(), failed.message());
+            case TOO_LARGE -> {
+                if (alone) {
+                    rejectTooLarge(queue.endOffset());
+                }
+                alone = true;
+            }
+        }
+    }
+
+    private void rejectTooLarge(long offset) {
+        reject(
+                source,
+                offset,
+                "it exceeds this broker's limit of " + limits.batchMaxBytes()
+                        + " bytes (a sixteenth of its heap, at most 16 MiB)");
+    }
+
+    private void reject(Retry side, long offset, String reason) {
+        side.fail(
+                CopyState.BATCH_REJECTED,
+                "cannot copy the batch at offset " + offset + " of " + task.source() + ": " + reason
+                        + ". Remove the cause, or delete the source's records up to and including that batch",
+                clock.monotonicMs());
+    }
+
+    private void skipTo(long startOffset, Flight answered) {
+        long from = queue.endOffset();
+        if (startOffset <= from
+                || !checkpoint.putEpoch(Checkpoint.NO_EPOCH, from, startOffset, queue.committedOffset())) {
+            return;
+        }
+        // Records that were gone before the copy began are no loss.
+        if (checkpoint.row().getStartedMs() > 0 || !queue.isEmptyFrom(sourceStartOffset)) {
+            checkpoint.putGap(from, startOffset);
+        }
+        sourceStartOffset = startOffset;
+        requiredSequence = checkpoint.row().getSequence();
+        queue.add(ImportRequest.newBuilder().setEndOffset(startOffset), requiredSequence, answered.buffer());
+    }
+
+    private void onRecords(SourceRead.Records records, Flight answered) {
+        List<ByteBuffer> batches;
+        try {
+            batches = Batches.split(records.batches());
+        } catch (CorruptBatchException corrupt) {
+            reject(source, queue.endOffset(), String.valueOf(corrupt.getMessage()));
+            return;
+        }
+        source.succeed();
+        alone = false;
+        respondedMs = clock.monotonicMs();
+        sourceStartOffset = Math.max(sourceStartOffset, records.logStartOffset());
+        sourceEndOffset = Math.max(sourceEndOffset, records.highWatermark());
+        SourceRead.History history = records.history();
+        long sequence = checkpoint.row().getSequence();
+        int accepted = accept(batches, history, answered.sentWallMs());
+        if (checkpoint.row().getSequence() != sequence) {
+            requiredSequence = checkpoint.row().getSequence();
+        }
+        enqueue(records, batches.subList(0, accepted), answered.buffer());
+        if (history == null) {
+            recoveryPoint.mark(sourceEndOffset, answered.sentWallMs());
+        } else if (history.completeUntilMs() > 0 && accepted == batches.size()) {
+            // The cap keeps a source whose clock is ahead from hiding an outage.
+            recoveryPoint.mark(queue.endOffset(), Math.min(history.completeUntilMs(), clock.wallMs()));
+        }
+        recoveryPoint.onCommitted(queue.committedOffset(), clock.wallMs());
+    }
+
+    /** Updates the checkpoint for the leading batches that may be imported, and returns their number. */
+    private int accept(List<ByteBuffer> batches, SourceRead.@Nullable History history, long sentWallMs) {
+        boolean empty = queue.isEmptyFrom(sourceStartOffset);
+        long compactedEndOffset = history == null ? 0 : history.compactedEndOffset();
+        if (empty && (!batches.isEmpty() || checkpoint.row().getStartedMs() == 0)) {
+            checkpoint.begin(sentWallMs, compactedEndOffset);
+        } else if (!batches.isEmpty()) {
+            checkpoint.lowerCompactedEnd(compactedEndOffset);
+        }
+        long offset = queue.endOffset();
+        for (int i = 0; i < batches.size(); i++) {
+            ByteBuffer batch = batches.get(i);
+            long endOffset = RecordBatch.endOffset(batch);
+            if (batch.remaining() > limits.batchMaxBytes()) {
+                rejectTooLarge(offset);
+                return i;
+            } else if (endOffset <= offset) {
+                reject(source, offset, "the source returned a batch that ends at " + endOffset);
+                return i;
+            } else if (!empty && mayLackTombstones(batch, offset, history != null)) {
+                checkpoint.stop("tombstones of " + task.source() + " after offset " + offset
+                        + " may have expired before they were copied (delete.retention.ms), so deleted keys could survive here"
+                        + REMEDY);
+                return i;
+            } else if (!checkpoint.putEpoch(
+                    RecordBatch.leaderEpoch(batch), offset, endOffset, queue.committedOffset())) {
+                return i;
+            }
+            largestBatchBytes = Math.max(largestBatchBytes, batch.remaining());
+            offset = endOffset;
+        }
+        return batches.size();
+    }
+
+    /**
+     * Tidemark marks expired tombstones. Those below its compacted end at the start of the copy deleted nothing that was
+     * copied. Kafka leaves no mark, so any missing record counts once the copy is further behind than tombstones are kept.
+     */
+    private boolean mayLackTombstones(ByteBuffer batch, long offset, boolean marked) {
+        if (marked) {
+            return CompactedBatches.hasExpiredTombstones(batch)
+                    && RecordBatch.endOffset(batch) > checkpoint.row().getCleanedEndOffset();
+        }
+        boolean sparse = RecordBatch.baseOffset(batch) > offset
+                || (!CompactedBatches.isPlaceholder(batch)
+                        && RecordBatch.count(batch) <= RecordBatch.lastOffsetDelta(batch));
+        long safeSinceMs = Math.max(checkpoint.row().getStartedMs(), recoveryPoint.completeUntilMs());
+        return sparse && clock.wallMs() - safeSinceMs > task.tombstoneRetentionMs();
+    }
+
+    private void enqueue(SourceRead.Records records, List<ByteBuffer> batches, Buffers.Buffer buffer) {
+        ByteBuffer all = records.batches();
+        SourceRead.History history = records.history();
+        int at = all.arrayOffset() + all.position();
+        int next = 0;
+        while (next < batches.size()) {
+            int first = next;
+            int maxBytes = queue.endOffset() < suspectEndOffset ? 0 : limits.chunkBytes();
+            int bytes = batches.get(next++).remaining();
+            while (next < Math.min(batches.size(), first + CHUNK_BATCHES_MAX)
+                    && bytes + batches.get(next).remaining() <= maxBytes) {
+                bytes += batches.get(next++).remaining();
+            }
+            ImportRequest.Builder request = ImportRequest.newBuilder()
+                    .setBatches(UnsafeByteOperations.unsafeWrap(all.array(), at, bytes))
+                    .setEndOffset(RecordBatch.endOffset(batches.get(next - 1)));
+            if (history != null && history.arrivalTimesMs().size() >= next) {
+                request.addAllArrivalTimesMs(history.arrivalTimesMs().subList(first, next))
+                        .setApproximateEndOffset(history.approximateEndOffset());
+            }
+            queue.add(request, requiredSequence, buffer);
+            at += bytes;
+        }
+    }
+
+    /** The import to send now, if any. */
+    @Nullable
+    ImportRequest pollImport(long nowMs) {
+        return target.isDue(nowMs) ? queue.poll(checkpoint, sourceStartOffset, recoveryPoint.completeUntilMs()) : null;
+    }
+
+    void onImported(ImportRequest request, ImportResponse response) {
+        queue.onResponse(response);
+        switch (response.getError()) {
+            case ERROR_CODE_UNSPECIFIED -> onCommitted(request);
+            case ERROR_CODE_CORRUPT_BATCH,
+                    ERROR_CODE_BATCH_TOO_LARGE,
+                    ERROR_CODE_INVALID_RECORD,
+                    ERROR_CODE_INVALID_REQUEST,
+                    ERROR_CODE_UNSUPPORTED_COMPRESSION -> {
+                if (request.getExpectedEndOffset() < suspectEndOffset
+                        || request.getBatches().isEmpty()) {
+                    reject(target, request.getExpectedEndOffset(), response.getErrorMessage());
+                }
+                suspectEndOffset = request.getEndOffset();
+            }
+            default ->
+                target.fail(
+                        CopyState.TARGET_UNAVAILABLE,
+                        "cannot write to the mirror: " + response.getErrorMessage(),
+                        clock.monotonicMs());
+        }
+        if (!queue.isPositioned()) {
+            abandonFetch();
+            behind = true;
+        }
+    }
+
+    private void onCommitted(ImportRequest request) {
+        long committedOffset = queue.committedOffset();
+        if (!request.hasExpectedEndOffset()
+                && committedOffset < checkpoint.row().getEndOffset()) {
+            // An unclean election lost records that the saved recovery point covered.
+            recoveryPoint.reset();
+        }
+        // A query succeeds even if writes do not, for example on a full disk.
+        if (request.getEndOffset() > request.getExpectedEndOffset() || committedOffset >= sourceEndOffset) {
+            target.succeed();
+        }
+        recoveryPoint.onCommitted(committedOffset, clock.wallMs());
+    }
+
+    /** The row to submit now, if any. */
+    @Nullable
+    MirrorPartitionRecord pollCheckpoint(long nowMs) {
+        if (queue.committedOffset() >= 0) {
+            checkpoint.offerProgress(
+                    recoveryPoint.completeUntilMs(),
+                    queue.committedOffset(),
+                    sourceEndOffset,
+                    nowMs - respondedMs,
+                    nowMs);
+        }
+        return checkpoint.poll(nowMs);
+    }
+
+    private boolean isStopped() {
+        return !checkpoint.row().getStopReason().isEmpty();
+    }
+
+    CopyStatus status(String link, boolean paused) {
+        if (isStopped()) {
+            String reason = checkpoint.row().getStopReason();
+            return status(
+                    link,
+                    reason.startsWith(TRUNCATED) ? CopyState.SOURCE_TRUNCATED : CopyState.TOMBSTONES_EXPIRED,
+                    reason);
+        } else if (paused) {
+            return status(link, CopyState.PAUSED, "");
+        } else if (source.message().isEmpty() && flight != null && clock.monotonicMs() - flight.sentMs() > SILENT_MS) {
+            return status(link, CopyState.SOURCE_UNAVAILABLE, "source broker " + flight.leader() + " does not respond");
+        }
+        Retry side = source.message().isEmpty() && !target.message().isEmpty() ? target : source;
+        return status(link, side.state(), side.message());
+    }
+
+    private CopyStatus status(String link, CopyState state, String message) {
+        // The saved time counts only once the log is known to have the records that it covers.
+        boolean known = recoveryPoint.completeUntilMs() > 0 && queue.committedOffset() >= 0;
+        return new CopyStatus(
+                link,
+                task.key(),
+                state,
+                message,
+                queue.committedOffset(),
+                sourceEndOffset,
+                known ? recoveryPoint.completeUntilMs() : -1,
+                checkpoint.skippedOffsets());
+    }
+
+    /** Releases queued batches. Responses that are still in flight release their own. */
+    void close() {
+        abandonFetch();
+        queue.clear();
+    }
+}

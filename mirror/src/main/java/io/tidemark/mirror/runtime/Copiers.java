@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.runtime;
+
+import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.request.ImportRequests;
+import io.tidemark.engine.runtime.NamedThreads;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.mirror.copy.CopyLimits;
+import io.tidemark.mirror.copy.CopyLoop;
+import io.tidemark.mirror.copy.CopyPorts;
+import io.tidemark.mirror.copy.CopyStatus;
+import io.tidemark.mirror.copy.LinkPlan;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Copies the mirror partitions that a broker leads, on one thread. Thread-safe. */
+public final class Copiers implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Copiers.class);
+    private static final long METRICS_MS = 200;
+    private static final long IDLE_MS = 1_000;
+    private static final long CLOSE_MS = 5_000;
+
+    private final BrokerContext broker;
+    private final CopyMetrics metrics;
+
+    /** Holds at most one entry for each fetch, import, checkpoint and status request in flight, and one for images. */
+    private final BlockingQueue<Runnable> inbox = new LinkedBlockingQueue<>();
+
+    private final AtomicReference<ClusterImage> newImage = new AtomicReference<>();
+    private final ExecutorService closer = Executors.newCachedThreadPool(new NamedThreads("mirror-close"));
+    private final Thread thread;
+    private volatile boolean closed;
+    private CopyLoop loop;
+    private List<LinkPlan> plans = List.of();
+    private long metricsDueMs = Long.MIN_VALUE;
+
+    /** Starts the thread, which has no work until {@link #onImage}. */
+    public Copiers(BrokerContext broker) {
+        this.broker = broker;
+        this.metrics = new CopyMetrics(broker.metrics().registry(), broker.clock());
+        this.loop = newLoop();
+        this.thread = new NamedThreads("mirror-copy").newThread(this::run);
+        thread.start();
+    }
+
+    private CopyLoop newLoop() {
+        MemoryLimits memory = broker.dataPath().memory().limits();
+        CopyPorts ports = new BrokerPorts(
+                new ImportRequests(broker.dataPath()), broker.metadata(), GuardedSource::new, inbox::add, closer);
+        return new CopyLoop(ports, CopyLimits.of(memory.heapBytes(), memory.directBytes()), broker.clock());
+    }
+
+    /** Follows the links and leaderships of an image. Does not block. */
+    public void onImage(ClusterImage image) {
+        if (newImage.getAndSet(image) == null) {
+            inbox.add(() -> {});
+        }
+    }
+
+    /** The status of each mirror partition that this broker leads. Fails if the copier does not respond in five seconds. */
+    public CompletableFuture<List<CopyStatus>> statuses() {
+        return closed
+                ? CompletableFuture.completedFuture(List.of())
+                : CompletableFuture.supplyAsync(
+                                () -> {
+                                    applyImage();
+                                    return loop.statuses();
+                                },
+                                inbox::add)
+                        .orTimeout(CLOSE_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private void run() {
+        try {
+            while (!closed) {
+                try {
+                    iterate();
+                } catch (RuntimeException failure) {
+                    // The log and the checkpoints hold all that a new loop needs.
+                    LOG.error("The mirror copier failed; restarting it", failure);
+                    loop.assign(List.of());
+                    TimeUnit.MILLISECONDS.sleep(IDLE_MS);
+                    loop = newLoop();
+                    loop.assign(plans);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            loop.assign(List.of());
+            closer.shutdown();
+        }
+    }
+
+    private void iterate() throws InterruptedException {
+        Runnable task = inbox.poll(plans.isEmpty() ? IDLE_MS : CopyLoop.TICK_MS, TimeUnit.MILLISECONDS);
+        for (int more = inbox.size(); task != null; task = more-- > 0 ? inbox.poll() : null) {
+            task.run();
+        }
+        applyImage();
+        loop.step();
+        long nowMs = broker.clock().monotonicMs();
+        if (nowMs >= metricsDueMs) {
+            metricsDueMs = nowMs + METRICS_MS;
+            metrics.refresh(loop);
+        }
+    }
+
+    private void applyImage() {
+        ClusterImage image = newImage.getAndSet(null);
+        if (image != null) {
+            plans = LinkPlan.of(image, broker.identity().brokerId());
+            loop.assign(plans);
+            metrics.assign(plans);
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        inbox.add(() -> {});
+        try {
+            thread.join(CLOSE_MS);
+            closer.awaitTermination(CLOSE_MS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

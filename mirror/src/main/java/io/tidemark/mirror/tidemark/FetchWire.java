@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.tidemark;
+
+import io.tidemark.engine.request.WireIds;
+import io.tidemark.mirror.source.SourceFetch;
+import io.tidemark.mirror.source.SourceRead;
+import io.tidemark.mirror.source.SourceRoutes;
+import io.tidemark.v1.FetchPartition;
+import io.tidemark.v1.FetchRequest;
+import io.tidemark.v1.FetchResponse;
+import io.tidemark.v1.FetchedPartition;
+import io.tidemark.v1.TransferInfo;
+import io.tidemark.wire.FieldBytes;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Translates between the source port and the Fetch RPC. */
+public final class FetchWire {
+    private FetchWire() {}
+
+    /** The request for a fetch, given the leader of each position. */
+    public static FetchRequest request(SourceFetch fetch, List<SourceRoutes.Leader> leaders) {
+        FetchRequest.Builder request = FetchRequest.newBuilder()
+                .setTransfer(true)
+                .setMaxBytes(fetch.maxBytes())
+                .setMaxWaitMs(fetch.maxWaitMs());
+        for (int i = 0; i < leaders.size(); i++) {
+            SourceFetch.Position position = fetch.positions().get(i);
+            FetchPartition.Builder partition = request.addPartitionsBuilder()
+                    .setTopicId(WireIds.toWire(position.partition().topicId()))
+                    .setPartition(position.partition().partition())
+                    // A former leader must not judge a position that its successor served.
+                    .setCurrentLeaderEpoch(Math.max(leaders.get(i).leaderEpoch(), position.lastEpoch()))
+                    .setFetchOffset(position.offset())
+                    .setMaxBytes(fetch.partitionMaxBytes());
+            if (position.lastEpoch() >= 0) {
+                partition.setLastFetchedEpoch(position.lastEpoch());
+            }
+        }
+        return request.build();
+    }
+
+    /** The results of a fetch. They share the response's memory, and an import writes to it. */
+    public static List<SourceRead> reads(SourceFetch fetch, FetchResponse response) {
+        if (response.getPartitionsCount() != fetch.positions().size()) {
+            return fetch.failed(SourceRead.Cause.UNAVAILABLE, "the source's response does not match the request");
+        }
+        return IntStream.range(0, response.getPartitionsCount())
+                .mapToObj(i -> read(fetch.positions().get(i), response.getPartitions(i)))
+                .toList();
+    }
+
+    private static SourceRead read(SourceFetch.Position position, FetchedPartition read) {
+        if (read.hasDivergingEpoch()) {
+            return new SourceRead.Diverged(read.getDivergingEpoch().getEndOffset());
+        }
+        return switch (read.getError()) {
+            case ERROR_CODE_UNSPECIFIED -> records(read);
+            case ERROR_CODE_OFFSET_OUT_OF_RANGE ->
+                position.offset() < read.getLogStartOffset()
+                        ? new SourceRead.BelowStart(read.getLogStartOffset())
+                        : new SourceRead.Diverged(position.offset() - 1);
+            case ERROR_CODE_CORRUPT_BATCH -> new SourceRead.Failed(SourceRead.Cause.UNREADABLE, read.getErrorMessage());
+            default ->
+                new SourceRead.Failed(
+                        SourceRead.Cause.UNAVAILABLE,
+                        "cannot read source partition " + position.partition() + ": " + read.getErrorMessage());
+        };
+    }
+
+    private static SourceRead records(FetchedPartition read) {
+        if (!read.hasTransfer() && !read.getBatches().isEmpty()) {
+            return new SourceRead.Failed(
+                    SourceRead.Cause.UNAVAILABLE, "the source broker's version does not support mirroring; upgrade it");
+        }
+        TransferInfo info = read.getTransfer();
+        return new SourceRead.Records(
+                FieldBytes.inPlace(read.getBatches()),
+                read.getLogStartOffset(),
+                read.getHighWatermark(),
+                new SourceRead.History(
+                        info.getArrivalTimesMsList(),
+                        info.getApproximateEndOffset(),
+                        info.getCompleteUntilMs(),
+                        info.getCompactedEndOffset()));
+    }
+}

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.tidemark;
+
+import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.mirror.source.BatchSource;
+import io.tidemark.mirror.source.MirrorSource;
+import io.tidemark.mirror.source.SourceAddress;
+import io.tidemark.mirror.source.SourceProvider;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Opens Tidemark clusters. */
+public final class TidemarkProvider implements SourceProvider {
+    @Override
+    public String scheme() {
+        return SourceAddress.TIDEMARK;
+    }
+
+    @Override
+    public MirrorSource open(SourceAddress address) {
+        return new TidemarkSource(config(address));
+    }
+
+    @Override
+    public BatchSource openBatches(SourceAddress address, String clusterId) {
+        return new TidemarkBatches(config(address), clusterId);
+    }
+
+    private static ClientConfig config(SourceAddress address) {
+        Map<String, String> values = new TreeMap<>(Map.of("client.id", "mirror", "default.api.timeout.ms", "5000"));
+        values.putAll(address.settings());
+        values.put("bootstrap.servers", address.servers());
+        return new ClientConfig(values);
+    }
+}

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.tidemark;
+
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.GroupAdmin;
+import io.tidemark.client.consumer.Consumer;
+import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.metadata.NodeAddress;
+import io.tidemark.engine.request.WireIds;
+import io.tidemark.mirror.source.MirrorSource;
+import io.tidemark.mirror.source.SourceException;
+import io.tidemark.mirror.source.SourceOffset;
+import io.tidemark.mirror.source.SourceTopic;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.GroupListing;
+import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicOrigin;
+import io.tidemark.v1.TopicState;
+import io.tidemark.v1.TopicStatus;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** Reads a Tidemark cluster's metadata with the admin clients. */
+final class TidemarkSource implements MirrorSource {
+    private static final String INTERNAL_PREFIX = "__";
+
+    private final ClientConfig config;
+    private final Admin admin;
+    private final GroupAdmin groups;
+
+    TidemarkSource(ClientConfig config) {
+        this.config = config;
+        this.admin = Admin.create(config);
+        this.groups = GroupAdmin.create(config);
+    }
+
+    @Override
+    public String clusterId() {
+        return call(admin::describeCluster).getClusterId();
+    }
+
+    @Override
+    public List<String> brokers() {
+        return call(admin::describeCluster).getBrokersList().stream()
+                .map(broker -> NodeAddress.of(broker.getEndpoint()).toString())
+                .sorted()
+                .toList();
+    }
+
+    @Override
+    public List<SourceTopic> topics() {
+        return call(() -> admin.describeTopics(List.of())).stream()
+                .filter(topic -> !topic.getName().startsWith(INTERNAL_PREFIX))
+                .filter(topic -> topic.getStatus().getState() != TopicState.TOPIC_STATE_RESTORING)
+                .map(TidemarkSource::topic)
+                .sorted(Comparator.comparing(SourceTopic::name))
+                .toList();
+    }
+
+    private static SourceTopic topic(TopicDescription topic) {
+        TopicStatus status = topic.getStatus();
+        List<String> origins = status.getState() == TopicState.TOPIC_STATE_MIRROR
+                ? status.getOriginsList().stream()
+                        .map(TopicOrigin::getClusterId)
+                        .toList()
+                : List.of();
+        return new SourceTopic(
+                topic.getName(),
+                Objects.requireNonNull(WireIds.fromWire(topic.getTopicId())),
+                topic.getPartitionsCount(),
+                origins);
+    }
+
+    @Override
+    public Map<String, String> configs(String topic) {
+        Map<String, String> configs = new TreeMap<>();
+        call(() -> admin.describeConfigs(topic)).forEach(entry -> configs.put(entry.getName(), entry.getValue()));
+        return configs;
+    }
+
+    @Override
+    public List<Long> endOffsets(SourceTopic topic) {
+        List<TopicPartition> partitions = IntStream.range(0, topic.partitions())
+                .mapToObj(number -> new TopicPartition(topic.name(), number))
+                .toList();
+        try (Consumer consumer = Consumer.create(config)) {
+            Map<TopicPartition, Long> ends = call(() -> consumer.endOffsets(partitions));
+            return partitions.stream()
+                    .map(partition -> Objects.requireNonNull(ends.get(partition)))
+                    .toList();
+        }
+    }
+
+    @Override
+    public List<String> groups() {
+        return call(groups::listGroups).stream()
+                .map(GroupListing::getGroupId)
+                .distinct()
+                .toList();
+    }
+
+    @Override
+    public List<SourceOffset> groupOffsets(String groupId) {
+        try {
+            return groups.describeGroup(groupId).getOffsetsList().stream()
+                    .filter(offset -> !offset.getTopic().isEmpty() && offset.getOffset() >= 0)
+                    .map(offset -> new SourceOffset(
+                            offset.getTopic(), offset.getPartition(), offset.getOffset(), offset.getMetadata()))
+                    .toList();
+        } catch (TidemarkException failure) {
+            if (failure.code() == ErrorCode.ERROR_CODE_GROUP_NOT_FOUND) {
+                return List.of();
+            }
+            throw unavailable(failure);
+        }
+    }
+
+    private static <T> T call(Supplier<T> request) {
+        try {
+            return request.get();
+        } catch (TidemarkException failure) {
+            throw unavailable(failure);
+        }
+    }
+
+    private static SourceException unavailable(TidemarkException failure) {
+        return new SourceException("cannot read the source cluster: " + failure.getMessage(), failure);
+    }
+
+    @Override
+    public void close() {
+        admin.close();
+        groups.close();
+    }
+}

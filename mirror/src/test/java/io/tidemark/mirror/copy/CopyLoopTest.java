@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.mirror.source.SourceRead;
+import io.tidemark.record.RecordBatch;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CopyLoopTest {
+    private final CopyRig rig = new CopyRig(8);
+    private final ModelLog source = rig.sources.get(0);
+    private final ModelLog target = rig.targets.get(0);
+
+    private void copy(int batches) {
+        source.append(batches, 100);
+        rig.run(1_000);
+    }
+
+    @Test
+    void manyPartitionsWithABacklogFitTheMemoryLimit() {
+        CopyRig wide = new CopyRig(600);
+        wide.sources.forEach(log -> log.append(3, 900));
+        wide.run(1_000);
+        wide.assertCopied();
+
+        wide.configure(true, 0);
+        wide.run(300);
+        assertThat(wide.bufferedBytes()).isZero();
+    }
+
+    @Test
+    void lostAndLateImportsNeitherSkipNorRepeatABatch() {
+        rig.importLoss = 0.3;
+        rig.sources.forEach(log -> log.append(100, 300));
+        rig.run(20_000);
+        rig.assertCopied();
+    }
+
+    @Test
+    void theLogStartFollowsAnIdleSource() {
+        copy(10);
+        source.start = 7;
+        rig.changeTargetLeader();
+        rig.run(1_000);
+        assertThat(target.start).isEqualTo(7);
+
+        source.start = 10;
+        rig.run(1_000);
+        assertThat(target.start).isEqualTo(10);
+        assertThat(rig.status().skippedOffsets()).isZero();
+    }
+
+    @Test
+    void recordsDeletedBeforeTheLinkExistedAreNoGap() {
+        source.start = 5;
+        copy(10);
+        rig.assertCopied();
+        assertThat(rig.status().skippedOffsets()).isZero();
+    }
+
+    @Test
+    void retentionThatOvertakesTheMirrorIsRecordedOnceAndCopyingContinues() {
+        copy(10);
+        rig.importLoss = 0.5;
+        source.epoch++;
+        source.start = 25;
+        copy(20);
+        rig.importLoss = 0;
+        rig.changeTargetLeader();
+        rig.run(1_000);
+
+        rig.assertCopied();
+        assertThat(rig.status().skippedOffsets()).isEqualTo(15);
+    }
+
+    @Test
+    void aRecreatedSourceIsNotRead() {
+        copy(10);
+        rig.sourceFailure = SourceRead.Cause.RECREATED;
+        copy(10);
+        assertThat(rig.status().state()).isEqualTo(CopyState.SOURCE_RECREATED);
+        assertThat(target.live()).hasSize(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5, 20})
+    void aNewLeaderDetectsATruncatedSourceHoweverFarItHasRegrown(int regrown) {
+        copy(10);
+        List<ByteBuffer> copied = target.live();
+        source.electUncleanly(5);
+        rig.changeTargetLeader();
+        copy(regrown);
+        assertThat(rig.status().state()).isEqualTo(CopyState.SOURCE_TRUNCATED);
+
+        source.start = source.end;
+        rig.changeTargetLeader();
+        rig.run(1_000);
+        assertThat(rig.status().state()).isEqualTo(CopyState.SOURCE_TRUNCATED);
+        assertThat(target.live()).isEqualTo(copied);
+    }
+
+    @Test
+    void onlyANewSourceEpochWaitsForTheQuorum() {
+        copy(10);
+        rig.quorumDown = true;
+        rig.run(31_000);
+        copy(5);
+        source.epoch++;
+        copy(5);
+        assertThat(target.end).isEqualTo(15);
+
+        rig.quorumDown = false;
+        rig.run(1_000);
+        rig.assertCopied();
+    }
+
+    @Test
+    void moreEpochsThanARowHoldsAreCopied() {
+        for (; source.epoch < 300; source.epoch++) {
+            source.append(1, 1);
+        }
+        rig.run(1_000);
+        rig.assertCopied();
+    }
+
+    @Test
+    void anOversizedBatchStopsOnlyItsPartition() {
+        copy(3);
+        source.append(1, CopyRig.LIMITS.batchMaxBytes());
+        rig.sources.get(1).append(2, CopyRig.LIMITS.batchMaxBytes() - 100);
+        copy(1);
+        assertThat(rig.status().state()).isEqualTo(CopyState.BATCH_REJECTED);
+        assertThat(rig.status().message()).contains("offset 3", "exceeds");
+        assertThat(rig.targets.get(1).end).isEqualTo(2);
+
+        source.start = 4;
+        rig.run(11_000);
+        rig.assertCopied();
+    }
+
+    @Test
+    void everythingBeforeACorruptBatchIsCopied() {
+        source.append(5, 10);
+        source.batches.get(3).put(RecordBatch.HEADER_BYTES, (byte) 0);
+        rig.run(1_000);
+        assertThat(rig.status().state()).isEqualTo(CopyState.BATCH_REJECTED);
+        assertThat(rig.status().message()).contains("offset 3");
+        assertThat(target.end).isEqualTo(3);
+    }
+
+    @Test
+    void onlyTombstonesThatExpiredAfterTheCopyBeganStopIt() {
+        rig.keepsHistory = true;
+        source.append(100, 100);
+        source.appendExpiredTombstone();
+        copy(1);
+        rig.assertCopied();
+
+        source.appendExpiredTombstone();
+        rig.changeTargetLeader();
+        copy(1);
+        assertThat(rig.status().state()).isEqualTo(CopyState.TOMBSTONES_EXPIRED);
+        assertThat(target.end).isEqualTo(102);
+    }
+
+    @Test
+    void withoutMarksACompactedGapStopsTheCopyOnlyAfterTheTombstoneRetention() {
+        copy(1);
+        source.end++;
+        copy(1);
+        rig.assertCopied();
+
+        rig.configure(true, 0);
+        rig.run(CopyRig.TOMBSTONE_RETENTION_MS + 1);
+        rig.configure(false, 0);
+        source.end++;
+        copy(1);
+        assertThat(rig.status().state()).isEqualTo(CopyState.TOMBSTONES_EXPIRED);
+    }
+
+    @Test
+    void theRecoveryPointIsNearZeroWhenIdleAndGrowsAcrossALeaderChangeWhileTheLinkIsDown() {
+        assertThat(rig.recoveryPointMs()).isEqualTo(-1);
+        copy(10);
+        rig.run(10_000);
+        assertThat(rig.recoveryPointMs()).isBetween(0L, 500L);
+
+        rig.sourceFailure = SourceRead.Cause.UNAVAILABLE;
+        rig.run(5_000);
+        rig.changeTargetLeader();
+        rig.run(5_000);
+        assertThat(rig.status().state()).isEqualTo(CopyState.SOURCE_UNAVAILABLE);
+        assertThat(rig.recoveryPointMs()).isBetween(10_000L, 10_600L);
+        assertThat(rig.status().lagRecords()).isZero();
+
+        target.electUncleanly(4);
+        rig.changeTargetLeader();
+        rig.run(100);
+        assertThat(rig.recoveryPointMs()).isEqualTo(-1);
+        assertThat(rig.status().lagRecords()).isEqualTo(6);
+    }
+
+    @Test
+    void aFrozenSourceLeaderIsReportedAndItsSuccessorIsUsedAtOnce() {
+        copy(1);
+        rig.frozenBroker = rig.sourceLeader;
+        rig.run(6_000);
+        assertThat(rig.status().state()).isEqualTo(CopyState.SOURCE_UNAVAILABLE);
+
+        rig.sourceLeader++;
+        copy(1);
+        rig.assertCopied();
+    }
+
+    @Test
+    void partitionsShareTheThrottle() {
+        rig.sources.forEach(log -> log.append(100, 430));
+        rig.configure(false, 10_000);
+        rig.run(10_000);
+
+        assertThat(rig.targets.stream().mapToLong(log -> log.end * 500).sum()).isBetween(90_000L, 105_000L);
+        assertThat(rig.targets).allMatch(log -> log.end >= 15);
+    }
+
+    @Test
+    void aLongRoundTripCarriesSeveralFullFetches() {
+        rig.roundTripMs = 100;
+        rig.sources.forEach(log -> log.append(200, 930));
+        rig.run(2_000);
+
+        long bytesPerRoundTrip =
+                rig.targets.stream().mapToLong(log -> log.end * 1_000).sum() / 20;
+        assertThat(bytesPerRoundTrip).isGreaterThan(3L * CopyRig.LIMITS.batchMaxBytes());
+    }
+}

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.mirror.source.SourceFetch;
+import io.tidemark.mirror.source.SourceRead;
+import io.tidemark.record.BatchBuilder;
+import io.tidemark.record.Batches;
+import io.tidemark.record.CompactedBatches;
+import io.tidemark.record.Compression;
+import io.tidemark.record.Crc;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.ImportRequest;
+import io.tidemark.v1.ImportResponse;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A partition's committed batches in memory, readable as a source and writable as a mirror. */
+final class ModelLog {
+    final List<ByteBuffer> batches = new ArrayList<>();
+    long start;
+    long end;
+    long compactedEnd;
+    int epoch;
+
+    void append(int count, int valueBytes) {
+        for (int i = 0; i < count; i++) {
+            BatchBuilder batch = new BatchBuilder(Compression.NONE);
+            batch.append(epoch * 1_000_000L + end, null, new byte[valueBytes], List.of());
+            batches.add(batch.build(end++, epoch));
+        }
+    }
+
+    void appendExpiredTombstone() {
+        batches.add(CompactedBatches.placeholder(end, end + 1, epoch, true));
+        compactedEnd = ++end;
+    }
+
+    void electUncleanly(long newEnd) {
+        batches.removeIf(batch -> RecordBatch.baseOffset(batch) >= newEnd);
+        end = newEnd;
+        epoch++;
+    }
+
+    List<ByteBuffer> live() {
+        return batches.stream()
+                .filter(batch -> RecordBatch.endOffset(batch) > start)
+                .toList();
+    }
+
+    SourceRead read(SourceFetch.Position position, int maxBytes, boolean first, SourceRead.@Nullable History history) {
+        long epochEnd = batches.stream()
+                .filter(batch -> RecordBatch.leaderEpoch(batch) > position.lastEpoch())
+                .mapToLong(RecordBatch::baseOffset)
+                .findFirst()
+                .orElse(end);
+        if (position.offset() < start) {
+            return new SourceRead.BelowStart(start);
+        } else if (position.lastEpoch() >= 0 && epochEnd < position.offset()) {
+            return new SourceRead.Diverged(epochEnd);
+        }
+        ByteString found = ByteString.EMPTY;
+        for (ByteBuffer batch : batches) {
+            if (RecordBatch.endOffset(batch) > position.offset()) {
+                if (found.size() + batch.remaining() > maxBytes && !(first && found.isEmpty())) {
+                    break;
+                }
+                found = found.concat(ByteString.copyFrom(batch.duplicate()));
+            }
+        }
+        return new SourceRead.Records(ByteBuffer.wrap(found.toByteArray()), start, end, history);
+    }
+
+    ImportResponse write(ImportRequest request) {
+        List<ByteBuffer> added =
+                Batches.split(ByteBuffer.wrap(request.getBatches().toByteArray()));
+        if (!added.stream().allMatch(Crc::matches)) {
+            return ImportResponse.newBuilder()
+                    .setError(ErrorCode.ERROR_CODE_CORRUPT_BATCH)
+                    .build();
+        } else if (request.hasExpectedEndOffset() && request.getExpectedEndOffset() != end) {
+            return ImportResponse.newBuilder()
+                    .setError(ErrorCode.ERROR_CODE_UNEXPECTED_LOG_END)
+                    .build();
+        }
+        batches.addAll(added);
+        end = Math.max(end, request.getEndOffset());
+        start = Math.max(start, request.getLogStartOffset());
+        assertThat(start).isLessThanOrEqualTo(end);
+        return ImportResponse.newBuilder()
+                .setEndOffset(end)
+                .setLogStartOffset(start)
+                .build();
+    }
+}
