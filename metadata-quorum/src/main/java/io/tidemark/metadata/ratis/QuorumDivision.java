@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -148,11 +149,22 @@ final class QuorumDivision {
         return known == null ? List.of() : Arrays.stream(known).boxed().toList();
     }
 
-    /** Time since a majority of the voters answered this leader; the longest there is when this node does not lead. */
+    /** Time since a majority of the voters answered this leader; {@code Long.MAX_VALUE} when this node does not lead. */
     long majoritySilenceMs() {
         DivisionInfo info = info();
-        RoleInfoProto role = info == null ? null : info.getRoleInfoProto();
-        if (role == null || !role.hasLeaderInfo()) {
+        return info == null ? Long.MAX_VALUE : majoritySilenceMs(info::getRoleInfoProto);
+    }
+
+    static long majoritySilenceMs(Supplier<RoleInfoProto> currentRole) {
+        RoleInfoProto role;
+        try {
+            role = currentRole.get();
+        } catch (IllegalStateException deposed) {
+            // Ratis adopts a newer term before it drops its leader state, and asserts here that the two terms agree.
+            LOG.debug("The quorum leader is stepping down", deposed);
+            return Long.MAX_VALUE;
+        }
+        if (!role.hasLeaderInfo()) {
             return Long.MAX_VALUE;
         }
         return LeaseGrant.majoritySilenceMs(role.getLeaderInfo().getFollowerInfoList().stream()
