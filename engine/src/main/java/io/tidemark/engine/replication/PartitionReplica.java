@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -300,6 +301,16 @@ public final class PartitionReplica {
     /** What it knows of producers, in order of their last writes: a function of the log but for expiry (guard G41). */
     public List<ProducerStates.Snapshot> producers() {
         return log.producers().snapshots();
+    }
+
+    /** The number of producers with state here. */
+    public int producerCount() {
+        return log.producers().size();
+    }
+
+    /** Whether this replica leads, and appending the batch would add a producer. */
+    public boolean startsProducer(ByteBuffer batch) {
+        return leader != null && log.producers().isFirstOfUnknown(batch);
     }
 
     private int pendingFetches() {

@@ -80,6 +80,13 @@ public final class ProducerStates {
         return copy;
     }
 
+    /** Whether this is the first batch of a producer that has no state here. */
+    boolean isFirstOfUnknown(ByteBuffer batch) {
+        return RecordBatch.baseSequence(batch) == 0
+                && isSequenced(batch)
+                && !windows.containsKey(RecordBatch.producerId(batch));
+    }
+
     /** Number of producers. */
     public int size() {
         return windows.size();

@@ -57,6 +57,14 @@ final class ProduceCall implements ProduceReply {
                 .build());
     }
 
+    void tooManyProducers() {
+        metrics.requestOverloaded();
+        finish(
+                refused(
+                        ErrorCode.ERROR_CODE_OVERLOADED,
+                        "the memory for producer ids is used up; reuse producers, lower producer.id.expiration.ms or raise the heap"));
+    }
+
     /** Refused before it reached the partition. */
     static ProduceResponse refused(ErrorCode error, String message) {
         return ProduceResponse.newBuilder()

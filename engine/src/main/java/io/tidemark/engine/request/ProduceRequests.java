@@ -5,6 +5,7 @@ import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.replication.ProduceInput;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.HostInput;
+import io.tidemark.engine.runtime.PartitionShard;
 import io.tidemark.engine.runtime.ProducerIds;
 import io.tidemark.engine.runtime.TopicSettings;
 import io.tidemark.metadata.image.PartitionKey;
@@ -101,9 +102,16 @@ public final class ProduceRequests {
         int acks = acksOf(request.getAcks());
         OptionalInt leaderEpoch =
                 request.hasLeaderEpoch() ? OptionalInt.of(request.getLeaderEpoch()) : OptionalInt.empty();
-        HostInput input = (host, nowMs) -> host.produce(
-                call, token -> new ProduceInput(token, batch, acks, leaderEpoch, nowMs + timeoutMs), nowMs);
-        return path.directory().shardFor(key).submit(key, call, input);
+        PartitionShard shard = path.directory().shardFor(key);
+        HostInput input = (host, nowMs) -> {
+            if (shard.producerQuota().admits(host, batch, path.memory().limits(), nowMs)) {
+                host.produce(
+                        call, token -> new ProduceInput(token, batch, acks, leaderEpoch, nowMs + timeoutMs), nowMs);
+            } else {
+                call.tooManyProducers();
+            }
+        };
+        return shard.submit(key, call, input);
     }
 
     private void overloaded(Consumer<ProduceResponse> answer, String message) {

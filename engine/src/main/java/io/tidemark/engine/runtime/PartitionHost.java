@@ -293,6 +293,10 @@ public final class PartitionHost implements EffectHandler {
         return replica.producers();
     }
 
+    PartitionReplica replica() {
+        return replica;
+    }
+
     /** The partition as it stands, for people and tools. */
     public PartitionSnapshot snapshot(long nowMs) {
         long sinceWeakWriteMs = weakWriteMs == NEVER_MS ? PartitionSnapshot.NEVER : nowMs - weakWriteMs;

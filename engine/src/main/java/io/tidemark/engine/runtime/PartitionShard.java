@@ -38,6 +38,7 @@ public final class PartitionShard implements Rounds {
     private final Mailbox mailbox;
     private final FatalListener fatal;
     private final TreeMap<PartitionKey, PartitionHost> hosts = new TreeMap<>();
+    private final ProducerQuota producerQuota = new ProducerQuota(hosts.values());
     private final Set<PartitionKey> unopened = new HashSet<>();
     private final Set<Runnable> roundEnd = new LinkedHashSet<>();
     private final TreeSet<Long> askedTicksMs = new TreeSet<>();
@@ -122,6 +123,11 @@ public final class PartitionShard implements Rounds {
             recentBytes = 0;
             hosts.values().forEach(PartitionHost::dropRecentBatches);
         }
+    }
+
+    /** The limit on this shard's idempotent producers. */
+    public ProducerQuota producerQuota() {
+        return producerQuota;
     }
 
     /** Partitions here now. Owner only, or when the shard has no thread. */

@@ -16,6 +16,7 @@ public final class Shards {
         for (int i = 0; i < count; i++) {
             PartitionShard shard = new PartitionShard("tidemark-shard-" + i, clock, requestCapacity, fatal);
             shard.limitRecentBatches(MemoryLimits.ofJvm().recentBatchBytes() / count);
+            shard.producerQuota().shareAmong(count);
             made.add(shard);
         }
         shards = List.copyOf(made);

@@ -3,8 +3,10 @@ package io.tidemark.engine.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.runtime.SteppedBroker;
+import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
 import io.tidemark.v1.ErrorCode;
 import java.io.IOException;
@@ -46,6 +48,29 @@ class ProduceRequestsTest {
         assertThat(outcomes)
                 .containsExactly(
                         "greedy OVERLOADED", "stranger NOT_AUTHORIZED", "greedy UNSPECIFIED", "other UNSPECIFIED");
+    }
+
+    @Test
+    void aFloodOfProducerIdsStopsOnlyNewProducersOfItsPartition() {
+        int accepted = 0;
+        while (accepted < 20_000 && write(0, accepted, 0) == ErrorCode.ERROR_CODE_UNSPECIFIED) {
+            accepted++;
+        }
+
+        assertThat(accepted).as("half of 4 MiB, at 200 bytes each").isEqualTo(10_486);
+        assertThat(write(0, accepted, 0)).isEqualTo(ErrorCode.ERROR_CODE_OVERLOADED);
+        assertThat(write(0, 0, 0)).as("a retry").isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
+        assertThat(write(0, 0, 1)).as("a known producer").isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
+        assertThat(write(1, accepted, 0)).as("another partition").isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
+    }
+
+    private ErrorCode write(int partition, long producerId, int sequence) {
+        BatchBuilder batch = new BatchBuilder(Compression.NONE);
+        batch.producer(producerId, (short) 0, sequence);
+        batch.append(1, null, new byte[1], List.of());
+        return broker.produce(SteppedBroker.write(partition, Compression.NONE, 1, 1).toBuilder()
+                .setBatch(ByteString.copyFrom(batch.build(0, -1)))
+                .build());
     }
 
     @ParameterizedTest
