@@ -60,7 +60,8 @@ final class GroupDescribe implements Callable<Integer> {
                 .line("Group " + Printable.inline(groupId) + ": " + GroupText.state(group.getState()) + ", epoch "
                         + group.getGroupEpoch()
                         + ", " + group.getMembersCount() + " members, coordinator broker "
-                        + group.getCoordinator().getLeaderId());
+                        + group.getCoordinator().getLeaderId()
+                        + (group.getProtocol().equals("classic") ? ", classic Kafka protocol" : ""));
         Map<String, GroupMember> readers = GroupText.readers(group);
         Table table = new Table("PARTITION", "COMMITTED", "END", "LAG", "LAG-SECONDS", "READER");
         lags.forEach((partition, lag) -> {
@@ -101,7 +102,8 @@ final class GroupDescribe implements Callable<Integer> {
                 group.getGroupEpoch(),
                 group.getCoordinator().getLeaderId(),
                 members,
-                partitions);
+                partitions,
+                group.getProtocol());
     }
 
     private record GroupJson(
@@ -110,7 +112,8 @@ final class GroupDescribe implements Callable<Integer> {
             int epoch,
             int coordinator,
             List<MemberJson> members,
-            List<LagJson> partitions) {}
+            List<LagJson> partitions,
+            String protocol) {}
 
     private record MemberJson(String id, String instance, String client, int epoch) {}
 

@@ -46,9 +46,10 @@ final class GroupList implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private record GroupJson(String group, String state, int members) {}
+    private record GroupJson(String group, String state, int members, String protocol) {}
 
     private static GroupJson json(GroupListing group) {
-        return new GroupJson(group.getGroupId(), GroupText.state(group.getState()), group.getMemberCount());
+        return new GroupJson(
+                group.getGroupId(), GroupText.state(group.getState()), group.getMemberCount(), group.getProtocol());
     }
 }

@@ -163,6 +163,21 @@ final class ConfigKey {
             "Interval between a group member's heartbeats. Assignment changes are delivered immediately.");
     static final Setting<Long> GROUP_CONSUMER_MAX_SIZE = ALL.define(
             "group.consumer.max.size", "2000", number(1, 1_000_000), "Maximum number of members in a group.");
+    static final Setting<Long> GROUP_MIN_SESSION_TIMEOUT_MS = ALL.define(
+            "group.min.session.timeout.ms",
+            "6000",
+            millis(0, Integer.MAX_VALUE),
+            "Shortest session.timeout.ms that a Kafka client may use with the classic group protocol.");
+    static final Setting<Long> GROUP_MAX_SESSION_TIMEOUT_MS = ALL.define(
+            "group.max.session.timeout.ms",
+            "1800000",
+            millis(1, Integer.MAX_VALUE),
+            "Longest session.timeout.ms that a Kafka client may use with the classic group protocol.");
+    static final Setting<Long> GROUP_INITIAL_REBALANCE_DELAY_MS = ALL.define(
+            "group.initial.rebalance.delay.ms",
+            "3000",
+            millis(0, 3_600_000),
+            "How long the first rebalance of an empty classic Kafka group waits for another member.");
     static final Setting<Long> QUORUM_ELECTION_TIMEOUT_MIN_MS = ALL.define(
             "quorum.election.timeout.min.ms",
             "600",

@@ -2,6 +2,7 @@
 package io.tidemark.engine.broker;
 
 import io.tidemark.config.Setting;
+import io.tidemark.engine.group.ClassicSettings;
 import io.tidemark.engine.group.GroupSettings;
 import io.tidemark.engine.replication.ReplicationConfig;
 import io.tidemark.engine.runtime.TopicDefaults;
@@ -170,7 +171,11 @@ public final class NodeConfig {
                 (int) number(ConfigKey.GROUP_CONSUMER_HEARTBEAT_INTERVAL_MS),
                 TimeUnit.MINUTES.toMillis(number(ConfigKey.OFFSETS_RETENTION_MINUTES)),
                 (int) number(ConfigKey.GROUP_CONSUMER_MAX_SIZE),
-                maxMessageBytes() - BATCH_SLACK_BYTES);
+                maxMessageBytes() - BATCH_SLACK_BYTES,
+                new ClassicSettings(
+                        (int) number(ConfigKey.GROUP_MIN_SESSION_TIMEOUT_MS),
+                        (int) number(ConfigKey.GROUP_MAX_SESSION_TIMEOUT_MS),
+                        (int) number(ConfigKey.GROUP_INITIAL_REBALANCE_DELAY_MS)));
     }
 
     int sessionTimeoutMs() {

@@ -2,8 +2,6 @@
 package io.tidemark.engine.group;
 
 import io.tidemark.engine.group.Sessions.MemberKey;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -13,33 +11,38 @@ import java.util.TreeMap;
  * Not in the log: a commit names the coordinator to which it was sent, and no other carries it out.
  */
 final class CommitOrder {
-    /** Those who are no members never say that they are gone; the one heard of least lately is forgotten first. */
-    private static final int MAX_COMMITTERS = 10_000;
 
     private final SortedMap<MemberKey, Long> latest = new TreeMap<>();
-    private final Map<MemberKey, Long> latestOfOthers = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
+    /** Non-members never leave, so only the most recent ones are remembered. */
+    private final RecentKeys latestOfOthers;
 
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<MemberKey, Long> eldest) {
-            return size() > MAX_COMMITTERS;
-        }
-    };
+    CommitOrder(GroupBudget budget) {
+        latestOfOthers = new RecentKeys(budget.recentKeyBytes());
+    }
 
     /** Notes a commit; false when a later one came before it. One without a number, or of nobody, has no order. */
-    boolean isInOrder(GroupRequest.Commit commit) {
+    boolean isInOrder(GroupRequest.Commit commit, Group group) {
         boolean isMember = !commit.memberId().isEmpty();
         String id = isMember ? commit.memberId() : commit.committerId();
-        if (commit.sequence() == 0 || id.isEmpty()) {
+        if (commit.sequence() == 0
+                || id.isEmpty()
+                || (isMember && !group.members().containsKey(id))) {
             return true;
         }
-        Map<MemberKey, Long> order = isMember ? latest : latestOfOthers;
         MemberKey key = new MemberKey(commit.groupId(), id);
-        if (commit.sequence() <= order.getOrDefault(key, 0L)) {
+        if (commit.sequence() <= (isMember ? latest.getOrDefault(key, 0L) : latestOfOthers.get(key, 0))) {
             return false;
         }
-        order.put(key, commit.sequence());
+        if (isMember) {
+            latest.put(key, commit.sequence());
+        } else {
+            latestOfOthers.put(key, commit.sequence());
+        }
         return true;
+    }
+
+    void forget(MemberKey member) {
+        latest.remove(member);
     }
 
     /** Forgets members that are gone. */

@@ -17,6 +17,7 @@ import org.pcollections.TreePMap;
  * @param targets what each member shall read
  * @param currents what each member reads
  * @param offsets committed offsets
+ * @param classic state of Kafka's classic protocol; it has members only while {@code members} is empty
  */
 public record Group(
         String groupId,
@@ -24,7 +25,18 @@ public record Group(
         TreePMap<String, Member> members,
         TreePMap<String, SortedSet<PartitionKey>> targets,
         TreePMap<String, CurrentAssignment> currents,
-        TreePMap<PartitionKey, CommittedOffset> offsets) {
+        TreePMap<PartitionKey, CommittedOffset> offsets,
+        ClassicGroup classic) {
+    /** A group that does not use the classic protocol. */
+    public Group(
+            String groupId,
+            @Nullable GroupEpoch epoch,
+            TreePMap<String, Member> members,
+            TreePMap<String, SortedSet<PartitionKey>> targets,
+            TreePMap<String, CurrentAssignment> currents,
+            TreePMap<PartitionKey, CommittedOffset> offsets) {
+        this(groupId, epoch, members, targets, currents, offsets, ClassicGroup.NONE);
+    }
 
     /** What a group does. */
     public enum Phase {
@@ -41,7 +53,31 @@ public record Group(
     }
 
     boolean isNothing() {
-        return epoch == null && members.isEmpty() && targets.isEmpty() && currents.isEmpty() && offsets.isEmpty();
+        return epoch == null
+                && members.isEmpty()
+                && targets.isEmpty()
+                && currents.isEmpty()
+                && offsets.isEmpty()
+                && classic.isNothing();
+    }
+
+    /** The number of members of any protocol. */
+    public int memberCount() {
+        return members.size() + classic.members().size();
+    }
+
+    boolean hasMembers() {
+        return memberCount() > 0;
+    }
+
+    /** Whether the current or last members were native or KIP-848 consumers. */
+    public boolean usesConsumerProtocol() {
+        return epoch != null && classic.state() == null;
+    }
+
+    /** The assignor, or classic protocol, of the newest assignment; empty for none. */
+    public String assignor() {
+        return epoch == null ? "" : epoch.assignor();
     }
 
     /** Grows with every new assignment; 0 before the first. */
@@ -51,6 +87,9 @@ public record Group(
 
     /** What the group does. */
     public Phase phase() {
+        if (!classic.members().isEmpty()) {
+            return classic.phase() == ClassicState.Phase.STABLE ? Phase.STABLE : Phase.RECONCILING;
+        }
         if (members.isEmpty()) {
             return Phase.EMPTY;
         }
@@ -102,20 +141,25 @@ public record Group(
     /** The group after a record. Records of different keys may come in any order. */
     Group with(GroupRecord record) {
         if (record instanceof GroupRecord.Epoch it) {
-            return new Group(groupId, it.value(), members, targets, currents, offsets);
+            return new Group(groupId, it.value(), members, targets, currents, offsets, classic);
         } else if (record instanceof GroupRecord.Subscription it) {
-            return new Group(groupId, epoch, put(members, it.memberId(), it.value()), targets, currents, offsets);
+            return new Group(
+                    groupId, epoch, put(members, it.memberId(), it.value()), targets, currents, offsets, classic);
         } else if (record instanceof GroupRecord.Target it) {
-            return new Group(groupId, epoch, members, put(targets, it.memberId(), it.value()), currents, offsets);
+            return new Group(
+                    groupId, epoch, members, put(targets, it.memberId(), it.value()), currents, offsets, classic);
         } else if (record instanceof GroupRecord.Current it) {
-            return new Group(groupId, epoch, members, targets, put(currents, it.memberId(), it.value()), offsets);
+            return new Group(
+                    groupId, epoch, members, targets, put(currents, it.memberId(), it.value()), offsets, classic);
         } else if (record instanceof GroupRecord.Offset it) {
-            return new Group(groupId, epoch, members, targets, currents, put(offsets, it.key(), it.value()));
+            return new Group(groupId, epoch, members, targets, currents, put(offsets, it.key(), it.value()), classic);
+        } else if (record instanceof ClassicRecord it) {
+            return new Group(groupId, epoch, members, targets, currents, offsets, classic.with(it));
         }
         return this;
     }
 
-    private static <K, V> TreePMap<K, V> put(TreePMap<K, V> map, K key, @Nullable V value) {
+    static <K, V> TreePMap<K, V> put(TreePMap<K, V> map, K key, @Nullable V value) {
         return value == null ? map.minus(key) : map.plus(key, value);
     }
 }

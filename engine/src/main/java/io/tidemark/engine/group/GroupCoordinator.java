@@ -11,8 +11,10 @@ import io.tidemark.engine.group.GroupRequest.Heartbeat;
 import io.tidemark.engine.group.WaitingHeartbeats.Waiting;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,20 +32,36 @@ public final class GroupCoordinator {
     private final Membership membership;
     private final GroupWrites writes;
     private final Sessions sessions;
-    private final CommitOrder commits = new CommitOrder();
+    private final CommitOrder commits;
+    private final GroupBudget budget;
+    private final ClassicGroups classic;
+    private final KafkaConsumers kafkaConsumers;
+    /** KIP-848 members whose regex has been matched against the current topics. */
+    private final Set<Sessions.MemberKey> matched = new TreeSet<>();
+
     private final WaitingHeartbeats waiting = new WaitingHeartbeats();
     private final SortedMap<Long, GroupRequest> questions = new TreeMap<>();
     private GroupTopics topics;
     private boolean isLoaded;
+    private boolean hasDeferredAssignments;
     private long nextExpiryMs = Long.MIN_VALUE;
 
-    /** Of this leader epoch; must be loaded first. */
+    /** A coordinator without a memory limit. It must be loaded first. */
     public GroupCoordinator(int leaderEpoch, GroupSettings settings, GroupTopics topics) {
+        this(leaderEpoch, settings, topics, new GroupBudget(Long.MAX_VALUE, 1));
+    }
+
+    /** A coordinator that shares a budget with the others on its thread. It must be loaded first. */
+    public GroupCoordinator(int leaderEpoch, GroupSettings settings, GroupTopics topics, GroupBudget budget) {
         this.leaderEpoch = leaderEpoch;
         this.settings = settings;
         this.topics = topics;
         this.membership = new Membership(settings.maxMembers());
-        this.writes = new GroupWrites(settings.maxBatchBytes());
+        this.writes = new GroupWrites(settings.maxBatchBytes(), budget);
+        this.budget = budget;
+        this.commits = new CommitOrder(budget);
+        this.classic = new ClassicGroups(settings, writes, budget);
+        this.kafkaConsumers = new KafkaConsumers(membership);
         this.sessions = new Sessions(settings.sessionTimeoutMs());
     }
 
@@ -51,6 +69,7 @@ public final class GroupCoordinator {
     public void onLoaded(Groups read, GroupTime time, Consumer<GroupEffect> out) {
         writes.restart(read);
         sessions.restart(read, time.nowMs());
+        classic.restart(read, time.nowMs());
         isLoaded = true;
         out.accept(new Announce("loaded " + read.byId().size() + " groups"));
         onTopics(topics, time, out);
@@ -59,11 +78,13 @@ public final class GroupCoordinator {
     /** There is something else to read. */
     public void onTopics(GroupTopics changed, GroupTime time, Consumer<GroupEffect> out) {
         topics = changed;
+        matched.clear();
+        hasDeferredAssignments = false;
         if (isLoaded) {
             for (Group group : new ArrayList<>(writes.decided().byId().values())) {
-                GroupDraft draft = new GroupDraft(group);
+                GroupDraft draft = writes.draft(group.groupId());
                 draft.reassignIfStale(topics, time.wallMs());
-                carryOut(draft, time, out);
+                hasDeferredAssignments |= carryOut(draft, time, out) != GroupError.NONE;
             }
             writes.flush(out);
         }
@@ -78,6 +99,10 @@ public final class GroupCoordinator {
             out.accept(new Confirm(token));
         } else if (request instanceof Heartbeat heartbeat) {
             onHeartbeat(token, heartbeat, time, out);
+        } else if (request instanceof KafkaGroupRequest.ConsumerHeartbeat heartbeat) {
+            onKafkaHeartbeat(token, heartbeat, time, out);
+        } else if (classic.handles(request)) {
+            classic.onRequest(token, request, time, out);
         } else {
             onChange(token, request, time, out);
         }
@@ -85,11 +110,11 @@ public final class GroupCoordinator {
     }
 
     private void onHeartbeat(long token, Heartbeat request, GroupTime time, Consumer<GroupEffect> out) {
-        GroupDraft draft = new GroupDraft(writes.decided().group(request.groupId()));
+        GroupDraft draft = writes.draft(request.groupId());
         GroupReply reply = membership.heartbeat(draft, request, topics, time.wallMs());
         Waiting earlier = waiting.remove(request.groupId(), request.memberId());
-        boolean isDone = carryOut(draft, time, out);
-        GroupReply told = isDone ? reply : Membership.failed(GroupError.INVALID_REQUEST);
+        GroupError refusal = carryOut(draft, time, out);
+        GroupReply told = refusal == GroupError.NONE ? reply : Membership.failed(refusal);
         if (earlier != null) {
             writes.answer(new Answer(earlier.token(), told), out);
         }
@@ -107,17 +132,35 @@ public final class GroupCoordinator {
         }
     }
 
+    /** Never waits for a change: a Kafka client's commits queue behind its heartbeat on the same connection. */
+    private void onKafkaHeartbeat(
+            long token, KafkaGroupRequest.ConsumerHeartbeat request, GroupTime time, Consumer<GroupEffect> out) {
+        GroupDraft draft = writes.draft(request.groupId());
+        Sessions.MemberKey member =
+                new Sessions.MemberKey(request.groupId(), request.caller().memberId());
+        GroupReply reply = kafkaConsumers.heartbeat(draft, request, topics, matched.contains(member), time.wallMs());
+        GroupError refusal = carryOut(draft, time, out);
+        if (refusal == GroupError.NONE
+                && reply instanceof GroupReply.Reconciled
+                && request.caller().epoch() >= 0) {
+            sessions.heard(draft.group(), member.memberId(), time.nowMs());
+            matched.add(member);
+        }
+        writes.answer(new Answer(token, refusal == GroupError.NONE ? reply : Membership.failed(refusal)), out);
+    }
+
     private static boolean isNews(Heartbeat request, GroupReply.Assigned assigned) {
         return request.memberEpoch() != assigned.memberEpoch() || request.seenVersion() != assigned.version();
     }
 
     private void onChange(long token, GroupRequest request, GroupTime time, Consumer<GroupEffect> out) {
-        GroupDraft draft = new GroupDraft(writes.decided().group(request.groupId()));
+        GroupDraft draft = writes.draft(request.groupId());
         GroupReply reply = decide(draft, request, time.wallMs());
-        if (carryOut(draft, time, out)) {
+        GroupError refusal = carryOut(draft, time, out);
+        if (refusal == GroupError.NONE) {
             writes.answer(new Answer(token, reply), out);
         } else {
-            fail(token, GroupError.INVALID_REQUEST, out);
+            fail(token, refusal, out);
         }
     }
 
@@ -130,6 +173,10 @@ public final class GroupCoordinator {
             return OffsetChanges.delete(draft, delete, topics);
         } else if (request instanceof GroupRequest.Delete) {
             return OffsetChanges.deleteGroup(draft);
+        } else if (request instanceof KafkaGroupRequest.CommitOffsets commit) {
+            return KafkaConsumers.commit(draft, commit);
+        } else if (request instanceof KafkaGroupRequest.RemoveMembers remove) {
+            return KafkaConsumers.remove(draft, remove, topics, wallMs);
         }
         throw new IllegalArgumentException("not a change: " + request);
     }
@@ -138,21 +185,22 @@ public final class GroupCoordinator {
         if (request.coordinatorEpoch().orElse(leaderEpoch) != leaderEpoch) {
             return Membership.failed(GroupError.NOT_COORDINATOR);
         }
-        return commits.isInOrder(request)
+        return commits.isInOrder(request, draft.group())
                 ? OffsetChanges.commit(draft, request)
                 : Membership.failed(GroupError.OVERTAKEN);
     }
 
-    /** Takes the draft's records in, and what follows for members that wait; false when they are too many. */
-    private boolean carryOut(GroupDraft draft, GroupTime time, Consumer<GroupEffect> out) {
+    /** Writes the draft and notifies waiting members, or returns the error for the limit that it exceeds. */
+    private GroupError carryOut(GroupDraft draft, GroupTime time, Consumer<GroupEffect> out) {
         if (draft.records().isEmpty()) {
-            return true;
+            return GroupError.NONE;
         }
         List<Waiting> told = reconcileWaiting(draft);
-        if (writes.isTooLarge(draft.records())) {
-            return false;
+        GroupError refusal = writes.check(draft);
+        if (refusal != GroupError.NONE) {
+            return refusal;
         }
-        writes.decide(draft.records());
+        writes.decide(draft);
         for (Waiting each : told) {
             waiting.remove(each.request().groupId(), each.request().memberId());
             writes.answer(new Answer(each.token(), answerTo(each, draft.group())), out);
@@ -163,9 +211,14 @@ public final class GroupCoordinator {
                 sessions.follow(group, current.memberId(), time.nowMs());
             } else if (record instanceof GroupRecord.Subscription member) {
                 sessions.follow(group, member.memberId(), time.nowMs());
+                if (member.value() == null) {
+                    Sessions.MemberKey gone = new Sessions.MemberKey(group.groupId(), member.memberId());
+                    matched.remove(gone);
+                    commits.forget(gone);
+                }
             }
         });
-        return true;
+        return GroupError.NONE;
     }
 
     private static GroupReply answerTo(Waiting waiting, Group group) {
@@ -221,6 +274,7 @@ public final class GroupCoordinator {
         waiting.takeAll().forEach(each -> fail(each.token(), others, out));
         questions.keySet().forEach(token -> fail(token, others, out));
         questions.clear();
+        classic.stop().forEach(token -> fail(token, others, out));
         sessions.clear();
     }
 
@@ -260,25 +314,43 @@ public final class GroupCoordinator {
             }
         }
         for (Sessions.MemberKey gone : sessions.expired(time.nowMs())) {
-            out.accept(new Announce("member " + gone.memberId() + " of group " + gone.groupId()
-                    + " was removed: its session expired or it did not revoke its partitions in time"));
-            GroupDraft draft = new GroupDraft(writes.decided().group(gone.groupId()));
+            GroupDraft draft = writes.draft(gone.groupId());
             Membership.remove(draft, gone.memberId(), topics, time.wallMs());
-            carryOut(draft, time, out);
+            if (carryOut(draft, time, out) == GroupError.NONE) {
+                out.accept(new Announce("member " + gone.memberId() + " of group " + gone.groupId()
+                        + " was removed: its session expired or it did not revoke its partitions in time"));
+            }
         }
-        expireOffsets(time, out);
+        classic.onTick(time, out);
+        if (time.nowMs() >= nextExpiryMs) {
+            nextExpiryMs = time.nowMs() + EXPIRY_CHECK_MS;
+            expireOffsets(time, out);
+            retryAssignments(time, out);
+        }
         writes.flush(out);
     }
 
-    private void expireOffsets(GroupTime time, Consumer<GroupEffect> out) {
-        if (time.nowMs() < nextExpiryMs) {
-            return;
+    private void retryAssignments(GroupTime time, Consumer<GroupEffect> out) {
+        int refusals = writes.takeRefusals();
+        if (refusals > 0) {
+            out.accept(
+                    new Announce(
+                            "refused " + refusals
+                                    + " changes that exceed message.max.bytes or the memory for groups; delete unused groups or raise the heap"));
         }
-        nextExpiryMs = time.nowMs() + EXPIRY_CHECK_MS;
+        if (refusals > 0 || hasDeferredAssignments) {
+            onTopics(topics, time, out);
+        }
+    }
+
+    private void expireOffsets(GroupTime time, Consumer<GroupEffect> out) {
         commits.keepOnly(writes.decided());
         for (Group group : new ArrayList<>(writes.decided().byId().values())) {
-            GroupDraft draft = new GroupDraft(group);
+            GroupDraft draft = writes.draft(group.groupId());
             OffsetChanges.expire(draft, topics, settings.offsetsRetentionMs(), time.wallMs());
+            if (budget.isHalfFull()) {
+                OffsetChanges.forgetIfUnused(draft);
+            }
             carryOut(draft, time, out);
         }
     }

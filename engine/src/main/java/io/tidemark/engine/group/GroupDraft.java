@@ -8,14 +8,32 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** A group while it is being changed, and the records that change it. */
 final class GroupDraft {
     private final List<GroupRecord> records = new ArrayList<>();
+    private final Predicate<GroupDraft> fits;
     private Group group;
+    private GroupUsage growth = GroupUsage.NONE;
+    private boolean maySplit;
 
-    GroupDraft(Group group) {
+    GroupDraft(Group group, Predicate<GroupDraft> fits) {
         this.group = group;
+        this.fits = fits;
+    }
+
+    GroupUsage growth() {
+        return growth;
+    }
+
+    /** Declares that every prefix of the records leaves a valid group, so they need not share a batch. */
+    void allowSplit() {
+        maySplit = true;
+    }
+
+    boolean maySplit() {
+        return maySplit;
     }
 
     Group group() {
@@ -28,7 +46,9 @@ final class GroupDraft {
 
     void emit(GroupRecord record) {
         records.add(record);
+        Group before = group;
         group = group.with(record);
+        growth = growth.plus(GroupSizes.growth(before, group, record));
     }
 
     void subscribe(String memberId, Member member) {
@@ -65,13 +85,26 @@ final class GroupDraft {
     void assign(GroupTopics topics, long wallMs) {
         if (group.members().isEmpty()) {
             emit(new GroupRecord.Epoch(
-                    group.groupId(), new GroupEpoch(group.groupEpoch() + 1, wallMs, assignorName())));
+                    group.groupId(), new GroupEpoch(group.groupEpoch() + 1, wallMs, group.assignor())));
             return;
         }
         Assignor assignor = Assignors.chosenBy(group);
         emit(new GroupRecord.Epoch(
                 group.groupId(), new GroupEpoch(group.groupEpoch() + 1, GroupEpoch.NOT_EMPTY, assignor.name())));
         emitTargets(assignor.assign(subscribers(), topics));
+    }
+
+    /** A removal must succeed. If the new assignment exceeds a limit, it is left to {@link #reassignIfStale}. */
+    void assignAfterRemoval(GroupTopics topics, long wallMs) {
+        Group removed = group;
+        GroupUsage freed = growth;
+        int count = records.size();
+        assign(topics, wallMs);
+        if (group.hasMembers() && !fits.test(this)) {
+            group = removed;
+            growth = freed;
+            records.subList(count, records.size()).clear();
+        }
     }
 
     /** There may be something else to read: a new epoch only if that changes what somebody shall read. */
@@ -85,11 +118,6 @@ final class GroupDraft {
                 assign(topics, wallMs);
             }
         }
-    }
-
-    private String assignorName() {
-        GroupEpoch epoch = group.epoch();
-        return epoch == null ? "" : epoch.assignor();
     }
 
     private SortedMap<String, Subscriber> subscribers() {

@@ -32,5 +32,17 @@ public enum GroupError {
     /** The member's later commit came before this one. */
     OVERTAKEN,
     /** Asking again would not help. */
-    INVALID_REQUEST
+    INVALID_REQUEST,
+    /** The change exceeds the broker's {@link GroupBudget}. */
+    STATE_LIMIT_REACHED,
+    /** The group's members use another protocol. */
+    INCONSISTENT_PROTOCOL,
+    /** The session timeout is outside the range of {@link ClassicSettings}. */
+    INVALID_SESSION_TIMEOUT,
+    /** Not the classic group's generation. */
+    ILLEGAL_GENERATION,
+    /** The classic member must rejoin. */
+    REBALANCE_IN_PROGRESS,
+    /** The KIP-848 member must retry with the epoch of its next heartbeat. */
+    STALE_MEMBER_EPOCH
 }

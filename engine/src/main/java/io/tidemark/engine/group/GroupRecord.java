@@ -6,7 +6,14 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /** A change of one thing about one group, as it is written to the log; no value removes the thing. */
-public sealed interface GroupRecord {
+public sealed interface GroupRecord
+        permits GroupRecord.Began,
+                GroupRecord.Epoch,
+                GroupRecord.Subscription,
+                GroupRecord.Target,
+                GroupRecord.Current,
+                GroupRecord.Offset,
+                ClassicRecord {
     /** The group; empty for what is about the partition. */
     String groupId();
 

@@ -17,6 +17,7 @@ import io.tidemark.v1.GroupOffsetValue;
 import io.tidemark.v1.GroupPartitions;
 import io.tidemark.v1.GroupRecordKey;
 import io.tidemark.v1.GroupTargetValue;
+import io.tidemark.v1.KafkaMemberValue;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SortedMap;
@@ -50,6 +51,12 @@ public final class GroupRecordCodec {
                     .setGroupId(it.groupId())
                     .setTopicId(toWire(it.key().topicId()))
                     .setPartition(it.key().partition()));
+        } else if (record instanceof ClassicRecord.State it) {
+            key.setClassicState(GroupEpochKey.newBuilder().setGroupId(it.groupId()));
+        } else if (record instanceof ClassicRecord.Joined it) {
+            key.setClassicMember(memberKey(it.groupId(), it.memberId()));
+        } else if (record instanceof ClassicRecord.Assignment it) {
+            key.setClassicAssignment(memberKey(it.groupId(), it.memberId()));
         }
         return key.build().toByteArray();
     }
@@ -74,6 +81,8 @@ public final class GroupRecordCodec {
             value = toWire(it.value());
         } else if (record instanceof GroupRecord.Offset it && it.value() != null) {
             value = toWire(it.value());
+        } else if (record instanceof ClassicRecord it) {
+            value = ClassicRecordCodec.value(it);
         }
         return value == null ? null : value.toByteArray();
     }
@@ -123,6 +132,10 @@ public final class GroupRecordCodec {
                                     fromWire(parsed.getOffset().getTopicId()),
                                     parsed.getOffset().getPartition()),
                             value == null ? null : fromWire(GroupOffsetValue.parseFrom(value)));
+                case CLASSIC_STATE ->
+                    ClassicRecordCodec.state(parsed.getClassicState().getGroupId(), value);
+                case CLASSIC_MEMBER -> ClassicRecordCodec.member(parsed.getClassicMember(), value);
+                case CLASSIC_ASSIGNMENT -> ClassicRecordCodec.assignment(parsed.getClassicAssignment(), value);
                 case KIND_NOT_SET -> null;
             };
         } catch (InvalidProtocolBufferException malformed) {
@@ -155,8 +168,15 @@ public final class GroupRecordCodec {
     }
 
     private static GroupMemberValue toWire(Member member) {
-        return GroupMemberValue.newBuilder()
-                .setInstanceId(member.instanceId())
+        GroupMemberValue.Builder value = GroupMemberValue.newBuilder();
+        KafkaMember kafka = member.kafka();
+        if (kafka != null) {
+            value.setKafka(KafkaMemberValue.newBuilder()
+                    .setClientHost(kafka.clientHost())
+                    .addAllTopicNames(kafka.topicNames())
+                    .setTopicRegex(kafka.topicRegex()));
+        }
+        return value.setInstanceId(member.instanceId())
                 .setRack(member.rack())
                 .setClientId(member.clientId())
                 .addAllTopics(member.topics())
@@ -176,7 +196,12 @@ public final class GroupRecordCodec {
                 value.getRebalanceTimeoutMs(),
                 value.getAssignor(),
                 value.getProtocolType(),
-                value.getProtocolBytes());
+                value.getProtocolBytes(),
+                value.hasKafka() ? fromWire(value.getKafka()) : null);
+    }
+
+    private static KafkaMember fromWire(KafkaMemberValue value) {
+        return new KafkaMember(value.getClientHost(), new TreeSet<>(value.getTopicNamesList()), value.getTopicRegex());
     }
 
     private static GroupCurrentValue toWire(CurrentAssignment current) {

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.group;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
 
 /** What a coordinator answers. */
 public sealed interface GroupReply {
@@ -22,4 +24,27 @@ public sealed interface GroupReply {
 
     /** Groups as they are committed. */
     record Described(List<Group> groups) implements GroupReply {}
+
+    /** Done for the members that have no error, in request order. */
+    record PerMember(List<GroupError> errors) implements GroupReply {}
+
+    /** The classic member must join again with this id. */
+    record MemberIdRequired(String memberId) implements GroupReply {}
+
+    /** A generation of a classic group. Only the leader receives the members. */
+    record Joined(
+            String memberId,
+            int generation,
+            String protocolType,
+            String protocolName,
+            String leaderId,
+            boolean skipAssignment,
+            SortedMap<String, ClassicMember> members)
+            implements GroupReply {}
+
+    /** A classic member's assignment. */
+    record Synced(String protocolType, String protocolName, ByteString assignment) implements GroupReply {}
+
+    /** A KIP-848 member's epoch, and its assignment unless it already has that. */
+    record Reconciled(int memberEpoch, @Nullable SortedSet<PartitionKey> assignment) implements GroupReply {}
 }

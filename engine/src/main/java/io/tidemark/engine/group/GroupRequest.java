@@ -7,7 +7,15 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 
 /** What clients ask of a coordinator. */
-public sealed interface GroupRequest {
+public sealed interface GroupRequest
+        permits GroupRequest.Heartbeat,
+                GroupRequest.Leave,
+                GroupRequest.Commit,
+                GroupRequest.Describe,
+                GroupRequest.DescribeAll,
+                GroupRequest.Delete,
+                GroupRequest.DeleteOffsets,
+                KafkaGroupRequest {
     /** The group; empty for a question about all. */
     String groupId();
 

@@ -9,14 +9,32 @@ package io.tidemark.engine.group;
  * @param offsetsRetentionMs how long offsets of a group without members are kept, milliseconds
  * @param maxMembers most members of a group
  * @param maxBatchBytes bound of what is written at once, bytes
+ * @param classic settings of Kafka's classic protocol
  */
 public record GroupSettings(
-        int sessionTimeoutMs, int heartbeatIntervalMs, long offsetsRetentionMs, int maxMembers, int maxBatchBytes) {
+        int sessionTimeoutMs,
+        int heartbeatIntervalMs,
+        long offsetsRetentionMs,
+        int maxMembers,
+        int maxBatchBytes,
+        ClassicSettings classic) {
     /** Checks that a member that waits for news is not out meanwhile. */
     public GroupSettings {
         if (heartbeatIntervalMs >= sessionTimeoutMs) {
             throw new IllegalArgumentException("the session timeout of " + sessionTimeoutMs
                     + " ms must be longer than the heartbeat interval of " + heartbeatIntervalMs + " ms");
         }
+    }
+
+    /** With the default settings of the classic protocol. */
+    public GroupSettings(
+            int sessionTimeoutMs, int heartbeatIntervalMs, long offsetsRetentionMs, int maxMembers, int maxBatchBytes) {
+        this(
+                sessionTimeoutMs,
+                heartbeatIntervalMs,
+                offsetsRetentionMs,
+                maxMembers,
+                maxBatchBytes,
+                ClassicSettings.DEFAULTS);
     }
 }

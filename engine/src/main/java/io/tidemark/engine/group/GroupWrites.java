@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,15 +19,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupWrites {
     private final int maxBatchBytes;
+    private final GroupBudget budget;
     private final Deque<Step> waiting = new ArrayDeque<>();
     private @Nullable Step underWay;
     private Groups committed = Groups.NONE;
     private Groups decided = Groups.NONE;
+    private GroupUsage usage = GroupUsage.NONE;
+    private long uncommittedBytes;
+    private int refusals;
 
     /** Records that stand and fall together, what is known once they are committed, and who is told then. */
-    private record Step(List<GroupRecord> records, int sizeBytes, Groups after, List<Answer> answers) {}
+    private record Step(List<GroupRecord> records, int sizeBytes, long heapBytes, Groups after, List<Answer> answers) {}
 
-    GroupWrites(int maxBatchBytes) {
+    GroupWrites(int maxBatchBytes, GroupBudget budget) {
+        this.budget = budget;
         this.maxBatchBytes = maxBatchBytes;
     }
 
@@ -44,24 +50,76 @@ final class GroupWrites {
         underWay = null;
         committed = read;
         decided = read;
+        addUsage(GroupSizes.of(read).minus(usage));
+        addUncommitted(-uncommittedBytes);
     }
 
-    boolean isTooLarge(List<GroupRecord> records) {
-        return sizeOf(records) > maxBatchBytes;
+    private void addUsage(GroupUsage growth) {
+        usage = usage.plus(growth);
+        budget.add(growth);
     }
 
-    private static int sizeOf(List<GroupRecord> records) {
-        return records.stream().mapToInt(GroupRecordCodec::sizeBytes).sum();
+    private void addUncommitted(long bytes) {
+        uncommittedBytes += bytes;
+        budget.addUncommitted(bytes);
     }
 
-    /** Records were decided, to be committed together. */
-    void decide(List<GroupRecord> records) {
-        if (!records.isEmpty()) {
-            for (GroupRecord record : records) {
-                decided = decided.with(record);
-            }
-            waiting.add(new Step(records, sizeOf(records), decided, new ArrayList<>()));
+    /** Starts a change to the newest state of a group. */
+    GroupDraft draft(String groupId) {
+        return new GroupDraft(decided.group(groupId), draft -> checkSize(draft) == GroupError.NONE);
+    }
+
+    /** Why a draft cannot be written now, or {@code NONE}. A stalled partition does not block those without a backlog. */
+    GroupError check(GroupDraft draft) {
+        return !waiting.isEmpty() && budget.isBacklogged() ? GroupError.COORDINATOR_NOT_AVAILABLE : checkSize(draft);
+    }
+
+    private GroupError checkSize(GroupDraft draft) {
+        LongStream sizes = draft.records().stream().mapToLong(GroupRecordCodec::sizeBytes);
+        boolean fitsBatch = (draft.maySplit() ? sizes.max().orElse(0) : sizes.sum()) <= maxBatchBytes;
+        if (fitsBatch && budget.allows(draft.growth())) {
+            return GroupError.NONE;
         }
+        refusals++;
+        return fitsBatch ? GroupError.STATE_LIMIT_REACHED : GroupError.INVALID_REQUEST;
+    }
+
+    /** The number of drafts that were too large since the last call. */
+    int takeRefusals() {
+        int count = refusals;
+        refusals = 0;
+        return count;
+    }
+
+    /** Applies a draft. Its records are committed together, unless it allows a split and exceeds a batch. */
+    void decide(GroupDraft draft) {
+        addUsage(draft.growth());
+        List<GroupRecord> records = new ArrayList<>();
+        int sizeBytes = 0;
+        for (GroupRecord record : draft.records()) {
+            int recordBytes = GroupRecordCodec.sizeBytes(record);
+            if (draft.maySplit() && sizeBytes + recordBytes > maxBatchBytes) {
+                enqueue(draft.group(), records, sizeBytes);
+                records = new ArrayList<>();
+                sizeBytes = 0;
+            }
+            records.add(record);
+            sizeBytes += recordBytes;
+        }
+        enqueue(draft.group(), records, sizeBytes);
+    }
+
+    private void enqueue(Group group, List<GroupRecord> records, int sizeBytes) {
+        if (records.isEmpty()) {
+            return;
+        }
+        long heapBytes = sizeBytes;
+        for (GroupRecord record : records) {
+            decided = decided.with(record);
+            heapBytes += GroupSizes.entry(group, record).totalBytes();
+        }
+        addUncommitted(heapBytes);
+        waiting.add(new Step(records, sizeBytes, heapBytes, decided, new ArrayList<>()));
     }
 
     /** An answer that rests on all that is decided: given once that is committed. */
@@ -83,15 +141,17 @@ final class GroupWrites {
         List<GroupRecord> records = new ArrayList<>(first.records);
         List<Answer> answers = new ArrayList<>(first.answers);
         int sizeBytes = first.sizeBytes;
+        long heapBytes = first.heapBytes;
         Groups after = first.after;
         while (!waiting.isEmpty() && sizeBytes + waiting.getFirst().sizeBytes <= maxBatchBytes) {
             Step next = waiting.removeFirst();
             records.addAll(next.records);
             answers.addAll(next.answers);
             sizeBytes += next.sizeBytes;
+            heapBytes += next.heapBytes;
             after = next.after;
         }
-        underWay = new Step(records, sizeBytes, after, answers);
+        underWay = new Step(records, sizeBytes, heapBytes, after, answers);
         out.accept(new Append(records));
     }
 
@@ -103,6 +163,7 @@ final class GroupWrites {
         }
         underWay = null;
         committed = done.after;
+        addUncommitted(-done.heapBytes);
         done.answers.forEach(out);
     }
 
@@ -114,6 +175,6 @@ final class GroupWrites {
         for (Step step : waiting) {
             step.answers.forEach(answer -> out.accept(new Answer(answer.token(), new Failed(waitingError, ""))));
         }
-        restart(committed);
+        restart(Groups.NONE);
     }
 }

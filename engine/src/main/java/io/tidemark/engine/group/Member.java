@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A member as it describes itself.
@@ -17,6 +18,7 @@ import java.util.TreeSet;
  * @param assignor assignor it asks for; empty for none
  * @param protocolType protocol of a client-side assignor; empty for none
  * @param protocolBytes bytes of a client-side assignor
+ * @param kafka null for a native member
  */
 public record Member(
         String instanceId,
@@ -26,10 +28,24 @@ public record Member(
         int rebalanceTimeoutMs,
         String assignor,
         String protocolType,
-        ByteString protocolBytes) {
+        ByteString protocolBytes,
+        @Nullable KafkaMember kafka) {
     /** Copies the topics. */
     public Member {
         topics = Collections.unmodifiableSortedSet(new TreeSet<>(topics));
+    }
+
+    /** A native member. */
+    public Member(
+            String instanceId,
+            String rack,
+            String clientId,
+            SortedSet<String> topics,
+            int rebalanceTimeoutMs,
+            String assignor,
+            String protocolType,
+            ByteString protocolBytes) {
+        this(instanceId, rack, clientId, topics, rebalanceTimeoutMs, assignor, protocolType, protocolBytes, null);
     }
 
     boolean isStatic() {

@@ -21,6 +21,9 @@ final class Membership {
         if (refusal != null) {
             return refusal;
         }
+        if (draft.group().classic().state() != null) {
+            draft.emit(new ClassicRecord.State(request.groupId(), null));
+        }
         Member before = draft.group().members().get(request.memberId());
         if (!request.member().equals(before)) {
             draft.subscribe(request.memberId(), request.member());
@@ -45,6 +48,9 @@ final class Membership {
     /** Null when the member may join; a repeated join of a member that is there changes nothing. */
     private @Nullable Failed join(GroupDraft draft, Heartbeat request) {
         Group group = draft.group();
+        if (!group.classic().members().isEmpty()) {
+            return failed(GroupError.INCONSISTENT_PROTOCOL);
+        }
         if (group.members().containsKey(request.memberId())) {
             return group.current(request.memberId()).isAway() ? failed(GroupError.FENCED_MEMBER_EPOCH) : null;
         }
@@ -101,7 +107,7 @@ final class Membership {
     /** Takes a member out and shares out anew what it had. */
     static void remove(GroupDraft draft, String memberId, GroupTopics topics, long wallMs) {
         draft.remove(memberId);
-        draft.assign(topics, wallMs);
+        draft.assignAfterRemoval(topics, wallMs);
     }
 
     static Failed failed(GroupError error) {

@@ -16,7 +16,7 @@ final class OffsetChanges {
     static GroupReply commit(GroupDraft draft, GroupRequest.Commit request) {
         Group group = draft.group();
         if (request.memberId().isEmpty()) {
-            if (!group.members().isEmpty()) {
+            if (group.hasMembers()) {
                 return Membership.failed(GroupError.GROUP_NOT_EMPTY);
             }
         } else if (!group.members().containsKey(request.memberId())) {
@@ -36,12 +36,28 @@ final class OffsetChanges {
         return new PerPartition(errors);
     }
 
+    /** Stores the offsets of a Kafka client that has passed its protocol's checks. */
+    static void store(GroupDraft draft, KafkaGroupRequest.CommitOffsets request) {
+        request.offsets()
+                .forEach((key, offset) -> draft.emit(
+                        new GroupRecord.Offset(request.groupId(), key, offset.offset() < 0 ? null : offset)));
+    }
+
     static GroupReply delete(GroupDraft draft, GroupRequest.DeleteOffsets request, GroupTopics topics) {
         Group group = draft.group();
         if (group.isNothing()) {
             return Membership.failed(GroupError.GROUP_NOT_FOUND);
         }
+        ClassicGroup classic = group.classic();
+        if (!classic.members().isEmpty() && !classic.protocolType().equals(ConsumerProtocol.TYPE)) {
+            return Membership.failed(GroupError.GROUP_NOT_EMPTY);
+        }
+        draft.allowSplit();
         SortedSet<PartitionKey> read = new TreeSet<>();
+        for (ClassicMember member : classic.members().values()) {
+            ConsumerProtocol.topics(member, name -> topics.byName().containsKey(name))
+                    .forEach(topic -> read.addAll(topics.partitionsOf(topic)));
+        }
         group.members().values().forEach(member -> member.topics()
                 .forEach(topic -> read.addAll(topics.partitionsOf(topic))));
         SortedMap<PartitionKey, GroupError> errors = new TreeMap<>();
@@ -59,9 +75,10 @@ final class OffsetChanges {
         if (group.isNothing()) {
             return Membership.failed(GroupError.GROUP_NOT_FOUND);
         }
-        if (!group.members().isEmpty()) {
+        if (group.hasMembers()) {
             return Membership.failed(GroupError.GROUP_NOT_EMPTY);
         }
+        draft.allowSplit();
         group.offsets().keySet().forEach(key -> draft.emit(new GroupRecord.Offset(group.groupId(), key, null)));
         forget(draft);
         return new Done();
@@ -73,24 +90,35 @@ final class OffsetChanges {
      */
     static void expire(GroupDraft draft, GroupTopics topics, long retentionMs, long wallMs) {
         Group group = draft.group();
+        draft.allowSplit();
         GroupEpoch epoch = group.epoch();
         long emptySinceMs = epoch == null ? Long.MIN_VALUE : epoch.emptySinceMs();
         group.offsets().forEach((key, offset) -> {
-            boolean isUsed = !group.members().isEmpty() && topics.known().contains(key.topicId());
-            long sinceMs = group.members().isEmpty()
+            boolean isUsed = group.hasMembers() && topics.known().contains(key.topicId());
+            long sinceMs = !group.hasMembers()
                     ? Math.max(emptySinceMs, offset.commitTimestampMs())
                     : offset.commitTimestampMs();
             if (!isUsed && wallMs - sinceMs >= retentionMs) {
                 draft.emit(new GroupRecord.Offset(group.groupId(), key, null));
             }
         });
-        boolean isOver = epoch != null && group.members().isEmpty() && wallMs - emptySinceMs >= retentionMs;
+        boolean isOver = epoch != null && !group.hasMembers() && wallMs - emptySinceMs >= retentionMs;
         if (isOver && draft.group().offsets().isEmpty()) {
             forget(draft);
         }
     }
 
+    /** Removes a group that has neither members nor offsets, without waiting for the retention time. */
+    static void forgetIfUnused(GroupDraft draft) {
+        if (!draft.group().hasMembers() && draft.group().offsets().isEmpty()) {
+            forget(draft);
+        }
+    }
+
     private static void forget(GroupDraft draft) {
+        if (draft.group().classic().state() != null) {
+            draft.emit(new ClassicRecord.State(draft.group().groupId(), null));
+        }
         if (draft.group().epoch() != null) {
             draft.emit(new GroupRecord.Epoch(draft.group().groupId(), null));
         }

@@ -54,6 +54,11 @@ public record MemoryLimits(long heapBytes, long directBytes) {
         return heapBytes / 16;
     }
 
+    /** Groups and their committed offsets. Members get half as much again. */
+    public long groupBytes() {
+        return heapBytes / 16;
+    }
+
     /** The objects that one request may be parsed into, or one response built from. */
     public long messageObjectBytes() {
         return heapBytes / 16;

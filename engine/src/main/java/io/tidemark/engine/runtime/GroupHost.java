@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.engine.group.GroupBudget;
 import io.tidemark.engine.group.GroupCoordinator;
 import io.tidemark.engine.group.GroupError;
 import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupSettings;
+import io.tidemark.engine.group.GroupSizes;
 import io.tidemark.engine.group.GroupTopics;
+import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.metadata.client.ImageListener;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.image.ClusterDelta;
@@ -23,6 +26,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +40,7 @@ public final class GroupHost implements ImageListener {
     private static final Logger LOG = LoggerFactory.getLogger(GroupHost.class);
     private static final int TICK_MS = 50;
     private static final int REQUESTS_MAX = 20_000;
+    private static final int SMALL_REQUEST_BYTES = 512;
     private static final long CREATE_TIMEOUT_MS = 10_000;
 
     private final Settings settings;
@@ -45,6 +50,9 @@ public final class GroupHost implements ImageListener {
     private final ScheduledExecutorService thread;
     private final SortedMap<PartitionKey, HostedGroups> hosted = new TreeMap<>();
     private final AtomicInteger requests = new AtomicInteger();
+    private final AtomicLong requestBytes = new AtomicLong();
+    private final long limitBytes = MemoryLimits.ofJvm().groupBytes();
+    private final GroupBudget budget;
     private final AtomicBoolean isCreating = new AtomicBoolean();
     private GroupTopics topics = OffsetsTopic.readable(ClusterImage.EMPTY);
     private boolean hasNewImage;
@@ -67,10 +75,16 @@ public final class GroupHost implements ImageListener {
             ScheduledExecutorService thread,
             Clock clock) {
         this.settings = settings;
+        this.budget = new GroupBudget(limitBytes, settings.partitionCount());
         this.metadata = metadata;
         this.thread = thread;
         this.growth = new OffsetsTopicGrowth(metadata, brokerId, settings.replicationFactor());
         this.parts = new HostedGroups.Parts(brokerId, directory, thread, clock);
+    }
+
+    /** The memory of all coordinators on this broker. */
+    public GroupBudget budget() {
+        return budget;
     }
 
     /** Follows the image from here on. */
@@ -124,8 +138,8 @@ public final class GroupHost implements ImageListener {
     }
 
     private void takeUp(PartitionKey key, int leaderEpoch) {
-        HostedGroups groups =
-                new HostedGroups(parts, key, leaderEpoch, new GroupCoordinator(leaderEpoch, settings.groups(), topics));
+        HostedGroups groups = new HostedGroups(
+                parts, key, leaderEpoch, new GroupCoordinator(leaderEpoch, settings.groups(), topics, budget));
         hosted.put(key, groups);
         groups.load();
     }
@@ -146,7 +160,7 @@ public final class GroupHost implements ImageListener {
     /** Hands a request to the group's coordinator, if that is here; the answer comes once, on the group thread. */
     public void request(GroupRequest request, Consumer<GroupReply> reply) {
         PartitionKey key = partitionOf(request.groupId());
-        submit(reply, counted -> {
+        submit(GroupSizes.of(request), reply, counted -> {
             HostedGroups groups = key == null ? null : hosted.get(key);
             if (groups == null) {
                 counted.accept(HostedGroups.notCoordinator());
@@ -176,14 +190,18 @@ public final class GroupHost implements ImageListener {
         }
     }
 
-    private void submit(Consumer<GroupReply> reply, Consumer<Consumer<GroupReply>> work) {
-        if (requests.incrementAndGet() > REQUESTS_MAX) {
+    private void submit(long sizeBytes, Consumer<GroupReply> reply, Consumer<Consumer<GroupReply>> work) {
+        // Small requests always pass, so that large ones cannot starve heartbeats.
+        boolean isOverBudget = requestBytes.getAndAdd(sizeBytes) > limitBytes && sizeBytes > SMALL_REQUEST_BYTES;
+        if (requests.incrementAndGet() > REQUESTS_MAX || isOverBudget) {
+            requestBytes.addAndGet(-sizeBytes);
             requests.decrementAndGet();
             reply.accept(
                     new GroupReply.Failed(GroupError.COORDINATOR_NOT_AVAILABLE, "too many group requests are pending"));
             return;
         }
         Consumer<GroupReply> counted = answer -> {
+            requestBytes.addAndGet(-sizeBytes);
             requests.decrementAndGet();
             reply.accept(answer);
         };

@@ -168,6 +168,8 @@ final class HostedGroups {
                     answer(answer);
                 }
             });
+            // The failed input and the discarded effects leave requests that the coordinator no longer knows.
+            List.copyOf(replies.keySet()).forEach(token -> answer(new GroupEffect.Answer(token, notCoordinator())));
             later(this::load);
         }
     }

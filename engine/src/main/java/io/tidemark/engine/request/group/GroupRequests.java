@@ -60,6 +60,11 @@ public final class GroupRequests {
         this.topics = new TopicAccess(image, authorizer);
     }
 
+    /** The operations of Kafka's group protocols, on the same coordinators. */
+    public KafkaGroupRequests kafka() {
+        return new KafkaGroupRequests(host, settings, image, authorizer);
+    }
+
     /** Finds the coordinator of a group. The first call creates the offsets topic. */
     public FindCoordinatorResponse findCoordinator(RequestContext context, FindCoordinatorRequest request) {
         admit(context, Permission.GROUP_DESCRIBE, request.getGroupId());

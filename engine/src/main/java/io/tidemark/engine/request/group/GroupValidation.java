@@ -4,17 +4,21 @@ package io.tidemark.engine.request.group;
 import static io.tidemark.engine.request.RejectedRequestException.invalid;
 
 import io.tidemark.engine.group.Assignors;
+import io.tidemark.engine.group.KafkaGroupRequest;
 import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.PartitionRef;
 import io.tidemark.v1.CommitOffsetsRequest;
 import io.tidemark.v1.ConsumerHeartbeatRequest;
 import io.tidemark.v1.TopicPartitions;
 import java.util.List;
+import java.util.Objects;
 
 /** Rejects malformed group requests before they reach a coordinator. */
 final class GroupValidation {
     private static final int PROTOCOL_MAX_BYTES = 65_536;
     private static final int REPEATED_MAX = 1_000;
+    private static final int PROTOCOLS_MAX = 32;
+    private static final int LEAVING_MAX = 10_000;
 
     private GroupValidation() {}
 
@@ -56,6 +60,22 @@ final class GroupValidation {
                 .distinct()
                 .count();
         ControlLimits.check(listed - distinct, REPEATED_MAX, "repeated partitions");
+    }
+
+    static void check(KafkaGroupRequest request) {
+        if (request instanceof KafkaGroupRequest.Join join) {
+            checkLength("the instance id", join.member().instanceId());
+            checkLength("the protocol type", join.protocolType());
+            ControlLimits.check(join.member().protocols().size(), PROTOCOLS_MAX, "protocols");
+            join.member().protocols().forEach(protocol -> checkLength("a protocol name", protocol.name()));
+        } else if (request instanceof KafkaGroupRequest.ConsumerHeartbeat heartbeat) {
+            checkId("the member id", heartbeat.caller().memberId());
+            checkLength("the instance id", heartbeat.caller().instanceId());
+            checkLength(
+                    "the rack", Objects.requireNonNullElse(heartbeat.update().rack(), ""));
+        } else if (request instanceof KafkaGroupRequest.RemoveMembers remove) {
+            ControlLimits.check(remove.members().size(), LEAVING_MAX, "members");
+        }
     }
 
     private static void checkLength(String field, String text) {

@@ -2,10 +2,11 @@
 package io.tidemark.engine.request.group;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.engine.group.ClassicMember;
 import io.tidemark.engine.group.CommittedOffset;
+import io.tidemark.engine.group.ConsumerProtocol;
 import io.tidemark.engine.group.CurrentAssignment;
 import io.tidemark.engine.group.Group;
-import io.tidemark.engine.group.GroupEpoch;
 import io.tidemark.engine.group.GroupError;
 import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupRequest;
@@ -67,14 +68,16 @@ final class GroupWire {
             case COORDINATOR_NOT_AVAILABLE -> ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE;
             case REQUEST_TIMED_OUT -> ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT;
             case UNKNOWN_MEMBER -> ErrorCode.ERROR_CODE_UNKNOWN_MEMBER;
-            case FENCED_MEMBER_EPOCH -> ErrorCode.ERROR_CODE_FENCED_MEMBER_EPOCH;
+            case FENCED_MEMBER_EPOCH, STALE_MEMBER_EPOCH, ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS ->
+                ErrorCode.ERROR_CODE_FENCED_MEMBER_EPOCH;
             case FENCED_INSTANCE -> ErrorCode.ERROR_CODE_FENCED_INSTANCE;
             case UNRELEASED_INSTANCE -> ErrorCode.ERROR_CODE_UNRELEASED_INSTANCE;
             case GROUP_NOT_EMPTY -> ErrorCode.ERROR_CODE_GROUP_NOT_EMPTY;
             case GROUP_NOT_FOUND -> ErrorCode.ERROR_CODE_GROUP_NOT_FOUND;
             case PARTITION_NOT_OWNED -> ErrorCode.ERROR_CODE_PARTITION_NOT_OWNED;
-            case GROUP_MAX_SIZE_REACHED -> ErrorCode.ERROR_CODE_GROUP_MAX_SIZE_REACHED;
-            case OVERTAKEN, INVALID_REQUEST -> ErrorCode.ERROR_CODE_INVALID_REQUEST;
+            case GROUP_MAX_SIZE_REACHED, STATE_LIMIT_REACHED -> ErrorCode.ERROR_CODE_GROUP_MAX_SIZE_REACHED;
+            case OVERTAKEN, INVALID_REQUEST, INCONSISTENT_PROTOCOL, INVALID_SESSION_TIMEOUT ->
+                ErrorCode.ERROR_CODE_INVALID_REQUEST;
         };
     }
 
@@ -95,6 +98,14 @@ final class GroupWire {
             case GROUP_MAX_SIZE_REACHED -> "the group is full; see group.consumer.max.size";
             case OVERTAKEN -> "the commit was superseded by a later one from the same client";
             case INVALID_REQUEST -> "the change does not fit in one batch; see message.max.bytes";
+            case STATE_LIMIT_REACHED ->
+                "the coordinator's memory for groups is full; delete unused groups or raise the broker's heap";
+            case INCONSISTENT_PROTOCOL ->
+                "the group's members use another protocol; stop them first or use another group id";
+            case INVALID_SESSION_TIMEOUT ->
+                "the session timeout must be between group.min.session.timeout.ms and group.max.session.timeout.ms";
+            case ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS -> "the group has started a rebalance; rejoin";
+            case STALE_MEMBER_EPOCH -> "the member epoch is stale; retry after the next heartbeat";
         };
     }
 
@@ -221,9 +232,9 @@ final class GroupWire {
             Outcome outcome = outcome(reply);
             return response.setError(outcome.error()).setErrorMessage(outcome.message());
         }
-        GroupEpoch epoch = group.epoch();
         response.setState(state(group)).setGroupEpoch(group.groupEpoch());
-        response.setAssignor(epoch == null ? "" : epoch.assignor());
+        response.setAssignor(group.assignor()).setProtocol(protocol(group));
+        group.classic().members().forEach((memberId, member) -> response.addMembers(member(group, memberId, member)));
         group.members().forEach((memberId, member) -> response.addMembers(member(group, memberId, member)));
         response.addAllOffsets(visibleOffsets(group));
         return response;
@@ -246,6 +257,33 @@ final class GroupWire {
                 .build();
     }
 
+    private GroupMember member(Group group, String memberId, ClassicMember member) {
+        GroupMember.Builder described = GroupMember.newBuilder()
+                .setMemberId(memberId)
+                .setInstanceId(member.instanceId())
+                .setClientId(member.clientId())
+                .setMemberEpoch(group.groupEpoch())
+                .setProtocolType(group.classic().protocolType());
+        if (group.classic().protocolType().equals(ConsumerProtocol.TYPE)) {
+            ClusterImage current = image.get();
+            List<TopicPartitions> assignment =
+                    partitions(ConsumerProtocol.partitions(group.classic().assignment(memberId), current));
+            described
+                    .addAllTopics(
+                            ConsumerProtocol.topics(member, topic -> current.topic(topic) != null && isVisible(topic)))
+                    .addAllAssignment(assignment)
+                    .addAllTarget(assignment);
+        }
+        return described.build();
+    }
+
+    private static String protocol(Group group) {
+        if (group.usesConsumerProtocol()) {
+            return "consumer";
+        }
+        return group.classic().state() == null ? "" : "classic";
+    }
+
     ListGroupsResponse listing(List<GroupReply> replies) {
         ListGroupsResponse.Builder response = ListGroupsResponse.newBuilder();
         List<GroupListing> groups = new ArrayList<>();
@@ -260,7 +298,8 @@ final class GroupWire {
                         .forEach(group -> groups.add(GroupListing.newBuilder()
                                 .setGroupId(group.groupId())
                                 .setState(state(group))
-                                .setMemberCount(group.members().size())
+                                .setMemberCount(group.memberCount())
+                                .setProtocol(protocol(group))
                                 .build()));
             }
         }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One commit of offsets: sorts out what cannot be committed, and puts the outcomes together. */
 final class OffsetCommitCall {
-    private static final int METADATA_MAX_CHARS = 4_096;
+    static final int METADATA_MAX_CHARS = 4_096;
 
     private final CommitOffsetsRequest request;
     private final List<Wanted> wanted = new ArrayList<>();

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.group;
+
+import io.tidemark.engine.group.Sessions.MemberKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Kafka's classic protocol for the groups of one coordinator: admits members and drives each {@link ClassicRebalance}. */
+final class ClassicGroups {
+    private final GroupSettings settings;
+    private final GroupWrites writes;
+    private final SortedMap<String, ClassicRound> rounds = new TreeMap<>();
+    /** Member ids that were handed out but not used yet, with their expiry. A client whose id is gone requests another. */
+    private final RecentKeys offered;
+
+    ClassicGroups(GroupSettings settings, GroupWrites writes, GroupBudget budget) {
+        this.settings = settings;
+        this.writes = writes;
+        this.offered = new RecentKeys(budget.recentKeyBytes());
+    }
+
+    void restart(Groups groups, long nowMs) {
+        rounds.clear();
+        groups.byId().forEach((groupId, group) -> {
+            if (!group.classic().members().isEmpty()) {
+                rounds.put(groupId, new ClassicRound(group.classic(), nowMs));
+            }
+        });
+    }
+
+    /** Drops all timers and returns the tokens of the waiting requests. */
+    List<Long> stop() {
+        List<Long> tokens = new ArrayList<>();
+        for (ClassicRound round : rounds.values()) {
+            tokens.addAll(round.joins.values());
+            tokens.addAll(round.syncs.values());
+        }
+        rounds.clear();
+        return tokens;
+    }
+
+    /** Both of Kafka's protocols commit offsets and remove members with the same requests. */
+    boolean handles(GroupRequest request) {
+        if (request instanceof KafkaGroupRequest.CommitOffsets || request instanceof KafkaGroupRequest.RemoveMembers) {
+            return rounds.containsKey(request.groupId());
+        }
+        return request instanceof KafkaGroupRequest.Join
+                || request instanceof KafkaGroupRequest.Sync
+                || request instanceof KafkaGroupRequest.ClassicHeartbeat;
+    }
+
+    void onRequest(long token, GroupRequest request, GroupTime time, Consumer<GroupEffect> out) {
+        ClassicRebalance rebalance = open(request.groupId(), time, out);
+        if (request instanceof KafkaGroupRequest.Join join) {
+            GroupReply refusal = join(token, join, rebalance, time.nowMs());
+            if (refusal != null) {
+                rebalance.answer(token, refusal);
+            }
+            rebalance.advance();
+        } else if (request instanceof KafkaGroupRequest.Sync sync) {
+            rebalance.sync(token, sync);
+        } else if (request instanceof KafkaGroupRequest.ClassicHeartbeat heartbeat) {
+            rebalance.answer(token, outcome(rebalance.heartbeat(heartbeat.caller())));
+        } else if (request instanceof KafkaGroupRequest.CommitOffsets commit) {
+            GroupError error = rebalance.checkCommit(commit.caller());
+            rebalance.answer(token, outcome(error == GroupError.NONE ? commit(commit) : error));
+        } else if (request instanceof KafkaGroupRequest.RemoveMembers remove) {
+            List<GroupError> errors = new ArrayList<>();
+            remove.members().forEach(member -> errors.add(rebalance.leave(member)));
+            rebalance.answer(token, new GroupReply.PerMember(errors));
+            rebalance.advance();
+        }
+        closeIfEmpty(request.groupId());
+    }
+
+    void onTick(GroupTime time, Consumer<GroupEffect> out) {
+        for (String groupId : List.copyOf(rounds.keySet())) {
+            open(groupId, time, out).advance();
+            closeIfEmpty(groupId);
+        }
+    }
+
+    /** Passes the request on to the rebalance, or returns the reply that refuses it. */
+    private @Nullable GroupReply join(
+            long token, KafkaGroupRequest.Join request, ClassicRebalance rebalance, long nowMs) {
+        Group group = writes.decided().group(request.groupId());
+        ClassicMember member = request.member();
+        GroupError error = check(group, request, nowMs);
+        if (error != GroupError.NONE) {
+            return Membership.failed(error);
+        }
+        boolean isFirstAttempt = request.memberId().isEmpty();
+        String holder = group.classic().memberOf(member.instanceId());
+        if (isFirstAttempt && holder != null) {
+            rebalance.takeOver(token, holder, request);
+            return null;
+        }
+        MemberKey key = new MemberKey(request.groupId(), isFirstAttempt ? request.newMemberId() : request.memberId());
+        if (!group.classic().members().containsKey(key.memberId()) && group.memberCount() >= settings.maxMembers()) {
+            return Membership.failed(GroupError.GROUP_MAX_SIZE_REACHED);
+        }
+        if (isFirstAttempt && request.confirmsMemberId() && !member.isStatic()) {
+            offered.put(key, nowMs + member.sessionTimeoutMs());
+            return new GroupReply.MemberIdRequired(key.memberId());
+        }
+        offered.remove(key);
+        rebalance.join(token, key.memberId(), request, settings.classic().initialRebalanceDelayMs());
+        return null;
+    }
+
+    private GroupError check(Group group, KafkaGroupRequest.Join request, long nowMs) {
+        ClassicMember member = request.member();
+        if (member.sessionTimeoutMs() < settings.classic().minSessionTimeoutMs()
+                || member.sessionTimeoutMs() > settings.classic().maxSessionTimeoutMs()) {
+            return GroupError.INVALID_SESSION_TIMEOUT;
+        }
+        if (!group.members().isEmpty() || !group.classic().supports(request.protocolType(), member)) {
+            return GroupError.INCONSISTENT_PROTOCOL;
+        }
+        boolean isOffered = !member.isStatic()
+                && nowMs < offered.get(new MemberKey(request.groupId(), request.memberId()), Long.MIN_VALUE);
+        return request.memberId().isEmpty() || isOffered
+                ? GroupError.NONE
+                : group.classic().identify(request.memberId(), member.instanceId());
+    }
+
+    private GroupError commit(KafkaGroupRequest.CommitOffsets request) {
+        GroupDraft draft = writes.draft(request.groupId());
+        OffsetChanges.store(draft, request);
+        GroupError error = writes.check(draft);
+        if (error == GroupError.NONE) {
+            writes.decide(draft);
+        }
+        return error;
+    }
+
+    private static GroupReply outcome(GroupError error) {
+        return error == GroupError.NONE ? new GroupReply.Done() : Membership.failed(error);
+    }
+
+    private ClassicRebalance open(String groupId, GroupTime time, Consumer<GroupEffect> out) {
+        ClassicRound round =
+                rounds.computeIfAbsent(groupId, absent -> new ClassicRound(ClassicGroup.NONE, time.nowMs()));
+        return new ClassicRebalance(groupId, round, writes, time, out);
+    }
+
+    private void closeIfEmpty(String groupId) {
+        if (writes.decided().group(groupId).classic().members().isEmpty()) {
+            rounds.remove(groupId);
+        }
+    }
+}

@@ -1,0 +1,304 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.group;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.engine.group.ClassicState.Phase;
+import io.tidemark.engine.group.KafkaGroupRequest.Identity;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The transitions of one classic group, for the duration of one input. Every transition is written to the log before a
+ * member learns of it, so a new coordinator continues a rebalance and never reuses a generation.
+ */
+final class ClassicRebalance {
+    private final String groupId;
+    private final ClassicRound round;
+    private final GroupWrites writes;
+    private final GroupTime time;
+    private final Consumer<GroupEffect> out;
+
+    ClassicRebalance(
+            String groupId, ClassicRound round, GroupWrites writes, GroupTime time, Consumer<GroupEffect> out) {
+        this.groupId = groupId;
+        this.round = round;
+        this.writes = writes;
+        this.time = time;
+        this.out = out;
+    }
+
+    /** Adds or updates a member, and holds its request until the next generation starts. */
+    void join(long token, String memberId, KafkaGroupRequest.Join request, int initialDelayMs) {
+        ClassicGroup before = group().classic();
+        ClassicMember known = before.members().get(memberId);
+        boolean isUnchanged =
+                known != null && known.protocols().equals(request.member().protocols());
+        // A leader rejoins a stable group to request a new assignment. Anybody else has only missed a response.
+        if (isUnchanged
+                && (before.phase() == Phase.COMPLETING
+                        || (before.phase() == Phase.STABLE && !memberId.equals(before.leaderId())))) {
+            renew(memberId);
+            answer(token, joined(memberId, before.leaderId(), false));
+            return;
+        }
+        GroupDraft draft = writes.draft(groupId);
+        if (before.members().isEmpty()) {
+            draft.emit(new GroupRecord.Epoch(groupId, new GroupEpoch(group().groupEpoch(), GroupEpoch.NOT_EMPTY, "")));
+        }
+        setState(draft, new ClassicState(Phase.PREPARING, request.protocolType(), before.leaderId()));
+        if (!request.member().equals(known)) {
+            draft.emit(new ClassicRecord.Joined(groupId, memberId, request.member()));
+        }
+        if (tryWrite(token, draft)) {
+            if (before.members().isEmpty() || (known == null && time.nowMs() < round.delayedUntilMs)) {
+                round.delayedUntilMs = time.nowMs() + initialDelayMs;
+            }
+            hold(round.joins, memberId, token);
+        }
+    }
+
+    /** Gives a static member's place to its new incarnation and fences the old one (KIP-345). */
+    void takeOver(long token, String holder, KafkaGroupRequest.Join request) {
+        ClassicGroup before = group().classic();
+        String memberId = request.newMemberId();
+        String leaderId = before.leaderId().equals(holder) ? memberId : before.leaderId();
+        GroupDraft draft = writes.draft(groupId);
+        erase(draft, holder);
+        draft.emit(new ClassicRecord.Joined(groupId, memberId, request.member()));
+        draft.emit(new ClassicRecord.Assignment(groupId, memberId, before.assignment(holder)));
+        boolean staysStable = before.phase() == Phase.STABLE
+                && draft.group().classic().selectProtocol().equals(group().assignor());
+        setState(
+                draft, new ClassicState(staysStable ? Phase.STABLE : Phase.PREPARING, before.protocolType(), leaderId));
+        if (!tryWrite(token, draft)) {
+            return;
+        }
+        forget(holder, GroupError.FENCED_INSTANCE);
+        if (staysStable) {
+            renew(memberId);
+            // An older client that saw itself as leader would compute an assignment that nobody receives.
+            answer(token, joined(memberId, request.canSkipAssignment() ? leaderId : before.leaderId(), true));
+        } else {
+            hold(round.joins, memberId, token);
+        }
+    }
+
+    void sync(long token, KafkaGroupRequest.Sync request) {
+        GroupError error = check(request);
+        if (error != GroupError.NONE) {
+            answer(token, Membership.failed(error));
+            return;
+        }
+        String memberId = request.caller().memberId();
+        ClassicGroup classic = group().classic();
+        if (classic.phase() == Phase.COMPLETING
+                && memberId.equals(classic.leaderId())
+                && !tryWrite(token, assign(request.assignments()))) {
+            write(preparing());
+            return;
+        }
+        round.unsynced.remove(memberId);
+        hold(round.syncs, memberId, token);
+        if (group().classic().phase() == Phase.STABLE) {
+            release(
+                    round.syncs,
+                    id -> new GroupReply.Synced(
+                            classic.protocolType(),
+                            group().assignor(),
+                            group().classic().assignment(id)));
+        }
+    }
+
+    private GroupError check(KafkaGroupRequest.Sync request) {
+        GroupError error = heartbeat(request.caller());
+        boolean isConsistent = (request.protocolType() == null
+                        || request.protocolType().equals(group().classic().protocolType()))
+                && (request.protocolName() == null || request.protocolName().equals(group().assignor()));
+        return error != GroupError.NONE || isConsistent ? error : GroupError.INCONSISTENT_PROTOCOL;
+    }
+
+    /** The assignments count only once the final record makes the group stable, so they may span batches. */
+    private GroupDraft assign(Map<String, ByteString> assignments) {
+        ClassicGroup classic = group().classic();
+        GroupDraft draft = writes.draft(groupId);
+        draft.allowSplit();
+        for (String memberId : classic.members().keySet()) {
+            ByteString assignment = assignments.getOrDefault(memberId, ByteString.EMPTY);
+            if (!assignment.equals(classic.assignments().get(memberId))) {
+                draft.emit(new ClassicRecord.Assignment(groupId, memberId, assignment));
+            }
+        }
+        setState(draft, new ClassicState(Phase.STABLE, classic.protocolType(), classic.leaderId()));
+        return draft;
+    }
+
+    /** Renews the session of a member of the current generation. */
+    GroupError heartbeat(Identity caller) {
+        Group group = group();
+        GroupError error = group.classic().identify(caller.memberId(), caller.instanceId());
+        if (error != GroupError.NONE) {
+            return error;
+        }
+        if (caller.epoch() != group.groupEpoch()) {
+            return GroupError.ILLEGAL_GENERATION;
+        }
+        renew(caller.memberId());
+        return group.classic().phase() == Phase.PREPARING ? GroupError.REBALANCE_IN_PROGRESS : GroupError.NONE;
+    }
+
+    /** Members commit before they rejoin, but not between the start of a generation and its assignment. */
+    GroupError checkCommit(Identity caller) {
+        GroupError error = heartbeat(caller);
+        if (error != GroupError.NONE && error != GroupError.REBALANCE_IN_PROGRESS) {
+            return error;
+        }
+        return group().classic().phase() == Phase.COMPLETING ? GroupError.REBALANCE_IN_PROGRESS : GroupError.NONE;
+    }
+
+    /** An administrator names a static member by its instance id alone. */
+    GroupError leave(Identity member) {
+        ClassicGroup classic = group().classic();
+        String memberId = member.memberId().isEmpty()
+                ? Objects.requireNonNullElse(classic.memberOf(member.instanceId()), "")
+                : member.memberId();
+        GroupError error = classic.identify(memberId, member.instanceId());
+        if (error == GroupError.NONE) {
+            remove(memberId);
+        }
+        return error;
+    }
+
+    /** Removes expired members, and starts the next generation if it is due. */
+    void advance() {
+        for (String memberId : round.expired(group().classic(), time.nowMs())) {
+            out.accept(new GroupEffect.Announce("member " + memberId + " of group " + groupId
+                    + " was removed: its session expired or it did not complete a rebalance in time"));
+            remove(memberId);
+        }
+        if (round.isJoined(group().classic(), time.nowMs())) {
+            startGeneration();
+        }
+    }
+
+    private void startGeneration() {
+        ClassicGroup classic = group().classic();
+        String leaderId = round.joins.containsKey(classic.leaderId())
+                ? classic.leaderId()
+                : round.joins.keySet().iterator().next();
+        GroupDraft draft = writes.draft(groupId);
+        draft.emit(new GroupRecord.Epoch(
+                groupId, new GroupEpoch(group().groupEpoch() + 1, GroupEpoch.NOT_EMPTY, classic.selectProtocol())));
+        setState(draft, new ClassicState(Phase.COMPLETING, classic.protocolType(), leaderId));
+        write(draft);
+        round.unsynced.addAll(classic.members().keySet());
+        round.deadlineMs = time.nowMs() + classic.rebalanceTimeoutMs();
+        round.delayedUntilMs = Long.MIN_VALUE;
+        release(round.joins, memberId -> joined(memberId, leaderId, false));
+    }
+
+    private GroupReply joined(String memberId, String leaderId, boolean isAssigned) {
+        Group group = group();
+        boolean isLeader = memberId.equals(leaderId);
+        return new GroupReply.Joined(
+                memberId,
+                group.groupEpoch(),
+                group.classic().protocolType(),
+                group.assignor(),
+                leaderId,
+                isLeader && isAssigned,
+                isLeader ? group.classic().members() : Collections.emptySortedMap());
+    }
+
+    private void remove(String memberId) {
+        GroupDraft draft = preparing();
+        erase(draft, memberId);
+        if (!draft.group().hasMembers()) {
+            draft.emit(new GroupRecord.Epoch(groupId, new GroupEpoch(group().groupEpoch() + 1, time.wallMs(), "")));
+            setState(draft, new ClassicState(Phase.EMPTY, group().classic().protocolType(), ""));
+        }
+        write(draft);
+        forget(memberId, GroupError.UNKNOWN_MEMBER);
+    }
+
+    private GroupDraft preparing() {
+        GroupDraft draft = writes.draft(groupId);
+        ClassicGroup classic = draft.group().classic();
+        setState(draft, new ClassicState(Phase.PREPARING, classic.protocolType(), classic.leaderId()));
+        return draft;
+    }
+
+    private void erase(GroupDraft draft, String memberId) {
+        draft.emit(new ClassicRecord.Joined(groupId, memberId, null));
+        draft.emit(new ClassicRecord.Assignment(groupId, memberId, null));
+    }
+
+    private void setState(GroupDraft draft, ClassicState state) {
+        if (!state.equals(draft.group().classic().state())) {
+            draft.emit(new ClassicRecord.State(groupId, state));
+        }
+    }
+
+    /** Writes the draft, or fails the request if the draft exceeds a limit. */
+    private boolean tryWrite(long token, GroupDraft draft) {
+        GroupError error = writes.check(draft);
+        if (error == GroupError.NONE) {
+            write(draft);
+        } else {
+            answer(token, Membership.failed(error));
+        }
+        return error == GroupError.NONE;
+    }
+
+    private void write(GroupDraft draft) {
+        Phase before = group().classic().phase();
+        writes.decide(draft);
+        ClassicGroup after = draft.group().classic();
+        if (before != Phase.PREPARING && after.phase() == Phase.PREPARING) {
+            round.deadlineMs = time.nowMs() + after.rebalanceTimeoutMs();
+            round.unsynced.clear();
+            release(round.syncs, memberId -> Membership.failed(GroupError.REBALANCE_IN_PROGRESS));
+        }
+    }
+
+    private void hold(Map<String, Long> waiting, String memberId, long token) {
+        renew(memberId);
+        fail(waiting.put(memberId, token), GroupError.REBALANCE_IN_PROGRESS);
+    }
+
+    private void release(Map<String, Long> waiting, Function<String, GroupReply> reply) {
+        waiting.forEach((memberId, token) -> {
+            renew(memberId);
+            answer(token, reply.apply(memberId));
+        });
+        waiting.clear();
+    }
+
+    private void forget(String memberId, GroupError error) {
+        fail(round.joins.remove(memberId), error);
+        fail(round.syncs.remove(memberId), error);
+        round.unsynced.remove(memberId);
+        round.renewedMs.remove(memberId);
+    }
+
+    private void renew(String memberId) {
+        round.renewedMs.put(memberId, time.nowMs());
+    }
+
+    private void fail(@Nullable Long token, GroupError error) {
+        if (token != null) {
+            answer(token, Membership.failed(error));
+        }
+    }
+
+    void answer(long token, GroupReply reply) {
+        writes.answer(new GroupEffect.Answer(token, reply), out);
+    }
+
+    private Group group() {
+        return writes.decided().group(groupId);
+    }
+}

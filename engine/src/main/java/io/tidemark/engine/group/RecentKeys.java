@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.group;
+
+import io.tidemark.engine.group.Sessions.MemberKey;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** A number for each of the most recent callers that are not members. Evicts the oldest entries at a size limit. */
+final class RecentKeys {
+    private static final int ENTRIES_MAX = 10_000;
+    private static final int ENTRY_BYTES = 96;
+
+    private final Map<MemberKey, Long> entries = new LinkedHashMap<>();
+    private final long limitBytes;
+    private long sizeBytes;
+
+    RecentKeys(long limitBytes) {
+        this.limitBytes = limitBytes;
+    }
+
+    long get(MemberKey key, long fallback) {
+        return entries.getOrDefault(key, fallback);
+    }
+
+    void put(MemberKey key, long value) {
+        remove(key);
+        sizeBytes += sizeOf(key);
+        while (!entries.isEmpty() && (sizeBytes > limitBytes || entries.size() >= ENTRIES_MAX)) {
+            remove(entries.keySet().iterator().next());
+        }
+        entries.put(key, value);
+    }
+
+    void remove(MemberKey key) {
+        if (entries.remove(key) != null) {
+            sizeBytes -= sizeOf(key);
+        }
+    }
+
+    private static long sizeOf(MemberKey key) {
+        return ENTRY_BYTES + GroupSizes.text(key.groupId(), key.memberId());
+    }
+}

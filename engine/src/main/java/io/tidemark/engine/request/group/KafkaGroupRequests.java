@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.request.group;
+
+import io.tidemark.engine.group.Group;
+import io.tidemark.engine.group.GroupError;
+import io.tidemark.engine.group.GroupReply;
+import io.tidemark.engine.group.GroupRequest;
+import io.tidemark.engine.group.GroupSettings;
+import io.tidemark.engine.group.KafkaGroupRequest;
+import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.ControlLimits;
+import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.runtime.GroupHost;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.PartitionKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Group operations for Kafka's protocols, which have no {@code tidemark.v1} messages. Thread-safe and non-blocking. A
+ * request that is malformed or not permitted on its group throws {@link RejectedRequestException}. The adapter resolves
+ * and authorizes topics with {@link TopicAccess}.
+ */
+public final class KafkaGroupRequests {
+    /** Most characters of the metadata of a committed offset. */
+    public static final int METADATA_MAX_CHARS = OffsetCommitCall.METADATA_MAX_CHARS;
+
+    private final GroupHost host;
+    private final GroupSettings settings;
+    private final Supplier<ClusterImage> image;
+    private final Authorizer authorizer;
+
+    KafkaGroupRequests(GroupHost host, GroupSettings settings, Supplier<ClusterImage> image, Authorizer authorizer) {
+        this.host = host;
+        this.settings = settings;
+        this.image = image;
+        this.authorizer = authorizer;
+    }
+
+    /** The interval between the heartbeats of a KIP-848 member. */
+    public int heartbeatIntervalMs() {
+        return settings.heartbeatIntervalMs();
+    }
+
+    /** The cause of a failure and its remedy, in one line. */
+    public static String message(GroupReply reply) {
+        return GroupWire.outcome(reply).message();
+    }
+
+    /** Passes a request to the group's coordinator. The reply arrives on the group thread. */
+    public CompletionStage<GroupReply> submit(RequestContext context, KafkaGroupRequest request) {
+        GroupValidation.check(request);
+        // An older broker would skip the members' records, and hand out their partitions again as coordinator.
+        if (image.get().featureLevel() < FeatureLevel.KAFKA_PROTOCOL) {
+            return CompletableFuture.completedFuture(new GroupReply.Failed(
+                    GroupError.COORDINATOR_NOT_AVAILABLE,
+                    "Kafka groups need feature level " + FeatureLevel.KAFKA_PROTOCOL
+                            + "; finish the cluster's upgrade"));
+        }
+        return send(context, Permission.GROUP_READ, request);
+    }
+
+    /** Returns the committed state of a group. */
+    public CompletionStage<GroupReply> describe(RequestContext context, String groupId) {
+        return send(context, Permission.GROUP_DESCRIBE, new GroupRequest.Describe(groupId));
+    }
+
+    /** Deletes an empty group and its offsets. */
+    public CompletionStage<GroupReply> delete(RequestContext context, String groupId) {
+        return send(context, Permission.GROUP_DELETE, new GroupRequest.Delete(groupId));
+    }
+
+    /** Deletes the offsets of partitions that no member subscribes to. */
+    public CompletionStage<GroupReply> deleteOffsets(RequestContext context, String groupId, List<PartitionKey> keys) {
+        ControlLimits.check(keys.size(), ControlLimits.ENTRIES_MAX, "partitions");
+        return send(context, Permission.GROUP_DELETE, new GroupRequest.DeleteOffsets(groupId, keys));
+    }
+
+    /** Returns this broker's groups that the caller may describe, or the failure of one of its coordinators. */
+    public CompletionStage<GroupReply> list(RequestContext context) {
+        CompletableFuture<List<GroupReply>> replies = new CompletableFuture<>();
+        host.describeAll(replies::complete);
+        return replies.thenApply(all -> {
+            List<Group> groups = new ArrayList<>();
+            for (GroupReply reply : all) {
+                if (!(reply instanceof GroupReply.Described described)) {
+                    return reply;
+                }
+                groups.addAll(described.groups());
+            }
+            groups.removeIf(group -> !authorizer.allows(context, Permission.GROUP_DESCRIBE, group.groupId()));
+            return new GroupReply.Described(groups);
+        });
+    }
+
+    private CompletionStage<GroupReply> send(RequestContext context, Permission permission, GroupRequest request) {
+        GroupValidation.checkId("group_id", request.groupId());
+        authorizer.require(context, permission, request.groupId());
+        CompletableFuture<GroupReply> reply = new CompletableFuture<>();
+        host.request(request, reply::complete);
+        return reply;
+    }
+}
