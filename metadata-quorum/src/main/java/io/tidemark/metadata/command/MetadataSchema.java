@@ -11,6 +11,7 @@ final class MetadataSchema {
             ClusterWideCommands.FAMILY,
             BrokerCommands.FAMILY,
             DemotionCommands.FAMILY,
+            ListenerCommands.FAMILY,
             TopicCommands.FAMILY,
             TopicStateCommands.FAMILY,
             PartitionCommands.FAMILY,

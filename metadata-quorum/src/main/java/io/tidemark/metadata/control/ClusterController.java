@@ -27,6 +27,7 @@ import io.tidemark.metadata.command.ClusterCommand.UnregisterBroker;
 import io.tidemark.metadata.command.ClusterCommand.UpgradeFeatures;
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.SetDemotion;
+import io.tidemark.metadata.command.SetListeners;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
@@ -65,6 +66,7 @@ public final class ClusterController {
             on(UnregisterBroker.class, BrokerRemoval::decide),
             on(DrainBroker.class, Draining::decide),
             on(SetDemotion.class, Demoting::decide),
+            on(SetListeners.class, ListenerRegistration::decide),
             on(UpgradeFeatures.class, FeatureUpgrade::decide),
             on(AlterPartitions.class, IsrRules::decide),
             on(ElectLeaders.class, RequestedElections::decide),

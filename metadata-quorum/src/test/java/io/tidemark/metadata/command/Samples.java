@@ -113,6 +113,9 @@ final class Samples {
         commands.put("drain-broker", new ClusterCommand.DrainBroker(LIFE, true));
         commands.put("set-demotion", new SetDemotion(LIFE, new Demotion(Demotion.State.STALLED, 2)));
         commands.put("lift-demotion", new SetDemotion(LIFE, null));
+        commands.put(
+                "set-listeners",
+                new SetListeners(LIFE, new TreeMap<>(Map.of("kafka", new Endpoint("broker-1", 9094)))));
         TopicStateSamples.addTo(commands);
         commands.put("upgrade-features", new ClusterCommand.UpgradeFeatures(2));
         commands.put(
