@@ -41,6 +41,21 @@ final class ConfigKey {
             "",
             ConfigType.ADVERTISED.optional(),
             "Address that clients and other nodes connect to. Defaults to listeners.");
+    static final Setting<Optional<Endpoint>> KAFKA_LISTENER = ALL.define(
+            "kafka.listener",
+            "",
+            ConfigType.LISTENER.optional(),
+            "Address that a broker binds for Kafka clients. Empty disables it. Set it on all brokers or on none.");
+    static final Setting<Optional<Endpoint>> KAFKA_ADVERTISED_LISTENER = ALL.define(
+            "kafka.advertised.listener",
+            "",
+            ConfigType.ADVERTISED.optional(),
+            "Address that Kafka clients connect to. Defaults to kafka.listener.");
+    static final Setting<Boolean> AUTO_CREATE_TOPICS_ENABLE = ALL.define(
+            "auto.create.topics.enable",
+            "false",
+            ValueType.BOOLEAN,
+            "Whether a missing topic is created when a Kafka client asks for it. Does not apply to gRPC clients.");
     static final Setting<Optional<Endpoint>> CONTROLLER_LISTENER = ALL.define(
             "controller.listener",
             "",

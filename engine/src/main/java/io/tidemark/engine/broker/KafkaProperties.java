@@ -110,7 +110,6 @@ final class KafkaProperties {
                 "security.",
                 "authorizer.",
                 "super.users");
-        settings.hint("topics are never created automatically; remove it", "auto.create.topics.enable");
         settings.hint("the metadata log is stored under log.dirs; remove it", "metadata.log.dir");
         settings.hint("set compression.type on the producer", "compression.type");
         settings.hint("use `tidemark config set durability=flushed` to fsync before acknowledging", "log.flush.");

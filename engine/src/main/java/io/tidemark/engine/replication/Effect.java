@@ -192,6 +192,9 @@ public sealed interface Effect {
 
     /** Look the time up in the log below {@code upperOffset} and answer. */
     record LookUpTime(long replyToken, long timestampMs, long upperOffset, int leaderEpoch) implements Effect {
+        /** The {@code timestampMs} that stands for the largest timestamp in the log. */
+        public static final long LARGEST = Long.MIN_VALUE;
+
         @Override
         public void dispatch(EffectHandler handler) {
             handler.lookUpTime(this);

@@ -170,7 +170,8 @@ final class LeaderReads {
             case EARLIEST ->
                 out.emit(new Effect.AnswerOffset(input.replyToken(), log.logStartOffset(), leadership.leaderEpoch));
             case LATEST -> answerLatest(input, nowMs, out);
-            case TIMESTAMP -> lookUpTime(input, nowMs, out);
+            case TIMESTAMP, MAX_TIMESTAMP -> lookUpTime(input, nowMs, out);
+            case EPOCH_END -> answerEpochEnd(input, out);
         }
     }
 
@@ -182,10 +183,22 @@ final class LeaderReads {
         }
     }
 
+    private void answerEpochEnd(OffsetInput input, Effects out) {
+        int epoch = (int) input.timestampMs();
+        EpochHistory.End end = epoch < 0 ? null : log.epochs().endOffsetFor(epoch, log.logEndOffset());
+        out.emit(
+                end == null
+                        ? new Effect.AnswerOffset(input.replyToken(), NONE, NONE)
+                        : new Effect.AnswerOffset(input.replyToken(), end.endOffset(), end.leaderEpoch()));
+    }
+
     private void lookUpTime(OffsetInput input, long nowMs, Effects out) {
         if (leadership.mayTellCommittedEnd(nowMs)) {
+            long timestampMs = input.spec() == OffsetInput.Spec.MAX_TIMESTAMP
+                    ? Effect.LookUpTime.LARGEST
+                    : Math.max(input.timestampMs(), Effect.LookUpTime.LARGEST + 1);
             out.emit(new Effect.LookUpTime(
-                    input.replyToken(), input.timestampMs(), log.highWatermark(), leadership.leaderEpoch));
+                    input.replyToken(), timestampMs, log.highWatermark(), leadership.leaderEpoch));
         } else {
             leadership.reject(input.replyToken(), ReplicaError.OFFSET_NOT_AVAILABLE, false, out);
         }

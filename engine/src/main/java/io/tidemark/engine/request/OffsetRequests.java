@@ -26,6 +26,7 @@ import java.util.OptionalInt;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Offset look-ups and record deletions. Each asks all its partitions at once and responds after the last. Thread-safe. */
@@ -44,9 +45,38 @@ public final class OffsetRequests {
         gather(
                 context,
                 request.getPartitionsList(),
-                (ListOffsetsPartition wanted, Consumer<ListedOffset> done) -> new Lookup(wanted, done).start(context),
+                MessageLite::getSerializedSize,
+                (ListOffsetsPartition wanted, Consumer<ListedOffset> done) ->
+                        new Lookup(queryOf(wanted), done).start(context),
                 all -> ListOffsetsResponse.newBuilder().addAllPartitions(all).build(),
                 out);
+    }
+
+    /** Like {@link #list}, with every kind of look-up that a partition supports. The results are in the order of the queries. */
+    public void lookUp(RequestContext context, List<OffsetQuery> queries, Responder<List<ListedOffset>> out) {
+        gather(
+                context,
+                queries,
+                query -> query.partition().topic().length(),
+                (OffsetQuery query, Consumer<ListedOffset> done) -> new Lookup(query, done).start(context),
+                Function.identity(),
+                out);
+    }
+
+    private static OffsetQuery queryOf(ListOffsetsPartition wanted) {
+        OptionalInt leaderEpoch =
+                wanted.hasCurrentLeaderEpoch() ? OptionalInt.of(wanted.getCurrentLeaderEpoch()) : OptionalInt.empty();
+        OffsetInput.Spec spec =
+                switch (wanted.getSpec()) {
+                    case OFFSET_SPEC_EARLIEST -> OffsetInput.Spec.EARLIEST;
+                    case OFFSET_SPEC_LATEST -> OffsetInput.Spec.LATEST;
+                    default -> OffsetInput.Spec.TIMESTAMP;
+                };
+        return new OffsetQuery(
+                new PartitionRef(wanted.getTopic(), wanted.getTopicId(), wanted.getPartition()),
+                spec,
+                wanted.getTimestampMs(),
+                leaderEpoch);
     }
 
     /** Raises the log start offsets. */
@@ -59,21 +89,22 @@ public final class OffsetRequests {
         gather(
                 context,
                 request.getPartitionsList(),
+                MessageLite::getSerializedSize,
                 (DeleteRecordsPartition wanted, Consumer<DeletedRecords> done) ->
                         new Deletion(wanted, timeoutMs, done).start(context),
                 all -> DeleteRecordsResponse.newBuilder().addAllPartitions(all).build(),
                 out);
     }
 
-    private <Q extends MessageLite, A, R> void gather(
+    private <Q, A, R> void gather(
             RequestContext context,
             List<Q> partitions,
+            ToIntFunction<Q> sizeBytes,
             BiConsumer<Q, Consumer<A>> ask,
             Function<List<A>, R> response,
             Responder<R> out) {
         MemoryPool.Lease lease = path.memory().open().lease(context.peer());
-        int requestBytes =
-                partitions.stream().mapToInt(MessageLite::getSerializedSize).sum();
+        int requestBytes = partitions.stream().mapToInt(sizeBytes).sum();
         Refusal refusal = path.admit(lease, partitions.size(), requestBytes);
         if (refusal != null) {
             out.fail(refusal);
@@ -124,31 +155,25 @@ public final class OffsetRequests {
     }
 
     private final class Lookup extends Part {
-        private final ListOffsetsPartition wanted;
+        private final OffsetQuery wanted;
         private final Consumer<ListedOffset> done;
         private final ListedOffset.Builder answer;
 
-        Lookup(ListOffsetsPartition wanted, Consumer<ListedOffset> done) {
-            super(
-                    Permission.TOPIC_DESCRIBE,
-                    new PartitionRef(wanted.getTopic(), wanted.getTopicId(), wanted.getPartition()));
+        Lookup(OffsetQuery wanted, Consumer<ListedOffset> done) {
+            super(Permission.TOPIC_DESCRIBE, wanted.partition());
             this.wanted = wanted;
             this.done = done;
-            this.answer = ListedOffset.newBuilder().setTopic(wanted.getTopic()).setPartition(wanted.getPartition());
+            this.answer = ListedOffset.newBuilder()
+                    .setTopic(wanted.partition().topic())
+                    .setPartition(wanted.partition().partition());
         }
 
         @Override
         public void apply(PartitionHost host, long nowMs) {
-            OptionalInt leaderEpoch = wanted.hasCurrentLeaderEpoch()
-                    ? OptionalInt.of(wanted.getCurrentLeaderEpoch())
-                    : OptionalInt.empty();
-            OffsetInput.Spec spec =
-                    switch (wanted.getSpec()) {
-                        case OFFSET_SPEC_EARLIEST -> OffsetInput.Spec.EARLIEST;
-                        case OFFSET_SPEC_LATEST -> OffsetInput.Spec.LATEST;
-                        default -> OffsetInput.Spec.TIMESTAMP;
-                    };
-            host.offsets(this, token -> new OffsetInput(token, spec, wanted.getTimestampMs(), leaderEpoch), nowMs);
+            host.offsets(
+                    this,
+                    token -> new OffsetInput(token, wanted.spec(), wanted.argument(), wanted.leaderEpoch()),
+                    nowMs);
         }
 
         @Override

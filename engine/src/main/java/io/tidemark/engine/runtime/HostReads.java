@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.engine.log.LargestTimestamp;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.OffsetOutOfRangeException;
 import io.tidemark.engine.log.PartitionLog;
@@ -184,7 +185,9 @@ final class HostReads {
     private void lookUpNow(Effect.LookUpTime effect, OffsetReply reply) {
         TimestampedOffset found;
         try {
-            found = log.offsetForTime(effect.timestampMs(), effect.upperOffset());
+            found = effect.timestampMs() == Effect.LookUpTime.LARGEST
+                    ? LargestTimestamp.of(log, effect.upperOffset())
+                    : log.offsetForTime(effect.timestampMs(), effect.upperOffset());
         } catch (IOException | RuntimeException | InternalError fault) {
             faults.refuse(fault, reply, effect.leaderEpoch());
             return;

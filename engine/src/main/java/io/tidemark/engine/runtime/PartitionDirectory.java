@@ -180,6 +180,11 @@ public final class PartitionDirectory {
         }
     }
 
+    /** The end of the broker's lease on its monotonic clock; {@link BrokerLease#NONE} without one. */
+    public long leaseEndMs() {
+        return ports.lease().endMs();
+    }
+
     /** Whether the broker has a lease that has not ended. */
     public boolean isLeaseValid() {
         return ports.lease().isValid(clock.monotonicMs());

@@ -4,6 +4,8 @@ package io.tidemark.engine.transport;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
@@ -20,6 +22,7 @@ import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.runtime.Helpers;
 import io.tidemark.engine.transport.connection.ConnectionGate;
+import io.tidemark.engine.transport.connection.ConnectionLimits;
 import io.tidemark.engine.transport.connection.RoutingGroup;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.wire.ConnectionKind;
@@ -38,6 +41,7 @@ public final class EventLoops implements Helpers, AutoCloseable {
     private final boolean epoll = Epoll.isAvailable();
     private final EventLoopGroup accepting = group("tidemark-accept", 1);
     private final NodeMemory memory;
+    private final ConnectionLimits connections;
     private final EventLoopGroup serving;
     private final EventLoopGroup fetching = group("tidemark-fetch", 1);
     private final EventLoopGroup control = group("tidemark-control", 1);
@@ -51,6 +55,7 @@ public final class EventLoops implements Helpers, AutoCloseable {
     /** With explicit budgets for everything that these threads receive and send. */
     public EventLoops(int servingThreads, NodeMemory memory) {
         this.memory = memory;
+        connections = new ConnectionLimits(memory.limits());
         serving = group("tidemark-net", servingThreads);
         serving.forEach(loops::add);
         fetching.forEach(loops::add);
@@ -72,7 +77,7 @@ public final class EventLoops implements Helpers, AutoCloseable {
         return NettyServerBuilder.forAddress(address)
                 .channelFactory(() -> {
                     ServerChannel listener = epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel();
-                    listener.pipeline().addLast(new ConnectionGate(memory, maxMessageBytes));
+                    listener.pipeline().addLast(new ConnectionGate(memory, connections, maxMessageBytes));
                     return listener;
                 })
                 .maxInboundMessageSize(maxMessageBytes)
@@ -84,6 +89,18 @@ public final class EventLoops implements Helpers, AutoCloseable {
                 .keepAliveTimeout(30, TimeUnit.SECONDS)
                 .permitKeepAliveTime(5, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true);
+    }
+
+    /** A listener for another client protocol, on the network threads. It must pass each connection to {@link #admitClient}. */
+    public ServerBootstrap clientListener() {
+        return new ServerBootstrap()
+                .group(accepting, serving)
+                .channel(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
+    }
+
+    /** Counts a connection against the node's limit for clients. Returns false if it has to be closed. */
+    public boolean admitClient(Channel connection) {
+        return connections.admit(connection, ConnectionKind.CLIENT);
     }
 
     /** A channel for fetches to another broker. */

@@ -11,12 +11,9 @@ import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.util.AttributeKey;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.wire.ConnectionKind;
-import java.util.EnumMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,21 +34,16 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
     /** A peer that sends nothing for this long counts as a client. */
     private static final long FIRST_FRAME_MS = 5_000;
 
-    private static final int CLIENTS_PER_NODE_CONNECTION = 8;
-
     private final NodeMemory memory;
     private final int maxMessageBytes;
-    private final Map<ConnectionKind, AtomicInteger> open = new EnumMap<>(ConnectionKind.class);
+    private final ConnectionLimits limits;
     private int arriving;
-    private long refused;
 
     /** For one listening channel. */
-    public ConnectionGate(NodeMemory memory, int maxMessageBytes) {
+    public ConnectionGate(NodeMemory memory, ConnectionLimits limits, int maxMessageBytes) {
         this.memory = memory;
         this.maxMessageBytes = maxMessageBytes;
-        for (ConnectionKind kind : ConnectionKind.values()) {
-            open.put(kind, new AtomicInteger());
-        }
+        this.limits = limits;
     }
 
     /** The kind of an admitted connection. */
@@ -71,27 +63,6 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
     private void countArriving(ChannelHandlerContext listener, int change) {
         arriving += change;
         listener.channel().config().setAutoRead(arriving < memory.limits().connections());
-    }
-
-    private boolean admit(Channel connection, ConnectionKind kind) {
-        int limit = memory.limits().connections() / (kind == ConnectionKind.CLIENT ? 1 : CLIENTS_PER_NODE_CONNECTION);
-        AtomicInteger count = Objects.requireNonNull(open.get(kind));
-        if (count.get() >= limit) {
-            if (Long.bitCount(++refused) == 1) {
-                LOG.warn(
-                        "Refused a connection from {} ({} so far): this node's memory allows {} {} connections;"
-                                + " raise -Xmx and -XX:MaxDirectMemorySize for more",
-                        connection.remoteAddress(),
-                        refused,
-                        limit,
-                        kind);
-            }
-            return false;
-        }
-        count.incrementAndGet();
-        connection.closeFuture().addListener(closed -> count.decrementAndGet());
-        connection.attr(KIND).set(kind);
-        return true;
     }
 
     /** Null until the first frame is complete. */
@@ -163,10 +134,11 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
             if (!decide()) {
                 return;
             }
-            if (!admit(connection, kind)) {
+            if (!limits.admit(connection, kind)) {
                 connection.close();
                 return;
             }
+            connection.attr(KIND).set(kind);
             connection.config().setAutoRead(false);
             connection.deregister().addListener(done -> {
                 if (connection.isActive() && listener.channel().isOpen()) {

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.request;
+
+import io.tidemark.engine.replication.OffsetInput;
+import java.util.OptionalInt;
+
+/**
+ * An offset look-up in one partition.
+ *
+ * @param argument the time or leader epoch, for the specs that take one
+ * @param leaderEpoch the current leader epoch as the client knows it; empty means unchecked
+ */
+public record OffsetQuery(PartitionRef partition, OffsetInput.Spec spec, long argument, OptionalInt leaderEpoch) {}

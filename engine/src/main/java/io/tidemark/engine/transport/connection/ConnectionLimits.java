@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.transport.connection;
+
+import io.netty.channel.Channel;
+import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.wire.ConnectionKind;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.Future;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Counts a node's connections by kind, across all its listeners. Thread-safe. */
+public final class ConnectionLimits {
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimits.class);
+    private static final int CLIENTS_PER_NODE_CONNECTION = 8;
+
+    private final MemoryLimits memory;
+    private final Map<ConnectionKind, Integer> open = new EnumMap<>(ConnectionKind.class);
+    private long refused;
+
+    /** With the limits that follow from the node's memory. */
+    public ConnectionLimits(MemoryLimits memory) {
+        this.memory = memory;
+    }
+
+    /** Counts the connection until it closes. Returns false if its kind is at the limit. */
+    public synchronized boolean admit(Channel connection, ConnectionKind kind) {
+        int limit = memory.connections() / (kind == ConnectionKind.CLIENT ? 1 : CLIENTS_PER_NODE_CONNECTION);
+        if (open.getOrDefault(kind, 0) >= limit) {
+            if (Long.bitCount(++refused) == 1) {
+                LOG.warn(
+                        "Refused a connection from {} ({} so far): this node's memory allows {} {} connections;"
+                                + " raise -Xmx and -XX:MaxDirectMemorySize for more",
+                        connection.remoteAddress(),
+                        refused,
+                        limit,
+                        kind);
+            }
+            return false;
+        }
+        count(kind, 1);
+        Future<?> unused = connection.closeFuture().addListener(closed -> count(kind, -1));
+        return true;
+    }
+
+    private synchronized void count(ConnectionKind kind, int change) {
+        open.merge(kind, change, Integer::sum);
+    }
+}
