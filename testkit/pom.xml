@@ -8,8 +8,33 @@
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-client</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-engine</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-mirror</artifactId></dependency>
-    <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-kafka</artifactId></dependency>
+    <!-- The application chooses its kafka-clients version. The brokers use the bundled jar; see KafkaClasses. -->
+    <dependency>
+      <groupId>io.tidemark</groupId><artifactId>tidemark-kafka</artifactId>
+      <exclusions><exclusion><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-metadata-quorum</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>bundle-kafka-clients</id>
+            <phase>generate-resources</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version></artifactItem>
+              </artifactItems>
+              <stripVersion>true</stripVersion>
+              <outputDirectory>${project.build.outputDirectory}/META-INF/tidemark</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -3,6 +3,7 @@ package io.tidemark.testkit;
 
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.engine.broker.ConfigException;
+import io.tidemark.engine.broker.KafkaSettings;
 import io.tidemark.engine.broker.Node;
 import io.tidemark.engine.broker.NodeConfig;
 import io.tidemark.engine.broker.StartupException;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -103,7 +105,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
 
     private void format(int nodes, Map<String, String> settings) {
-        List<Integer> ports = FreePorts.take(2 * nodes);
+        List<Integer> ports = FreePorts.take(3 * nodes);
         List<String> voters = new ArrayList<>();
         for (int id = 1; id <= nodes; id++) {
             voters.add(id + "@127.0.0.1:" + ports.get(2 * id - 2) + ":" + ports.get(2 * id - 1));
@@ -114,6 +116,7 @@ public final class EmbeddedCluster implements AutoCloseable {
             all.put("node.id", String.valueOf(id));
             all.put("log.dirs", home.toString());
             all.put("listeners", "127.0.0.1:" + ports.get(2 * id - 1));
+            all.putIfAbsent("kafka.listener", "127.0.0.1:" + ports.get(2 * nodes + id - 1));
             all.put("controller.quorum.voters", String.join(",", voters));
             try {
                 DirectoryFormat.format(home, clusterId, id);
@@ -138,6 +141,15 @@ public final class EmbeddedCluster implements AutoCloseable {
     public String bootstrapServers() {
         return configs.values().stream()
                 .map(config -> config.listener().toString())
+                .collect(Collectors.joining(","));
+    }
+
+    /** The {@code bootstrap.servers} for Kafka clients of any version; empty if {@code kafka.listener} was set to "". */
+    public String kafkaBootstrap() {
+        return configs.values().stream()
+                .map(KafkaSettings::of)
+                .filter(Objects::nonNull)
+                .map(kafka -> kafka.advertisedListener().toString())
                 .collect(Collectors.joining(","));
     }
 

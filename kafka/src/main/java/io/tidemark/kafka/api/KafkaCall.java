@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.kafka.api;
+
+import io.tidemark.engine.request.RequestContext;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
+
+/** One request on a Kafka connection. Thread-safe unless a method states otherwise. */
+public interface KafkaCall {
+    /** The caller, with the client id of the request header. */
+    RequestContext context();
+
+    /** The version of the request, and therefore of its response. */
+    short version();
+
+    /** The connection's network thread. Its tasks must not block. */
+    ScheduledExecutorService executor();
+
+    /** Runs the action once the response has been sent or the connection has closed; at once if that has happened. */
+    void onEnd(Runnable action);
+
+    /** Whether the response has been sent or the connection has closed. */
+    boolean hasEnded();
+
+    /**
+     * Lets the next Produce request start before this one has its response, and returns the frame's memory. The handler must
+     * keep no part of the frame that it has not charged to another budget. Only for Produce, on the connection's thread.
+     */
+    void overlap();
+
+    /** Sends no response to this request, as for acks=0. If the handler fails, the connection closes. */
+    void omitResponse();
+
+    /** State that lasts as long as a connection. */
+    interface ConnectionState {
+        /** The connection has closed. */
+        void close();
+    }
+
+    /** The connection's one instance of a type, created on first use. Only for the connection's thread. */
+    <T extends ConnectionState> T connectionState(Class<T> type, Supplier<T> initial);
+}

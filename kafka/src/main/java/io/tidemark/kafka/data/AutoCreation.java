@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.kafka.data;
+
+import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.TopicAccess;
+import io.tidemark.engine.request.admin.AdminBackend;
+import io.tidemark.engine.request.admin.AdminRequests;
+import io.tidemark.engine.request.admin.TopicRequests;
+import io.tidemark.metadata.control.TopicName;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.ErrorCode;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates the missing topics that a Metadata request names, with the broker's defaults. Thread-safe. */
+final class AutoCreation {
+    private static final Logger LOG = LoggerFactory.getLogger(AutoCreation.class);
+
+    /** Further topics stay unknown until the client asks again. */
+    private static final int IN_FLIGHT_MAX = 64;
+
+    private static final long WAIT_MS = 2_000;
+
+    private final AdminBackend backend;
+    private final TopicRequests topics;
+    private final Map<String, CompletableFuture<?>> inFlight = new ConcurrentHashMap<>();
+    private final AtomicLong failures = new AtomicLong();
+
+    AutoCreation(AdminBackend backend) {
+        this.backend = backend;
+        this.topics = new AdminRequests(backend).topics();
+    }
+
+    /** Completes normally when the creations have ended or have taken two seconds. */
+    CompletableFuture<?> createMissing(RequestContext context, List<String> names) {
+        ClusterImage image = backend.metadata().image();
+        CompletableFuture<?>[] creations = names.stream()
+                .filter(name ->
+                        image.topic(name) == null && TopicName.problem(name) == null && !TopicAccess.isInternal(name))
+                .filter(name -> backend.authorizer().allows(context, Permission.TOPIC_CREATE, name))
+                .limit(Math.max(0, IN_FLIGHT_MAX - inFlight.size()))
+                .map(name -> create(context, name))
+                .toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(creations);
+    }
+
+    private CompletableFuture<?> create(RequestContext context, String name) {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        CompletableFuture<?> earlier = inFlight.putIfAbsent(name, ended);
+        if (earlier != null) {
+            return earlier;
+        }
+        topics.createTopic(
+                        context, CreateTopicRequest.newBuilder().setName(name).build())
+                .whenComplete((response, failure) -> {
+                    inFlight.remove(name);
+                    ended.complete(true);
+                    boolean exists = response != null
+                            && (response.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED
+                                    || response.getError() == ErrorCode.ERROR_CODE_TOPIC_ALREADY_EXISTS);
+                    if (!exists && Long.bitCount(failures.incrementAndGet()) == 1) {
+                        LOG.warn(
+                                "Failed to create topic {} automatically: {}",
+                                name,
+                                response == null ? failure : response.getErrorMessage());
+                    }
+                });
+        return ended.completeOnTimeout(false, WAIT_MS, TimeUnit.MILLISECONDS);
+    }
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.kafka.data;
+
+import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.engine.broker.KafkaSettings;
+import io.tidemark.kafka.api.KafkaApi;
+import io.tidemark.kafka.api.KafkaEndpoints;
+import java.util.List;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** The data rows of the API table. */
+public final class DataApis {
+    private DataApis() {}
+
+    /** The handlers of one broker. */
+    public static List<KafkaApi> of(BrokerContext broker, KafkaSettings settings, KafkaEndpoints endpoints) {
+        MetadataApi metadata = new MetadataApi(broker, settings, endpoints);
+        ProduceApi produce = new ProduceApi(broker, endpoints);
+        FetchApi fetch = new FetchApi(broker, settings, endpoints);
+        OffsetApis offsets = new OffsetApis(broker.dataPath());
+        return List.of(
+                KafkaApi.of(ApiKeys.METADATA, 0, 12, MetadataRequestData.class, metadata::metadata),
+                KafkaApi.of(ApiKeys.PRODUCE, 3, 11, ProduceRequestData.class, produce::produce),
+                KafkaApi.of(ApiKeys.INIT_PRODUCER_ID, 0, 4, InitProducerIdRequestData.class, produce::initProducerId),
+                KafkaApi.of(ApiKeys.FETCH, 4, 16, FetchRequestData.class, fetch::fetch),
+                KafkaApi.of(ApiKeys.LIST_OFFSETS, 1, 8, ListOffsetsRequestData.class, offsets::listOffsets),
+                KafkaApi.of(
+                        ApiKeys.OFFSET_FOR_LEADER_EPOCH,
+                        2,
+                        4,
+                        OffsetForLeaderEpochRequestData.class,
+                        offsets::epochEnds));
+    }
+}

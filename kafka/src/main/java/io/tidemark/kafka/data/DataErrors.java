@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.kafka.data;
+
+import io.tidemark.engine.request.TopicAccess;
+import io.tidemark.kafka.api.KafkaErrors;
+import io.tidemark.v1.ErrorCode;
+import org.apache.kafka.common.protocol.Errors;
+
+/** The errors of each data API. Clients throw on an error that Kafka never returns for that API and version. */
+final class DataErrors {
+    private DataErrors() {}
+
+    static Errors produce(ErrorCode code, short version, String topic) {
+        return switch (code) {
+            // Clients retry CORRUPT_MESSAGE, which cannot help a malformed batch.
+            case ERROR_CODE_CORRUPT_BATCH -> Errors.INVALID_RECORD;
+            case ERROR_CODE_INVALID_REQUEST ->
+                TopicAccess.isInternal(topic) ? Errors.INVALID_TOPIC_EXCEPTION : Errors.INVALID_RECORD;
+            case ERROR_CODE_LEADER_NOT_AVAILABLE -> Errors.NOT_LEADER_OR_FOLLOWER;
+            case ERROR_CODE_LOG_OFFLINE, ERROR_CODE_DISK_FULL ->
+                version >= 4 ? Errors.KAFKA_STORAGE_ERROR : Errors.NOT_LEADER_OR_FOLLOWER;
+            default -> KafkaErrors.of(code);
+        };
+    }
+
+    static Errors fetch(ErrorCode code, short version) {
+        return switch (code) {
+            case ERROR_CODE_UNSPECIFIED, ERROR_CODE_OVERLOADED -> Errors.NONE;
+            case ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION ->
+                version >= 13 ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
+            case ERROR_CODE_LOG_OFFLINE -> version >= 6 ? Errors.KAFKA_STORAGE_ERROR : Errors.NOT_LEADER_OR_FOLLOWER;
+            case ERROR_CODE_OFFSET_OUT_OF_RANGE,
+                    ERROR_CODE_FENCED_LEADER_EPOCH,
+                    ERROR_CODE_UNKNOWN_LEADER_EPOCH,
+                    ERROR_CODE_NOT_AUTHORIZED,
+                    ERROR_CODE_CORRUPT_BATCH -> KafkaErrors.of(code);
+            case ERROR_CODE_INVALID_REQUEST, ERROR_CODE_UNKNOWN_SERVER_ERROR -> Errors.UNKNOWN_SERVER_ERROR;
+            default -> Errors.NOT_LEADER_OR_FOLLOWER;
+        };
+    }
+
+    /** For ListOffsets, and for OffsetForLeaderEpoch, whose versions end at 4. */
+    static Errors offsets(ErrorCode code, short version) {
+        return switch (code) {
+            case ERROR_CODE_OFFSET_NOT_AVAILABLE ->
+                version >= 5 ? Errors.OFFSET_NOT_AVAILABLE : Errors.LEADER_NOT_AVAILABLE;
+            case ERROR_CODE_LEADER_NOT_AVAILABLE, ERROR_CODE_OVERLOADED -> Errors.NOT_LEADER_OR_FOLLOWER;
+            default -> KafkaErrors.of(code);
+        };
+    }
+}

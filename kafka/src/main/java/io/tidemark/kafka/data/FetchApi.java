@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.kafka.data;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.engine.broker.KafkaSettings;
+import io.tidemark.engine.request.DataPath;
+import io.tidemark.engine.request.FetchRequests;
+import io.tidemark.engine.request.PartitionRef;
+import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.Refusal;
+import io.tidemark.engine.request.TopicAccess;
+import io.tidemark.engine.runtime.Clock;
+import io.tidemark.kafka.api.KafkaCall;
+import io.tidemark.kafka.api.KafkaEndpoints;
+import io.tidemark.kafka.api.KafkaIds;
+import io.tidemark.kafka.api.StoredBatches;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.FetchPartition;
+import io.tidemark.v1.FetchRequest;
+import io.tidemark.v1.FetchResponse;
+import io.tidemark.v1.FetchedPartition;
+import io.tidemark.v1.LeaderHint;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Fetch, without sessions. With no transactions, the last stable offset is the high watermark. Thread-safe. */
+final class FetchApi {
+    private static final Logger LOG = LoggerFactory.getLogger(FetchApi.class);
+    private static final int WAIT_MAX_MS = 60_000;
+
+    /** A response is one send buffer, and a larger one would not come from the buffer pool. */
+    private static final int RESPONSE_MAX_BYTES = 8 << 20;
+
+    private static final long OVERLOAD_PAUSE_MS = 100;
+    private static final long LEASE_POLL_MS = 20;
+
+    private final DataPath path;
+    private final FetchRequests fetches;
+    private final TopicAccess topics;
+    private final KafkaEndpoints endpoints;
+    private final Clock clock;
+    private final int brokerId;
+    private final long leaseMs;
+    private final AtomicLong refusals = new AtomicLong();
+
+    FetchApi(BrokerContext broker, KafkaSettings settings, KafkaEndpoints endpoints) {
+        this.path = broker.dataPath();
+        this.fetches = new FetchRequests(path);
+        this.topics = new TopicAccess(path.image(), path.authorizer());
+        this.endpoints = endpoints;
+        this.clock = broker.clock();
+        this.brokerId = broker.identity().brokerId();
+        this.leaseMs = settings.leaseMs();
+    }
+
+    CompletableFuture<FetchResponseData> fetch(KafkaCall call, FetchRequestData request) {
+        if (request.sessionEpoch() > 0) {
+            return CompletableFuture.completedFuture(
+                    new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code()));
+        }
+        long arrivalMs = clock.monotonicMs();
+        FetchRequest wanted = toEngine(request);
+        Read first = read(call, wanted);
+        return first.response()
+                .thenCompose(response -> {
+                    if (response.getPartitionsList().stream().anyMatch(this::isBeyondLogEnd)) {
+                        return Calls.after(call, 0)
+                                .thenCompose(resumed -> readWithFreshLease(call, wanted, arrivalMs, first.fetch()));
+                    }
+                    return isOverloaded(response)
+                            ? Calls.after(call, OVERLOAD_PAUSE_MS).thenApply(paused -> response)
+                            : CompletableFuture.completedFuture(response);
+                })
+                .thenApply(response -> toKafka(call.version(), request, response));
+    }
+
+    private record Read(FetchRequests.Fetch fetch, CompletableFuture<FetchResponse> response) {}
+
+    private Read read(KafkaCall call, FetchRequest request) {
+        CompletableFuture<FetchResponse> response = new CompletableFuture<>();
+        FetchRequests.Fetch fetch = fetches.fetch(
+                call.context(), request, Calls.completing(response, refusal -> refuseAll(call, request, refusal)));
+        call.onEnd(fetch::close);
+        return new Read(fetch, response);
+    }
+
+    private FetchResponse refuseAll(KafkaCall call, FetchRequest request, Refusal refusal) {
+        // A Fetch response has no field for a message.
+        if (Long.bitCount(refusals.incrementAndGet()) == 1) {
+            LOG.warn("Refused a Kafka fetch from {}: {}", call.context().peer(), refusal.message());
+        }
+        FetchedPartition refused = FetchedPartition.newBuilder()
+                .setError(refusal.error())
+                .setHighWatermark(-1)
+                .setLogStartOffset(-1)
+                .build();
+        return FetchResponse.newBuilder()
+                .addAllPartitions(Collections.nCopies(request.getPartitionsCount(), refused))
+                .build();
+    }
+
+    /** Overload reaches the client as an empty response, which it would follow with another fetch at once. */
+    private static boolean isOverloaded(FetchResponse response) {
+        return response.getPartitionsList().stream()
+                        .allMatch(partition -> partition.getBatches().isEmpty())
+                && response.getPartitionsList().stream()
+                        .anyMatch(partition -> partition.getError() == ErrorCode.ERROR_CODE_OVERLOADED);
+    }
+
+    private boolean isBeyondLogEnd(FetchedPartition partition) {
+        return partition.getError() == ErrorCode.ERROR_CODE_OFFSET_NOT_AVAILABLE
+                && partition.getCurrentLeader().getLeaderId() == brokerId;
+    }
+
+    /**
+     * A client that sends no leader epoch may have its offset from a newer leader, and must not reset it then. A lease that was
+     * requested after the fetch arrived proves that the image knows every such leader, so its epochs can stand in (R60).
+     */
+    private CompletableFuture<FetchResponse> readWithFreshLease(
+            KafkaCall call, FetchRequest request, long arrivalMs, FetchRequests.Fetch earlier) {
+        boolean fresh = path.directory().leaseEndMs() > arrivalMs + leaseMs;
+        if (!fresh && clock.monotonicMs() < arrivalMs + leaseMs) {
+            return Calls.after(call, LEASE_POLL_MS)
+                    .thenCompose(later -> readWithFreshLease(call, request, arrivalMs, earlier));
+        }
+        earlier.close();
+        FetchRequest.Builder again = request.toBuilder().setMaxWaitMs(0);
+        for (FetchPartition.Builder partition : again.getPartitionsBuilderList()) {
+            PartitionKey key = topics.resolve(
+                            call.context(),
+                            Permission.TOPIC_READ,
+                            new PartitionRef(partition.getTopic(), partition.getTopicId(), partition.getPartition()))
+                    .key();
+            if (fresh && key != null && !partition.hasCurrentLeaderEpoch()) {
+                partition.setCurrentLeaderEpoch(topics.leaderOf(key).getLeaderEpoch());
+            }
+        }
+        return read(call, again.build()).response();
+    }
+
+    private FetchRequest toEngine(FetchRequestData request) {
+        // For the engine, a limit of 0 selects a default.
+        FetchRequest.Builder fetch = FetchRequest.newBuilder()
+                .setMaxWaitMs(request.minBytes() <= 0 ? 0 : Math.max(0, Math.min(WAIT_MAX_MS, request.maxWaitMs())))
+                .setMinBytes(Math.max(1, request.minBytes()))
+                .setMaxBytes(Math.max(1, Math.min(RESPONSE_MAX_BYTES, request.maxBytes())));
+        if (topics.brokersIn(request.rackId()).stream()
+                .allMatch(id -> endpoints.node(path.image().get(), id) != null)) {
+            fetch.setRack(request.rackId());
+        }
+        for (var topic : request.topics()) {
+            String name = Calls.boundedName(topic.topic());
+            ByteString topicId = KafkaIds.toWire(topic.topicId());
+            for (var wanted : topic.partitions()) {
+                FetchPartition.Builder partition = FetchPartition.newBuilder()
+                        .setTopic(name)
+                        .setTopicId(topicId)
+                        .setPartition(wanted.partition())
+                        .setFetchOffset(wanted.fetchOffset())
+                        .setMaxBytes(Math.max(1, wanted.partitionMaxBytes()));
+                if (wanted.currentLeaderEpoch() >= 0) {
+                    partition.setCurrentLeaderEpoch(wanted.currentLeaderEpoch());
+                }
+                fetch.addPartitions(partition);
+            }
+        }
+        return fetch.build();
+    }
+
+    private FetchResponseData toKafka(short version, FetchRequestData request, FetchResponse fetched) {
+        FetchResponseData response = new FetchResponseData();
+        Iterator<FetchedPartition> results = fetched.getPartitionsList().iterator();
+        for (var topic : request.topics()) {
+            FetchableTopicResponse partitions =
+                    new FetchableTopicResponse().setTopic(topic.topic()).setTopicId(topic.topicId());
+            response.responses().add(partitions);
+            for (var wanted : topic.partitions()) {
+                FetchedPartition result = results.next();
+                Errors error = DataErrors.fetch(result.getError(), version);
+                boolean epochError = error == Errors.FENCED_LEADER_EPOCH || error == Errors.UNKNOWN_LEADER_EPOCH;
+                if (epochError && wanted.currentLeaderEpoch() < 0) {
+                    error = Errors.NOT_LEADER_OR_FOLLOWER;
+                }
+                PartitionData partition = partition(result, error).setPartitionIndex(wanted.partition());
+                if (version >= 16
+                        && result.hasCurrentLeader()
+                        && (error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.FENCED_LEADER_EPOCH)) {
+                    addHint(result.getCurrentLeader(), partition, response);
+                }
+                partitions.partitions().add(partition);
+            }
+        }
+        return response;
+    }
+
+    private static PartitionData partition(FetchedPartition result, Errors error) {
+        return new PartitionData()
+                .setErrorCode(error.code())
+                .setHighWatermark(result.getHighWatermark())
+                .setLastStableOffset(result.getHighWatermark())
+                .setLogStartOffset(result.getLogStartOffset())
+                .setPreferredReadReplica(
+                        result.hasPreferredReplica()
+                                ? result.getPreferredReplica().getLeaderId()
+                                : -1)
+                .setRecords(new StoredBatches(result.getBatches()));
+    }
+
+    private void addHint(LeaderHint hint, PartitionData partition, FetchResponseData response) {
+        Node leader = endpoints.node(path.image().get(), hint.getLeaderId());
+        if (leader == null) {
+            return;
+        }
+        partition.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(hint.getLeaderEpoch());
+        if (response.nodeEndpoints().find(leader.id()) == null) {
+            response.nodeEndpoints()
+                    .add(new FetchResponseData.NodeEndpoint()
+                            .setNodeId(leader.id())
+                            .setHost(leader.host())
+                            .setPort(leader.port())
+                            .setRack(leader.rack()));
+        }
+    }
+}

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.kafka.data;
+
+import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.engine.broker.KafkaSettings;
+import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.TopicAccess;
+import io.tidemark.kafka.api.KafkaCall;
+import io.tidemark.kafka.api.KafkaEndpoints;
+import io.tidemark.kafka.api.KafkaIds;
+import io.tidemark.metadata.control.TopicName;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.TopicImage;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** Metadata, from this broker's image. Thread-safe. */
+final class MetadataApi {
+    private static final Map<Permission, AclOperation> OPERATIONS = Map.ofEntries(
+            Map.entry(Permission.TOPIC_READ, AclOperation.READ),
+            Map.entry(Permission.TOPIC_WRITE, AclOperation.WRITE),
+            Map.entry(Permission.TOPIC_CREATE, AclOperation.CREATE),
+            Map.entry(Permission.TOPIC_DELETE, AclOperation.DELETE),
+            Map.entry(Permission.TOPIC_ALTER, AclOperation.ALTER),
+            Map.entry(Permission.TOPIC_DESCRIBE, AclOperation.DESCRIBE),
+            Map.entry(Permission.TOPIC_ALTER_CONFIGS, AclOperation.ALTER_CONFIGS),
+            Map.entry(Permission.TOPIC_DESCRIBE_CONFIGS, AclOperation.DESCRIBE_CONFIGS),
+            Map.entry(Permission.CLUSTER_DESCRIBE, AclOperation.DESCRIBE),
+            Map.entry(Permission.CLUSTER_ALTER, AclOperation.ALTER),
+            Map.entry(Permission.CLUSTER_IDEMPOTENT_WRITE, AclOperation.IDEMPOTENT_WRITE),
+            Map.entry(Permission.CLUSTER_ACTION, AclOperation.CLUSTER_ACTION));
+
+    private final Supplier<ClusterImage> images;
+    private final Authorizer authorizer;
+    private final KafkaEndpoints endpoints;
+    private final @Nullable AutoCreation autoCreation;
+
+    MetadataApi(BrokerContext broker, KafkaSettings settings, KafkaEndpoints endpoints) {
+        this.images = broker.dataPath().image();
+        this.authorizer = broker.dataPath().authorizer();
+        this.endpoints = endpoints;
+        this.autoCreation = settings.autoCreateTopics() ? new AutoCreation(broker.admin()) : null;
+    }
+
+    CompletableFuture<MetadataResponseData> metadata(KafkaCall call, MetadataRequestData request) {
+        if (autoCreation == null || !request.allowAutoTopicCreation() || request.topics() == null) {
+            return CompletableFuture.completedFuture(new Description(call, request).build());
+        }
+        List<String> names = request.topics().stream()
+                .map(MetadataRequestTopic::name)
+                .filter(Objects::nonNull)
+                .toList();
+        return autoCreation
+                .createMissing(call.context(), names)
+                .thenApplyAsync(created -> new Description(call, request).build(), call.executor());
+    }
+
+    /** One response, from one image. */
+    private final class Description {
+        private final KafkaCall call;
+        private final MetadataRequestData request;
+        private final ClusterImage image = images.get();
+        private final MetadataResponseData response = new MetadataResponseData();
+        private final Set<Integer> live = new HashSet<>();
+
+        Description(KafkaCall call, MetadataRequestData request) {
+            this.call = call;
+            this.request = request;
+        }
+
+        MetadataResponseData build() {
+            for (Node node : endpoints.live(image)) {
+                live.add(node.id());
+                response.brokers()
+                        .add(new MetadataResponseBroker()
+                                .setNodeId(node.id())
+                                .setHost(node.host())
+                                .setPort(node.port())
+                                .setRack(node.rack()));
+            }
+            names().forEach(name -> response.topics().add(topic(name)));
+            if (request.includeClusterAuthorizedOperations()) {
+                response.setClusterAuthorizedOperations(operations(Permission.Resource.CLUSTER, Authorizer.CLUSTER));
+            }
+            return response.setClusterId(image.clusterId()).setControllerId(endpoints.controllerId(image));
+        }
+
+        /** The distinct topics to describe. Unknown ids go straight into the response. */
+        private Collection<String> names() {
+            if (request.topics() == null
+                    || (call.version() == 0 && request.topics().isEmpty())) {
+                return image.topicIds().keySet().stream()
+                        .filter(this::isVisible)
+                        .toList();
+            }
+            Set<String> names = new LinkedHashSet<>();
+            for (MetadataRequestTopic wanted : request.topics()) {
+                if (wanted.name() != null && wanted.topicId().equals(Uuid.ZERO_UUID)) {
+                    names.add(wanted.name());
+                    continue;
+                }
+                TopicImage topic = image.topics().get(KafkaIds.fromKafka(wanted.topicId()));
+                if (topic != null && !topic.isDeleted() && isVisible(topic.name())) {
+                    names.add(topic.name());
+                } else {
+                    response.topics()
+                            .add(new MetadataResponseTopic()
+                                    .setName(call.version() >= 12 ? null : "")
+                                    .setTopicId(wanted.topicId())
+                                    .setErrorCode(Errors.UNKNOWN_TOPIC_ID.code()));
+                }
+            }
+            return names;
+        }
+
+        private boolean isVisible(String topic) {
+            return authorizer.allows(call.context(), Permission.TOPIC_DESCRIBE, topic);
+        }
+
+        private MetadataResponseTopic topic(String name) {
+            MetadataResponseTopic described =
+                    new MetadataResponseTopic().setName(name).setIsInternal(TopicAccess.isInternal(name));
+            if (!isVisible(name)) {
+                return described.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+            }
+            TopicImage topic = image.topic(name);
+            if (topic == null) {
+                Errors error = TopicName.problem(name) == null
+                        ? Errors.UNKNOWN_TOPIC_OR_PARTITION
+                        : Errors.INVALID_TOPIC_EXCEPTION;
+                return described.setErrorCode(error.code());
+            }
+            for (PartitionImage partition : topic.partitions()) {
+                described
+                        .partitions()
+                        .add(partition(partition)
+                                .setPartitionIndex(described.partitions().size()));
+            }
+            if (request.includeTopicAuthorizedOperations()) {
+                described.setTopicAuthorizedOperations(operations(Permission.Resource.TOPIC, name));
+            }
+            return described.setTopicId(KafkaIds.toKafka(topic.topicId()));
+        }
+
+        private MetadataResponsePartition partition(PartitionImage partition) {
+            boolean reachable = live.contains(partition.leader());
+            return new MetadataResponsePartition()
+                    .setErrorCode((reachable ? Errors.NONE : Errors.LEADER_NOT_AVAILABLE).code())
+                    .setLeaderId(reachable ? partition.leader() : PartitionImage.NO_LEADER)
+                    .setLeaderEpoch(partition.leaderEpoch())
+                    .setReplicaNodes(partition.replicas())
+                    .setIsrNodes(partition.isr())
+                    .setOfflineReplicas(partition.replicas().stream()
+                            .filter(id -> !live.contains(id))
+                            .toList());
+        }
+
+        private int operations(Permission.Resource kind, String resource) {
+            return OPERATIONS.entrySet().stream()
+                    .filter(entry -> entry.getKey().resource() == kind
+                            && authorizer.allows(call.context(), entry.getKey(), resource))
+                    .mapToInt(entry -> 1 << entry.getValue().code())
+                    .sum();
+        }
+    }
+}

@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.kafka.data;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.engine.request.DataPath;
+import io.tidemark.engine.request.ProduceRequests;
+import io.tidemark.engine.runtime.Clock;
+import io.tidemark.kafka.api.KafkaCall;
+import io.tidemark.kafka.api.KafkaEndpoints;
+import io.tidemark.v1.Acks;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.InitProducerIdResponse;
+import io.tidemark.v1.LeaderHint;
+import io.tidemark.v1.ProduceRequest;
+import io.tidemark.v1.ProduceResponse;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
+
+/** Produce and InitProducerId. Thread-safe. */
+final class ProduceApi {
+    private static final int TIMEOUT_MAX_MS = 300_000;
+    private static final long BACK_OFF_MAX_MS = 64;
+
+    /** Further errors of a response have only a code, so that a response cannot be much larger than its request. */
+    private static final int MESSAGES_MAX = 64;
+
+    private final DataPath path;
+    private final Clock clock;
+    private final ProduceRequests writes;
+    private final KafkaEndpoints endpoints;
+
+    ProduceApi(BrokerContext broker, KafkaEndpoints endpoints) {
+        this.path = broker.dataPath();
+        this.clock = broker.clock();
+        this.writes = new ProduceRequests(path, broker.topicSettings(), broker.producerIds(), clock);
+        this.endpoints = endpoints;
+    }
+
+    CompletableFuture<ProduceResponseData> produce(KafkaCall call, ProduceRequestData request) {
+        Acks acks =
+                switch (request.acks()) {
+                    case -1 -> Acks.ACKS_ALL;
+                    case 0 -> Acks.ACKS_NONE;
+                    case 1 -> Acks.ACKS_LEADER;
+                    default -> throw Errors.INVALID_REQUIRED_ACKS.exception();
+                };
+        if (acks == Acks.ACKS_NONE) {
+            call.omitResponse();
+        }
+        return new Submission(call, acks, Math.max(1, Math.min(TIMEOUT_MAX_MS, request.timeoutMs()))).start(request);
+    }
+
+    /** As in Kafka, a producer without a transactional id gets a new id even if it presents its old one. */
+    CompletableFuture<InitProducerIdResponseData> initProducerId(KafkaCall call, InitProducerIdRequestData request) {
+        if (request.transactionalId() != null) {
+            throw Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception("transactions are not supported");
+        }
+        CompletableFuture<InitProducerIdResponse> allocated = new CompletableFuture<>();
+        writes.initProducerId(call.context(), allocated::complete);
+        return allocated.thenApply(id -> switch (id.getError()) {
+            case ERROR_CODE_UNSPECIFIED ->
+                new InitProducerIdResponseData()
+                        .setProducerId(id.getProducerId())
+                        .setProducerEpoch((short) id.getProducerEpoch());
+            case ERROR_CODE_NOT_AUTHORIZED -> throw Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
+            default -> throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception();
+        });
+    }
+
+    /** The engine keeps, and charges, the whole array of a batch. So only a batch that fills most of its frame stays there. */
+    private static ByteString detach(ByteBuffer batch) {
+        return batch.remaining() > batch.array().length / 4 * 3
+                ? UnsafeByteOperations.unsafeWrap(
+                        batch.array(), batch.arrayOffset() + batch.position(), batch.remaining())
+                : ByteString.copyFrom(batch.duplicate());
+    }
+
+    private record Write(TopicPartition partition, ByteBuffer batch, PartitionProduceResponse result) {}
+
+    /**
+     * One Produce request. Kafka has no error for overload, so a batch that finds no room is submitted again until the
+     * request's timeout. The connection starts nothing else meanwhile, which keeps the order.
+     */
+    private final class Submission {
+        private final KafkaCall call;
+        private final Acks acks;
+        private final int timeoutMs;
+        private final long startMs = clock.monotonicMs();
+        private final RefusedSequences refused;
+        private final Deque<Write> unsent = new ArrayDeque<>();
+        private final ProduceResponseData response = new ProduceResponseData();
+        private final CompletableFuture<ProduceResponseData> done = new CompletableFuture<>();
+        private final AtomicInteger missing = new AtomicInteger(1);
+        private int errors;
+        private volatile Errors lastError = Errors.NONE;
+
+        Submission(KafkaCall call, Acks acks, int timeoutMs) {
+            this.call = call;
+            this.acks = acks;
+            this.timeoutMs = timeoutMs;
+            this.refused = call.connectionState(
+                    RefusedSequences.class,
+                    () -> new RefusedSequences(
+                            path.memory().open().lease(call.context().peer())));
+        }
+
+        CompletableFuture<ProduceResponseData> start(ProduceRequestData request) {
+            for (var topic : request.topicData()) {
+                String name = Calls.boundedName(topic.name());
+                TopicProduceResponse results = new TopicProduceResponse().setName(topic.name());
+                response.responses().add(results);
+                for (var partition : topic.partitionData()) {
+                    PartitionProduceResponse result = new PartitionProduceResponse().setIndex(partition.index());
+                    results.partitionResponses().add(result);
+                    ByteBuffer batch = partition.records() instanceof MemoryRecords records
+                            ? records.buffer()
+                            : ByteBuffer.allocate(0);
+                    unsent.add(new Write(new TopicPartition(name, partition.index()), batch, result));
+                }
+            }
+            missing.addAndGet(unsent.size());
+            submitAll(1);
+            return done;
+        }
+
+        private void submitAll(long backOffMs) {
+            long delayMs = backOffMs;
+            while (!unsent.isEmpty()) {
+                if (!submit(unsent.element())) {
+                    long nextMs = Math.min(BACK_OFF_MAX_MS, 2 * delayMs);
+                    watch(Calls.after(call, delayMs).thenRun(() -> submitAll(nextMs)));
+                    return;
+                }
+                unsent.remove();
+                delayMs = 1;
+            }
+            call.overlap();
+            countDown();
+        }
+
+        private void watch(CompletableFuture<?> step) {
+            Future<?> unused = step.whenComplete((result, failure) -> {
+                if (failure != null) {
+                    done.completeExceptionally(failure);
+                }
+            });
+        }
+
+        /** Returns false if the batch has to be submitted again. The engine reports overload before it returns. */
+        private boolean submit(Write write) {
+            long leftMs = timeoutMs - (clock.monotonicMs() - startMs);
+            // The callback must not keep the frame alive, so it refers to the parts of the write.
+            TopicPartition partition = write.partition();
+            PartitionProduceResponse result = write.result();
+            RefusedSequences.Sequence sequence = RefusedSequences.Sequence.of(write.batch());
+            CompletableFuture<ProduceResponse> outcome = new CompletableFuture<>();
+            ProduceRequest request = ProduceRequest.newBuilder()
+                    .setTopic(partition.topic())
+                    .setPartition(partition.partition())
+                    .setAcks(acks)
+                    .setTimeoutMs((int) Math.max(1, leftMs))
+                    .setBatch(detach(write.batch()))
+                    .build();
+            writes.produce(call.context(), request, outcome::complete);
+            if (leftMs > 0 && outcome.isDone() && outcome.join().getError() == ErrorCode.ERROR_CODE_OVERLOADED) {
+                return false;
+            }
+            watch(outcome.thenAccept(answer -> onOutcome(partition, sequence, answer, result)));
+            return true;
+        }
+
+        private void onOutcome(
+                TopicPartition partition,
+                RefusedSequences.@Nullable Sequence sequence,
+                ProduceResponse answer,
+                PartitionProduceResponse result) {
+            Errors error = DataErrors.produce(answer.getError(), call.version(), partition.topic());
+            if (sequence != null) {
+                error = refused.onOutcome(partition, sequence, error);
+            }
+            result.setErrorCode(error.code())
+                    .setBaseOffset(answer.getBaseOffset())
+                    .setLogStartOffset(answer.getLogStartOffset());
+            if (error != Errors.NONE) {
+                explain(error, answer, result);
+            }
+            countDown();
+        }
+
+        private synchronized void explain(Errors error, ProduceResponse answer, PartitionProduceResponse result) {
+            lastError = error;
+            if (errors++ < MESSAGES_MAX) {
+                result.setErrorMessage(answer.getErrorMessage());
+            }
+            LeaderHint hint = answer.getCurrentLeader();
+            boolean hinted =
+                    call.version() >= 10 && error == Errors.NOT_LEADER_OR_FOLLOWER && answer.hasCurrentLeader();
+            Node leader = hinted ? endpoints.node(path.image().get(), hint.getLeaderId()) : null;
+            if (leader == null) {
+                return;
+            }
+            result.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(hint.getLeaderEpoch());
+            if (response.nodeEndpoints().find(leader.id()) == null) {
+                response.nodeEndpoints()
+                        .add(new ProduceResponseData.NodeEndpoint()
+                                .setNodeId(leader.id())
+                                .setHost(leader.host())
+                                .setPort(leader.port())
+                                .setRack(leader.rack()));
+            }
+        }
+
+        private void countDown() {
+            if (missing.decrementAndGet() > 0) {
+                return;
+            }
+            if (acks == Acks.ACKS_NONE && lastError != Errors.NONE) {
+                // Only a closed connection makes such a producer refresh its metadata.
+                done.completeExceptionally(lastError.exception());
+            } else {
+                done.complete(response);
+            }
+        }
+    }
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.kafka.listener;
+
+import io.tidemark.kafka.api.KafkaApi;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/** The APIs that the listener serves, and ApiVersions, which lists them. Immutable. */
+final class ApiTable {
+    private final SortedMap<Short, KafkaApi> apis = new TreeMap<>();
+
+    ApiTable(List<KafkaApi> served) {
+        add(KafkaApi.of(
+                ApiKeys.API_VERSIONS,
+                0,
+                4,
+                ApiVersionsRequestData.class,
+                (call, request) -> CompletableFuture.completedFuture(versions(Errors.NONE))));
+        served.forEach(this::add);
+    }
+
+    private void add(KafkaApi api) {
+        if (apis.put(api.key().id, api) != null) {
+            throw new IllegalArgumentException(api.key() + " has two handlers");
+        }
+    }
+
+    /** Any version of ApiVersions passes, because a client cannot know ours before it asks. */
+    KafkaApi find(short key, short version) {
+        KafkaApi api = apis.get(key);
+        if (api == null && !ApiKeys.hasId(key)) {
+            throw new BadConnectionException("it sent no Kafka request; this port serves neither TLS, HTTP nor gRPC");
+        }
+        if (api == null || !(api.supports(version) || api.key() == ApiKeys.API_VERSIONS)) {
+            throw new BadConnectionException(ApiKeys.forId(key).name + " version " + version + " is not supported");
+        }
+        return api;
+    }
+
+    ApiVersionsResponseData versions(Errors error) {
+        ApiVersionsResponseData response = new ApiVersionsResponseData().setErrorCode(error.code());
+        for (KafkaApi api : apis.values()) {
+            // Older librdkafka stops compressing unless Produce is advertised from version 0. Kafka 4 does the same.
+            short min = api.key() == ApiKeys.PRODUCE ? 0 : api.minVersion();
+            response.apiKeys()
+                    .add(new ApiVersion()
+                            .setApiKey(api.key().id)
+                            .setMinVersion(min)
+                            .setMaxVersion(api.maxVersion()));
+        }
+        return response;
+    }
+}

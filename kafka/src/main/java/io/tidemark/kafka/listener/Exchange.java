@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.kafka.listener;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.tidemark.engine.request.Principal;
+import io.tidemark.engine.request.RejectedRequestException;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.kafka.api.KafkaCall;
+import io.tidemark.kafka.api.KafkaErrors;
+import io.tidemark.metadata.image.BrokerListeners;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One request, from its dispatch until its response has left the process. */
+final class Exchange implements KafkaCall {
+    private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
+
+    private final KafkaConnection connection;
+    private final ApiKeys key;
+    private final short version;
+    private final int correlationId;
+    private final int sizeBytes;
+    private final RequestContext context;
+    private final List<Runnable> endActions = new ArrayList<>(2);
+    private CompletableFuture<? extends ApiMessage> outcome = new CompletableFuture<>();
+
+    /** Kept for an error response, until the request overlaps with the next. */
+    private @Nullable ByteBuffer bodyBytes;
+
+    private volatile boolean silent;
+    private volatile boolean ended;
+
+    Exchange(KafkaConnection connection, ApiKeys key, WireCodec.Request request, String peer) {
+        this.connection = connection;
+        this.key = key;
+        this.version = request.header().requestApiVersion();
+        this.correlationId = request.header().correlationId();
+        this.bodyBytes = request.bodyBytes();
+        this.sizeBytes = request.bodyBytes().remaining();
+        this.context = new RequestContext(
+                Principal.ANONYMOUS,
+                BrokerListeners.KAFKA,
+                peer,
+                Objects.requireNonNullElse(request.header().clientId(), ""));
+    }
+
+    void start(Supplier<CompletableFuture<? extends ApiMessage>> handler) {
+        try {
+            outcome = handler.get();
+        } catch (RuntimeException failed) {
+            outcome = CompletableFuture.failedFuture(failed);
+        }
+        if (!outcome.isDone()) {
+            Future<?> unused = outcome.whenComplete((response, failure) -> connection.advanceLater());
+        }
+    }
+
+    ApiKeys key() {
+        return key;
+    }
+
+    int sizeBytes() {
+        return sizeBytes;
+    }
+
+    boolean isDone() {
+        return outcome.isDone();
+    }
+
+    boolean overlaps() {
+        return bodyBytes == null;
+    }
+
+    /** Encodes the response and drops its objects; null if the request has no response. */
+    @Nullable
+    ByteBuf takeResponse(long limitBytes, ByteBufAllocator allocator) {
+        ApiMessage response;
+        try {
+            response = outcome.join();
+        } catch (CompletionException failed) {
+            response = errorResponse(Errors.maybeUnwrapException(failed));
+        }
+        outcome = new CompletableFuture<>();
+        return silent ? null : WireCodec.encode(correlationId, version, response, limitBytes, allocator);
+    }
+
+    private ApiMessage errorResponse(Throwable failure) {
+        if (!(failure instanceof ApiException || failure instanceof RejectedRequestException)) {
+            LOG.error("Failed to handle {} version {} from {}", key.name, version, context.peer(), failure);
+        }
+        Errors error = KafkaErrors.of(failure);
+        if (silent || bodyBytes == null) {
+            throw new BadConnectionException("a " + key.name + " request that gets no response failed with " + error);
+        }
+        return WireCodec.errorResponse(key, version, bodyBytes, error.exception(failure.getMessage()));
+    }
+
+    void end() {
+        synchronized (this) {
+            if (ended) {
+                return;
+            }
+            ended = true;
+        }
+        bodyBytes = null;
+        endActions.forEach(Runnable::run);
+        endActions.clear();
+    }
+
+    @Override
+    public RequestContext context() {
+        return context;
+    }
+
+    @Override
+    public short version() {
+        return version;
+    }
+
+    @Override
+    public ScheduledExecutorService executor() {
+        return connection.executor();
+    }
+
+    @Override
+    public void onEnd(Runnable action) {
+        synchronized (this) {
+            if (!ended) {
+                endActions.add(action);
+                return;
+            }
+        }
+        action.run();
+    }
+
+    @Override
+    public boolean hasEnded() {
+        return ended;
+    }
+
+    @Override
+    public void overlap() {
+        if (bodyBytes != null) {
+            bodyBytes = null;
+            connection.onOverlap();
+        }
+    }
+
+    @Override
+    public void omitResponse() {
+        silent = true;
+    }
+
+    @Override
+    public <T extends ConnectionState> T connectionState(Class<T> type, Supplier<T> initial) {
+        return connection.state(type, initial);
+    }
+}

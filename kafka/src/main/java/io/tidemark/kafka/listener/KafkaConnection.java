@@ -1,0 +1,277 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.kafka.listener;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.tidemark.engine.memory.MemoryPool;
+import io.tidemark.engine.memory.NodeMemory;
+import io.tidemark.engine.transport.connection.Progress;
+import io.tidemark.kafka.api.KafkaApi;
+import io.tidemark.kafka.api.KafkaCall;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One client's connection: admits requests as order and memory allow, and closes on bad input or a stalled peer. Runs on the
+ * channel's thread, except for {@link #advanceLater}.
+ */
+// A failed channel operation closes its channel, and nothing else remains to be done.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class KafkaConnection extends ChannelInboundHandlerAdapter {
+    static final long CHECK_MS = 500;
+
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
+    private static final int PATIENT_CHECKS = 60;
+    private static final int CONTENDED_CHECKS = 3;
+
+    /** Ten minutes, Kafka's default {@code connections.max.idle.ms}. */
+    private static final int IDLE_CHECKS = 1_200;
+
+    private static final int HEADER_MIN_BYTES = 10;
+    private static final int EXCHANGE_BYTES = 1_024;
+
+    /** So that small frames, which are quick to send, cannot keep the thread from its other connections. */
+    private static final int REQUESTS_PER_TURN = 32;
+
+    private static final AtomicLong LAST_LOGGED_SECOND = new AtomicLong();
+
+    private final Channel channel;
+    private final ApiTable apis;
+    private final NodeMemory memory;
+    private final int produceFrameBytes;
+    private final String peer;
+    private final FrameReader frames;
+    private final ResponseQueue responses;
+    private final Map<Class<?>, KafkaCall.ConnectionState> states = new HashMap<>();
+    private final AtomicBoolean advancePlanned = new AtomicBoolean();
+    private final Progress receiving = new Progress();
+    private final Progress sending = new Progress();
+
+    /** What the complete frame at hand needs of the budget for open requests; 0 unless it waits for that. */
+    private long awaitedBytes;
+
+    private int idleChecks;
+    private boolean advancing;
+    private boolean inputEnded;
+    private boolean closed;
+
+    KafkaConnection(Channel channel, ApiTable apis, NodeMemory memory, int produceFrameBytes) {
+        this.channel = channel;
+        this.apis = apis;
+        this.memory = memory;
+        this.produceFrameBytes = produceFrameBytes;
+        this.peer = channel.remoteAddress() instanceof InetSocketAddress address
+                ? address.getHostString() + ":" + address.getPort()
+                : String.valueOf(channel.id());
+        this.frames = new FrameReader(memory, peer, this::advanceLater);
+        this.responses = new ResponseQueue(channel, memory, peer, this::onSent);
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        Future<?> checks =
+                ctx.executor().scheduleWithFixedDelay(this::check, CHECK_MS, CHECK_MS, TimeUnit.MILLISECONDS);
+        channel.closeFuture().addListener(done -> {
+            closed = true;
+            checks.cancel(false);
+            frames.close();
+            responses.close();
+            states.values().forEach(KafkaCall.ConnectionState::close);
+        });
+        channel.config().setRecvByteBufAllocator(frames.readSizes()).setAutoRead(true);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
+        try {
+            if (!closed) {
+                frames.offer(bytes, this::advance);
+            }
+        } finally {
+            bytes.release();
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            inputEnded = true;
+            advance();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        fail(cause);
+    }
+
+    /** Handlers complete inside shard loops and locks, so even the channel's own thread continues in a new task. */
+    void advanceLater() {
+        if (advancePlanned.compareAndSet(false, true)) {
+            try {
+                channel.eventLoop().execute(() -> {
+                    advancePlanned.set(false);
+                    advance();
+                });
+            } catch (RejectedExecutionException stopping) {
+                LOG.debug("The thread of {} has stopped", peer, stopping);
+            }
+        }
+    }
+
+    void onOverlap() {
+        frames.releaseFrame();
+        resume();
+    }
+
+    private void onSent() {
+        sending.reset();
+        resume();
+    }
+
+    private void resume() {
+        if (!advancing) {
+            advanceLater();
+        }
+    }
+
+    private void advance() {
+        advancing = true;
+        try {
+            int started = 0;
+            responses.flush();
+            while (!closed && started < REQUESTS_PER_TURN && startNext()) {
+                started++;
+                responses.flush();
+            }
+            if (started == REQUESTS_PER_TURN) {
+                advanceLater();
+            } else if (inputEnded && !responses.isProducing() && !(responses.isEmpty() && frames.hasBacklog())) {
+                // A producer with acks=0 closes without waiting, so its last requests are still carried out.
+                channel.close();
+            }
+            // Reading continues during a long poll, to notice a peer that leaves.
+            channel.config().setAutoRead(!frames.hasBacklog());
+        } catch (RuntimeException | LinkageError | OutOfMemoryError failed) {
+            fail(failed);
+        } finally {
+            advancing = false;
+        }
+    }
+
+    private boolean startNext() {
+        if (!frames.readPrefix()) {
+            return false;
+        }
+        KafkaApi api = apis.find(frames.apiKey(), frames.version());
+        long limitBytes = api.key() == ApiKeys.PRODUCE
+                ? produceFrameBytes
+                : Math.min(produceFrameBytes, memory.limits().messageObjectBytes());
+        if (frames.sizeBytes() < HEADER_MIN_BYTES || frames.sizeBytes() > limitBytes) {
+            throw new BadConnectionException("its " + api.key().name + " request has " + frames.sizeBytes()
+                    + " bytes; the limits are " + HEADER_MIN_BYTES + " and " + limitBytes);
+        }
+        ByteBuffer frame = responses.hasRoomFor(api.key()) ? frames.read() : null;
+        if (frame == null) {
+            return false;
+        }
+        // The engine charges the same request to the peer, whose share this lease must not use up.
+        MemoryPool.Lease lease = memory.open().lease("requests of " + peer);
+        if (awaitedBytes > 0 && !hold(lease, awaitedBytes)) {
+            return false;
+        }
+        WireCodec.Request request = WireCodec.parse(api, frame, memory.limits().messageObjectBytes());
+        awaitedBytes = EXCHANGE_BYTES + request.weightBytes() + (api.key() == ApiKeys.PRODUCE ? 0 : frame.remaining());
+        if (!hold(lease, awaitedBytes)) {
+            return false;
+        }
+        dispatch(api, request, lease);
+        return true;
+    }
+
+    /** One small request is covered by the connection limit, so that heartbeats pass on a crowded node. */
+    private boolean hold(MemoryPool.Lease lease, long bytes) {
+        return (bytes <= FrameReader.SMALL_BYTES && responses.isEmpty()) || lease.tryHold(bytes);
+    }
+
+    private void dispatch(KafkaApi api, WireCodec.Request request, MemoryPool.Lease lease) {
+        awaitedBytes = 0;
+        idleChecks = 0;
+        receiving.reset();
+        frames.next();
+        if (api.key() != ApiKeys.PRODUCE) {
+            frames.releaseFrame();
+        }
+        Exchange exchange = new Exchange(this, api.key(), request, peer);
+        responses.add(exchange);
+        ApiMessage body = request.body();
+        exchange.onEnd(lease::release);
+        exchange.start(() -> body == null
+                ? CompletableFuture.completedFuture(apis.versions(Errors.UNSUPPORTED_VERSION))
+                : api.handler().handle(exchange, body));
+    }
+
+    private void check() {
+        if (awaitedBytes > 0) {
+            advance();
+        }
+        boolean receiveContended = frames.holdsBudget() && memory.receive().isExhausted();
+        idleChecks = responses.isEmpty() ? idleChecks + 1 : 0;
+        if (receiving.isStalled(
+                frames.awaitsPeer() || awaitedBytes > 0,
+                frames.consumedBytes(),
+                receiveContended ? CONTENDED_CHECKS : PATIENT_CHECKS)) {
+            fail(new BadConnectionException(
+                    awaitedBytes > 0 ? "there is no memory for its request" : "it has stalled within a request"));
+        } else if (sending.isStalled(
+                responses.isSending(),
+                responses.sentBytes(),
+                memory.fetch().isExhausted() ? CONTENDED_CHECKS : PATIENT_CHECKS)) {
+            fail(new BadConnectionException("it has stopped reading its responses"));
+        } else if (idleChecks > IDLE_CHECKS) {
+            channel.close();
+        }
+    }
+
+    /** Logs bad input at most once a second, since clients reconnect at once. */
+    private void fail(Throwable cause) {
+        long second = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
+        if (closed || cause instanceof IOException) {
+            LOG.debug("The Kafka connection of {} failed", peer, cause);
+        } else if (!(cause instanceof BadConnectionException)) {
+            LOG.error("Closing the Kafka connection of {} after an unexpected error", peer, cause);
+        } else if (LAST_LOGGED_SECOND.getAndSet(second) != second) {
+            LOG.info("Closing the Kafka connection of {}: {}", peer, cause.getMessage());
+        }
+        closed = true;
+        channel.close();
+    }
+
+    ScheduledExecutorService executor() {
+        return channel.eventLoop();
+    }
+
+    <T extends KafkaCall.ConnectionState> T state(Class<T> type, Supplier<T> initial) {
+        return type.cast(states.computeIfAbsent(type, absent -> initial.get()));
+    }
+}

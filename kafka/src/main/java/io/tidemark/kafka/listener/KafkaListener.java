@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.kafka.listener;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.engine.broker.KafkaSettings;
+import io.tidemark.kafka.KafkaProtocol;
+import io.tidemark.kafka.api.KafkaApi;
+import io.tidemark.kafka.api.KafkaEndpoints;
+import io.tidemark.kafka.data.DataApis;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/** Assembles the API table of one broker. */
+public final class KafkaListener implements KafkaProtocol {
+    /** As on the gRPC listener: above the largest {@code max.message.bytes} of a topic. */
+    private static final int PRODUCE_FRAME_BYTES = 17 << 20;
+
+    @Override
+    public Function<Channel, ChannelHandler> open(BrokerContext broker, KafkaSettings settings) {
+        ApiTable table = new ApiTable(apis(broker, settings));
+        int frameBytes = Math.max(PRODUCE_FRAME_BYTES, 2 * settings.maxMessageBytes());
+        return channel -> new KafkaConnection(channel, table, broker.dataPath().memory(), frameBytes);
+    }
+
+    private static List<KafkaApi> apis(BrokerContext broker, KafkaSettings settings) {
+        KafkaEndpoints endpoints = new KafkaEndpoints(broker.identity().brokerId(), settings.advertisedListener());
+        List<KafkaApi> apis = new ArrayList<>(DataApis.of(broker, settings, endpoints));
+        return apis;
+    }
+}

@@ -1,0 +1,302 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.kafka.listener;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.DefaultChannelId;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.memory.MemoryPool;
+import io.tidemark.engine.memory.NodeMemory;
+import io.tidemark.engine.request.RejectedRequestException;
+import io.tidemark.kafka.api.KafkaApi;
+import io.tidemark.kafka.api.KafkaCall;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.RequestUtils;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Connections on virtual time, with handlers that respond when the test says so. */
+class KafkaConnectionTest {
+    private static final int FRAME_LIMIT = 1 << 20;
+    private static final MetadataRequestData METADATA = metadata(1);
+
+    private final NodeMemory memory = NodeMemory.of(new MemoryLimits(8 << 20, 8 << 20));
+    private final List<Started> started = new ArrayList<>();
+    private final List<EmbeddedChannel> channels = new ArrayList<>();
+    private final ApiTable apis = new ApiTable(List.of(
+            KafkaApi.of(ApiKeys.PRODUCE, 3, 11, ApiMessage.class, this::start),
+            KafkaApi.of(ApiKeys.METADATA, 0, 12, ApiMessage.class, this::start)));
+
+    private record Started(KafkaCall call, ApiMessage request, CompletableFuture<ApiMessage> response) {
+        void respond() {
+            response.complete(ApiKeys.forId(request.apiKey()).messageType.newResponse());
+        }
+    }
+
+    private static MetadataRequestData metadata(int topics) {
+        return new MetadataRequestData()
+                .setTopics(Collections.nCopies(topics, new MetadataRequestData.MetadataRequestTopic().setName("t")));
+    }
+
+    private CompletableFuture<ApiMessage> start(KafkaCall call, ApiMessage request) {
+        Started next = new Started(call, request, new CompletableFuture<>());
+        started.add(next);
+        return next.response();
+    }
+
+    private EmbeddedChannel connect() {
+        EmbeddedChannel channel = new EmbeddedChannel(DefaultChannelId.newInstance());
+        channel.freezeTime();
+        channel.pipeline().addLast(new KafkaConnection(channel, apis, memory, FRAME_LIMIT));
+        channels.add(channel);
+        return channel;
+    }
+
+    @AfterEach
+    void closingReturnsAllMemory() {
+        channels.forEach(EmbeddedChannel::finishAndReleaseAll);
+        channels.clear();
+        assertThat(memory.pools().stream()
+                        .filter(pool -> pool.usedBytes() != 0 || pool.isExhausted())
+                        .map(MemoryPool::name))
+                .isEmpty();
+        assertThat(started).allMatch(request -> request.call().hasEnded());
+        started.clear();
+    }
+
+    private static byte[] frame(int correlationId, int version, ApiMessage body) {
+        RequestHeaderData header = new RequestHeaderData()
+                .setRequestApiKey(body.apiKey())
+                .setRequestApiVersion((short) version)
+                .setCorrelationId(correlationId);
+        ByteBuffer bytes = RequestUtils.serialize(
+                header, ApiKeys.forId(body.apiKey()).requestHeaderVersion((short) version), body, (short) version);
+        return ByteBuffer.allocate(4 + bytes.remaining())
+                .putInt(bytes.remaining())
+                .put(bytes)
+                .array();
+    }
+
+    private static byte[] produce(int correlationId, int batchBytes) {
+        ProduceRequestData request = new ProduceRequestData().setAcks((short) 1);
+        request.topicData()
+                .add(new ProduceRequestData.TopicProduceData()
+                        .setName("t")
+                        .setPartitionData(List.of(new ProduceRequestData.PartitionProduceData()
+                                .setRecords(MemoryRecords.readableRecords(ByteBuffer.allocate(batchBytes))))));
+        return frame(correlationId, 9, request);
+    }
+
+    private static EmbeddedChannel send(EmbeddedChannel channel, byte[]... bytes) {
+        channel.writeInbound(Unpooled.copiedBuffer(bytes));
+        return channel;
+    }
+
+    private static List<ByteBuffer> responses(EmbeddedChannel channel) {
+        channel.runPendingTasks();
+        List<ByteBuffer> all = new ArrayList<>();
+        for (ByteBuf next = channel.readOutbound(); next != null; next = channel.readOutbound()) {
+            all.add(ByteBuffer.wrap(ByteBufUtil.getBytes(next)).position(8));
+            next.release();
+        }
+        return all;
+    }
+
+    private static List<Integer> answered(EmbeddedChannel channel) {
+        return responses(channel).stream().map(response -> response.getInt(4)).toList();
+    }
+
+    private void passSeconds(int seconds) {
+        for (long ms = 0; ms < seconds * 1_000L; ms += KafkaConnection.CHECK_MS) {
+            for (EmbeddedChannel channel : channels) {
+                channel.advanceTimeBy(KafkaConnection.CHECK_MS, TimeUnit.MILLISECONDS);
+                channel.runPendingTasks();
+            }
+        }
+    }
+
+    @Test
+    void producesOverlapOtherRequestsWaitAndResponsesKeepTheOrder() {
+        EmbeddedChannel channel = send(connect(), produce(1, 10), produce(2, 10), frame(3, 12, METADATA));
+        assertThat(started).hasSize(1);
+        assertThat(channel.config().isAutoRead()).isFalse();
+
+        started.get(0).call().overlap();
+        channel.runPendingTasks();
+        started.get(1).call().overlap();
+        started.get(1).respond();
+        assertThat(answered(channel)).isEmpty();
+        assertThat(started).hasSize(2);
+
+        started.get(0).respond();
+        assertThat(answered(channel)).containsExactly(1, 2);
+        started.get(2).respond();
+        assertThat(answered(channel)).containsExactly(3);
+        assertThat(channel.config().isAutoRead()).isTrue();
+    }
+
+    @Test
+    void writesWithoutAResponseAreCarriedOutAfterThePeerHasClosed() {
+        EmbeddedChannel channel = send(connect(), produce(1, 10), produce(2, 100_000));
+        channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+        for (int i = 0; i < 2; i++) {
+            started.get(i).call().omitResponse();
+            started.get(i).respond();
+            assertThat(answered(channel)).isEmpty();
+        }
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void aWaitingRequestEndsWhenThePeerCloses() {
+        send(connect(), frame(1, 12, METADATA)).pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+        assertThat(started.get(0).call().hasEnded()).isTrue();
+    }
+
+    @Test
+    void aFailedHandlerGivesEveryEntryItsError() {
+        EmbeddedChannel channel = send(connect(), frame(1, 8, METADATA));
+        started.get(0).response().completeExceptionally(RejectedRequestException.invalid("ANY", "too much"));
+        MetadataResponseData response = new MetadataResponseData(
+                new ByteBufferAccessor(responses(channel).get(0)), (short) 8);
+        assertThat(response.topics().find("t").errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
+    }
+
+    @Test
+    void aNewerApiVersionsRequestGetsTheSupportedVersionsInVersion0() {
+        ByteBuffer bytes = responses(send(connect(), frame(1, 99, new ApiVersionsRequestData())))
+                .get(0);
+        ApiVersionsResponseData response = new ApiVersionsResponseData(new ByteBufferAccessor(bytes), (short) 0);
+        assertThat(response.errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
+        assertThat(response.apiKeys().find(ApiKeys.PRODUCE.id).minVersion()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ffffffff00000009",
+                "0000000000030001",
+                "0010000100000009",
+                "000f000000030001",
+                "0000002000000002",
+                "00000020001a0000",
+                "474554202f204854",
+                "1603010200010001"
+            })
+    void aBadSizeApiOrVersionClosesAfterEightBytes(String hex) {
+        assertThat(send(connect(), HexFormat.of().parseHex(hex)).isOpen()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 9})
+    void aSmallFrameCannotBecomeManyObjects(int version) {
+        assertThat(send(connect(), frame(1, version, metadata(3_000))).isOpen()).isFalse();
+        assertThat(started).isEmpty();
+    }
+
+    @Test
+    void aStalledFrameYieldsItsMemoryToAWaitingOneAndSmallRequestsPassMeanwhile() {
+        byte[] large = produce(1, 900_000);
+        EmbeddedChannel stalled = send(connect(), Arrays.copyOf(large, 100));
+        EmbeddedChannel waiting = send(connect(), Arrays.copyOf(large, 100));
+        assertThat(waiting.config().isAutoRead()).isFalse();
+        assertThat(answered(send(connect(), frame(7, 3, new ApiVersionsRequestData()))))
+                .containsExactly(7);
+
+        passSeconds(3);
+        assertThat(stalled.isOpen()).isFalse();
+        send(waiting, Arrays.copyOfRange(large, 100, large.length));
+        assertThat(started).hasSize(1);
+    }
+
+    @Test
+    void aLargeRequestWaitsForTheBudgetOfOpenRequests() {
+        MemoryPool.Lease others = memory.open().lease("others");
+        assertThat(others.tryHold(memory.open().capacityBytes())).isTrue();
+        send(connect(), frame(1, 9, metadata(100)));
+        assertThat(started).isEmpty();
+        others.release();
+        passSeconds(1);
+        assertThat(started).hasSize(1);
+    }
+
+    @Test
+    void slowAndIdlePeersAreClosedButALongPollIsNot() {
+        EmbeddedChannel truncated = send(connect(), new byte[3]);
+        EmbeddedChannel idle = connect();
+        EmbeddedChannel polling = send(connect(), frame(1, 12, METADATA));
+        EmbeddedChannel deaf = connect();
+        deaf.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void flush(ChannelHandlerContext ctx) {
+                // The socket takes nothing.
+            }
+        });
+        send(deaf, frame(1, 3, new ApiVersionsRequestData()), frame(2, 12, METADATA));
+
+        passSeconds(32);
+        assertThat(Stream.of(truncated, deaf, idle).map(Channel::isOpen)).containsExactly(false, false, true);
+        passSeconds(600);
+        assertThat(Stream.of(idle, polling).map(Channel::isOpen)).containsExactly(false, true);
+        assertThat(started).hasSize(1);
+    }
+
+    @Test
+    void mutatedStreamsInAnyFragmentsLeakNothingAndIntactOnesAreAnswered() {
+        byte[] intact = ByteBufUtil.getBytes(Unpooled.copiedBuffer(
+                frame(1, 3, new ApiVersionsRequestData()),
+                produce(2, 20),
+                frame(3, 12, METADATA),
+                frame(4, 1, METADATA),
+                produce(5, 9_000)));
+        for (int seed = 0; seed < (Boolean.getBoolean("tidemark.full") ? 10_000 : 300); seed++) {
+            Random random = new Random(seed);
+            byte[] stream = intact.clone();
+            for (int i = 0; i < seed % 4; i++) {
+                stream[random.nextInt(200)] = (byte) (random.nextBoolean() ? -1 : random.nextInt());
+            }
+            EmbeddedChannel channel = connect();
+            int at = 0;
+            while (at < stream.length && channel.isOpen()) {
+                int end = Math.min(stream.length, at + 1 + random.nextInt(20 + at));
+                send(channel, Arrays.copyOfRange(stream, at, end));
+                List.copyOf(started).forEach(Started::respond);
+                at = end;
+            }
+            if (seed % 4 == 0) {
+                assertThat(answered(channel)).as("seed %d", seed).containsExactly(1, 2, 3, 4, 5);
+            }
+            closingReturnsAllMemory();
+        }
+    }
+}
