@@ -51,8 +51,8 @@ public final class ArchiveClasses implements Callable<Integer> {
         Home home = Home.ofLauncher();
         Path directory = TemporaryDirectory.create("tidemark-archive-");
         try {
-            LocalCluster cluster =
-                    LocalCluster.create(directory, PortPlan.anyFree(NODES), home, session.clients(), NodeLife.RECORDED);
+            LocalCluster cluster = LocalCluster.create(
+                    directory, PortPlan.anyFree(NODES).withKafka(0), home, session.clients(), NodeLife.RECORDED);
             Path clientArchive = directory.resolve("client.jsa");
             try {
                 cluster.startAll();

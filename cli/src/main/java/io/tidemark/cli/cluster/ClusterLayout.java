@@ -12,7 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a local cluster consists of, as written in its directory.
@@ -34,7 +36,8 @@ public record ClusterLayout(Path directory, String clusterId, List<LocalNode> no
                     LocalNode.directoryOf(absolute, nodeId),
                     ports.clientPort(nodeId),
                     ports.quorumPort(nodeId),
-                    ports.metricsPort(nodeId)));
+                    ports.metricsPort(nodeId),
+                    ports.kafkaPort(nodeId)));
         }
         return new ClusterLayout(absolute, clusterId, List.copyOf(nodes));
     }
@@ -80,6 +83,15 @@ public record ClusterLayout(Path directory, String clusterId, List<LocalNode> no
         return nodes.stream().map(LocalNode::address).collect(Collectors.joining(","));
     }
 
+    /** Where Kafka clients find the cluster; null if no node has a Kafka listener. */
+    public @Nullable String kafkaBootstrap() {
+        List<String> addresses = nodes.stream()
+                .map(LocalNode::kafkaAddress)
+                .filter(Objects::nonNull)
+                .toList();
+        return addresses.isEmpty() ? null : String.join(",", addresses);
+    }
+
     /** A node by id. */
     public LocalNode node(int nodeId) {
         return nodes.stream()
@@ -110,6 +122,6 @@ public record ClusterLayout(Path directory, String clusterId, List<LocalNode> no
                 VOTERS + "=" + voters,
                 "metrics.listener=" + node.metricsAddress(),
                 "log.dirs=" + node.dataDirectory(),
-                "");
+                node.kafkaPort() == 0 ? "" : "kafka.listener=" + LocalNode.HOST + ":" + node.kafkaPort() + "\n");
     }
 }

@@ -42,6 +42,12 @@ final class ClusterStart implements Callable<Integer> {
                     + " free ports. Default: 9092.")
     private @Nullable Integer basePort;
 
+    @Option(
+            names = "--kafka-port",
+            paramLabel = "PORT",
+            description = "First port for Kafka clients of a new cluster. Default: any free ports.")
+    private int kafkaPort;
+
     @Mixin
     private OutputOptions output = new OutputOptions();
 
@@ -70,7 +76,8 @@ final class ClusterStart implements Callable<Integer> {
             throw CommandException.usage("--nodes must be 1 to " + MOST_NODES + ", not " + nodes);
         }
         int firstPort = basePort == null ? DEFAULT_BASE_PORT : basePort;
-        PortPlan ports = PortPlan.of(nodes, firstPort, RandomGenerator.getDefault());
+        PortPlan ports =
+                PortPlan.of(nodes, firstPort, RandomGenerator.getDefault()).withKafka(kafkaPort);
         ports.requireFree();
         Home home = Home.ofLauncher();
         Path path = directory.path();
@@ -89,6 +96,11 @@ final class ClusterStart implements Callable<Integer> {
         if (basePort != null && basePort != 0 && basePort != firstPort) {
             throw CommandException.usage(directory.path() + " contains a cluster that starts at port " + firstPort
                     + ": omit --base-port, or use another --dir for a new one");
+        }
+        if (kafkaPort != 0 && kafkaPort != cluster.layout().node(1).kafkaPort()) {
+            throw CommandException.usage(
+                    directory.path() + " contains a cluster that was not created with this --kafka-port:"
+                            + " omit it, and set kafka.listener in each node's node.properties");
         }
         return cluster;
     }

@@ -34,6 +34,7 @@ public record ClusterStatus(ClusterLayout layout, int controllerId, List<NodeSta
                 layout.clusterId(),
                 layout.directory().toString(),
                 layout.bootstrap(),
+                layout.kafkaBootstrap(),
                 controllerId,
                 isHealthy(),
                 nodes.stream().map(ClusterStatus::nodeJson).toList());
@@ -43,6 +44,7 @@ public record ClusterStatus(ClusterLayout layout, int controllerId, List<NodeSta
             String clusterId,
             String directory,
             String bootstrap,
+            @Nullable String kafkaBootstrap,
             int controller,
             boolean healthy,
             List<NodeJson> nodes) {}
@@ -84,5 +86,9 @@ public record ClusterStatus(ClusterLayout layout, int controllerId, List<NodeSta
                     status.node().metricsAddress());
         }
         table.print(terminal);
+        String kafka = layout.kafkaBootstrap();
+        if (kafka != null) {
+            terminal.line("Kafka clients connect to " + kafka);
+        }
     }
 }

@@ -2,7 +2,12 @@
 package io.tidemark.cli.cluster;
 
 import com.google.gson.JsonObject;
+import io.tidemark.engine.broker.ConfigException;
+import io.tidemark.engine.broker.KafkaSettings;
+import io.tidemark.engine.broker.NodeConfig;
 import java.nio.file.Path;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node of a local cluster: its ports, all on loopback, and its files.
@@ -12,9 +17,26 @@ import java.nio.file.Path;
  * @param clientPort gRPC port
  * @param quorumPort port of the metadata quorum
  * @param metricsPort HTTP port of metrics and readiness
+ * @param kafkaPort port of the Kafka listener; 0 if the cluster was created without one
  */
-public record LocalNode(int nodeId, Path directory, int clientPort, int quorumPort, int metricsPort) {
+public record LocalNode(int nodeId, Path directory, int clientPort, int quorumPort, int metricsPort, int kafkaPort) {
     static final String HOST = "127.0.0.1";
+
+    /** A node without a Kafka listener. */
+    public LocalNode(int nodeId, Path directory, int clientPort, int quorumPort, int metricsPort) {
+        this(nodeId, directory, clientPort, quorumPort, metricsPort, 0);
+    }
+
+    /** Where Kafka clients reach it according to its configuration, which the user may have edited; null without a listener. */
+    @Nullable
+    String kafkaAddress() {
+        try {
+            KafkaSettings kafka = KafkaSettings.of(NodeConfig.load(configFile(), Map.of(), Map.of()));
+            return kafka == null ? null : kafka.advertisedListener().toString();
+        } catch (ConfigException unusable) {
+            return null;
+        }
+    }
 
     /** Where clients reach it. */
     public String address() {
@@ -52,10 +74,10 @@ public record LocalNode(int nodeId, Path directory, int clientPort, int quorumPo
     }
 
     Stored toJson() {
-        return new Stored(nodeId, address(), clientPort, quorumPort, metricsPort);
+        return new Stored(nodeId, address(), clientPort, quorumPort, metricsPort, kafkaPort);
     }
 
-    record Stored(int id, String address, int clientPort, int quorumPort, int metricsPort) {}
+    record Stored(int id, String address, int clientPort, int quorumPort, int metricsPort, int kafkaPort) {}
 
     static LocalNode fromJson(Path clusterDirectory, JsonObject json) {
         int nodeId = json.get("id").getAsInt();
@@ -64,7 +86,8 @@ public record LocalNode(int nodeId, Path directory, int clientPort, int quorumPo
                 directoryOf(clusterDirectory, nodeId),
                 json.get("clientPort").getAsInt(),
                 json.get("quorumPort").getAsInt(),
-                json.get("metricsPort").getAsInt());
+                json.get("metricsPort").getAsInt(),
+                json.has("kafkaPort") ? json.get("kafkaPort").getAsInt() : 0);
     }
 
     static Path directoryOf(Path clusterDirectory, int nodeId) {

@@ -6,8 +6,10 @@ import io.tidemark.metadata.ratis.FreePorts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** Which ports the nodes of a local cluster listen on: three for each node. */
+/** Which ports the nodes of a local cluster listen on: three for each node, and optionally one for Kafka clients. */
 public final class PortPlan {
     private static final int KINDS = 3;
     private static final int QUORUM_DISTANCE = 100;
@@ -54,12 +56,38 @@ public final class PortPlan {
         return free(nodeCount, RandomGenerator.getDefault());
     }
 
+    /**
+     * Adds a Kafka port for each node. It has no fixed distance from the base port, because clusters may be placed side by side
+     * at any distance that keeps their other ports apart.
+     *
+     * @param firstPort the port of node 1; 0 for any free ports
+     */
+    public PortPlan withKafka(int firstPort) {
+        if (firstPort < 0 || firstPort > 65_536 - nodeCount) {
+            throw CommandException.usage("--kafka-port must be 0 to " + (65_536 - nodeCount));
+        }
+        Stream<Integer> candidates = firstPort == 0
+                ? anyFree(2 * nodeCount).ports.stream()
+                : IntStream.range(firstPort, firstPort + nodeCount).boxed();
+        List<Integer> kafka = candidates
+                .filter(port -> !ports.contains(port))
+                .limit(nodeCount)
+                .toList();
+        if (kafka.size() < nodeCount) {
+            throw CommandException.usage("--kafka-port " + firstPort
+                    + " overlaps the cluster's other ports: change it, or move those with --base-port");
+        }
+        return new PortPlan(
+                nodeCount, Stream.concat(ports.stream(), kafka.stream()).toList());
+    }
+
     /** Refuses when something listens on one of the ports already. */
     void requireFree() {
         for (int port : ports) {
             if (!FreePorts.isFree(port)) {
                 throw CommandException.failed("port " + port + " of " + LocalNode.HOST
-                        + " is in use: stop the process that uses it, or choose other ports with --base-port");
+                        + " is in use: stop the process that uses it, or choose other ports with "
+                        + (ports.indexOf(port) < nodeCount * KINDS ? "--base-port" : "--kafka-port"));
             }
         }
     }
@@ -81,5 +109,10 @@ public final class PortPlan {
     /** Where it tells of itself. */
     public int metricsPort(int nodeId) {
         return ports.get((nodeId - 1) * KINDS + 2);
+    }
+
+    /** Where it serves Kafka clients; 0 if the plan has no such ports. */
+    public int kafkaPort(int nodeId) {
+        return ports.size() > nodeCount * KINDS ? ports.get(nodeCount * KINDS + nodeId - 1) : 0;
     }
 }
