@@ -122,6 +122,9 @@ public record ClusterLayout(Path directory, String clusterId, List<LocalNode> no
                 VOTERS + "=" + voters,
                 "metrics.listener=" + node.metricsAddress(),
                 "log.dirs=" + node.dataDirectory(),
-                node.kafkaPort() == 0 ? "" : "kafka.listener=" + LocalNode.HOST + ":" + node.kafkaPort() + "\n");
+                node.kafkaPort() == 0
+                        ? ""
+                        : "kafka.listener=" + LocalNode.HOST + ":" + node.kafkaPort()
+                                + "\ngroup.initial.rebalance.delay.ms=0\n");
     }
 }

@@ -23,8 +23,9 @@ public interface KafkaCall {
     boolean hasEnded();
 
     /**
-     * Lets the next Produce request start before this one has its response, and returns the frame's memory. The handler must
-     * keep no part of the frame that it has not charged to another budget. Only for Produce, on the connection's thread.
+     * Returns the frame's memory before the response, and after a Produce request lets the next Produce request start. The
+     * handler must keep nothing of the frame that it has not charged to another budget. If it fails after this, the
+     * connection closes. Only for the connection's thread.
      */
     void overlap();
 

@@ -3,6 +3,7 @@ package io.tidemark.kafka.listener;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RejectedRequestException;
 import io.tidemark.engine.request.RequestContext;
@@ -36,6 +37,7 @@ final class Exchange implements KafkaCall {
     private final int correlationId;
     private final int sizeBytes;
     private final RequestContext context;
+    private final MemoryPool.Lease lease;
     private final List<Runnable> endActions = new ArrayList<>(2);
     private CompletableFuture<? extends ApiMessage> outcome = new CompletableFuture<>();
 
@@ -45,7 +47,8 @@ final class Exchange implements KafkaCall {
     private volatile boolean silent;
     private volatile boolean ended;
 
-    Exchange(KafkaConnection connection, ApiKeys key, WireCodec.Request request, String peer) {
+    Exchange(KafkaConnection connection, ApiKeys key, WireCodec.Request request, String peer, MemoryPool.Lease lease) {
+        this.lease = lease;
         this.connection = connection;
         this.key = key;
         this.version = request.header().requestApiVersion();
@@ -118,6 +121,7 @@ final class Exchange implements KafkaCall {
             ended = true;
         }
         bodyBytes = null;
+        lease.release();
         endActions.forEach(Runnable::run);
         endActions.clear();
     }
@@ -157,6 +161,9 @@ final class Exchange implements KafkaCall {
     public void overlap() {
         if (bodyBytes != null) {
             bodyBytes = null;
+            if (key != ApiKeys.PRODUCE) {
+                lease.release();
+            }
             connection.onOverlap();
         }
     }

@@ -222,10 +222,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         if (api.key() != ApiKeys.PRODUCE) {
             frames.releaseFrame();
         }
-        Exchange exchange = new Exchange(this, api.key(), request, peer);
+        Exchange exchange = new Exchange(this, api.key(), request, peer, lease);
         responses.add(exchange);
         ApiMessage body = request.body();
-        exchange.onEnd(lease::release);
         exchange.start(() -> body == null
                 ? CompletableFuture.completedFuture(apis.versions(Errors.UNSUPPORTED_VERSION))
                 : api.handler().handle(exchange, body));

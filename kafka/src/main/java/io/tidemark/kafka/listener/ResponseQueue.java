@@ -42,6 +42,7 @@ final class ResponseQueue {
         }
         return handling.isEmpty()
                 || (key == ApiKeys.PRODUCE
+                        && isProducing()
                         && handling.getLast().overlaps()
                         && handling.size() < OVERLAPPING_MAX
                         && requestBytes
