@@ -7,6 +7,7 @@ import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.FetchRequests;
+import io.tidemark.engine.request.ImportRequests;
 import io.tidemark.engine.request.OffsetRequests;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.ProduceRequests;
@@ -20,7 +21,12 @@ import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.v1.ErrorCode;
 
 /** The production request layer of a simulated broker. */
-record SimRequests(ProduceRequests produce, FetchRequests fetch, OffsetRequests offsets, ReplicaRequests replicas) {
+record SimRequests(
+        ProduceRequests produce,
+        FetchRequests fetch,
+        OffsetRequests offsets,
+        ReplicaRequests replicas,
+        ImportRequests imports) {
     /** So little direct memory that a follower's share is one full fetch, and further ones queue. */
     private static final MemoryLimits LIMITS = new MemoryLimits(96L << 20, 32L * SimBroker.FETCH_BYTES);
 
@@ -36,7 +42,8 @@ record SimRequests(ProduceRequests produce, FetchRequests fetch, OffsetRequests 
                 new ProduceRequests(path, topics, new ProducerIds(metadata), clock),
                 new FetchRequests(path),
                 new OffsetRequests(path),
-                new ReplicaRequests(path));
+                new ReplicaRequests(path),
+                new ImportRequests(path));
     }
 
     static RequestContext from(int node) {

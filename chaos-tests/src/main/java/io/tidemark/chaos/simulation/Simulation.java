@@ -93,6 +93,15 @@ final class Simulation implements Stage, SimQuorum.Cluster {
         return simulation.run();
     }
 
+    /** A cluster without topics or clients that suffers the plan and then heals. The caller advances its world. */
+    static Stage empty(long seed, SimulationConfig config, FaultPlan plan) {
+        Simulation simulation = new Simulation(seed, config, plan, false);
+        simulation.machines.forEach(machine -> machine.startAfter(0));
+        plan.faults().forEach(simulation.actions::plan);
+        simulation.world.after((config.faultsMs() + 500) * 1000, null, World.FAULT, simulation::heal);
+        return simulation;
+    }
+
     private Outcome run() {
         machines.forEach(machine -> machine.startAfter(world.prng().below(20)));
         world.after(600_000, null, World.FAULT, () -> {
