@@ -24,6 +24,11 @@
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-csv</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-testkit</artifactId><scope>test</scope></dependency>
+    <!-- Only orders the build: the stores are copied to lib/stores, and stay off every class path here. -->
+    <dependency>
+      <groupId>io.tidemark</groupId><artifactId>tidemark-backup-stores</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -109,6 +114,8 @@
               <outputDirectory>${tidemark.home}/lib</outputDirectory>
               <resources>
                 <resource><directory>${project.build.directory}</directory><includes><include>${project.build.finalName}.jar</include></includes></resource>
+                <resource><directory>../backup-stores/target</directory><includes><include>stores/*.jar</include></includes></resource>
+                <resource><directory>../backup-stores/target</directory><includes><include>tidemark-backup-stores-${project.version}.jar</include></includes><targetPath>stores</targetPath></resource>
               </resources>
             </configuration>
           </execution>

@@ -10,5 +10,9 @@
   <logger name="io.grpc" level="ERROR"/>
   <!-- What the client warns of is the command's to say, in one line at its end. -->
   <logger name="io.tidemark.client" level="ERROR"/>
+  <!-- The cloud libraries also log the failures that they throw, including expected ones. -->
+  <logger name="com.azure" level="OFF"/>
+  <logger name="com.microsoft" level="OFF"/>
+  <logger name="reactor" level="OFF"/>
   <root level="WARN"><appender-ref ref="STDERR"/></root>
 </configuration>

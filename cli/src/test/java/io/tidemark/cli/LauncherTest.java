@@ -129,6 +129,17 @@ class LauncherTest {
     }
 
     @Test
+    void onlyBackupsAndDrillsGetTheCloudStores() throws Exception {
+        Path launcher = unpackedDistribution();
+        Map<String, String> java17 = Map.of("JAVA_HOME", fakeJava("17.0.1").toString());
+
+        assertThat(run(launcher, java17, "backup", "run").output()).contains("/lib/stores/*\n", "jvm-backup.options");
+        assertThat(run(launcher, java17, "drill", "restore").output()).contains("/lib/stores/*\n");
+        assertThat(run(launcher, java17, "server", "--config", "backup").output())
+                .doesNotContain("lib/stores");
+    }
+
+    @Test
     void asksForLargePagesForServersOnlyAndWhereThereAreSome() throws Exception {
         Path modes = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
         boolean hasLargePages =

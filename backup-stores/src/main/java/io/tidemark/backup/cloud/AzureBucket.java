@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.cloud;
+
+import com.azure.core.http.rest.PagedResponse;
+import com.azure.core.util.BinaryData;
+import com.azure.core.util.Context;
+import com.azure.identity.CredentialUnavailableException;
+import com.azure.storage.blob.BlobContainerClient;
+import com.azure.storage.blob.models.BlobItem;
+import com.azure.storage.blob.models.BlobListDetails;
+import com.azure.storage.blob.models.BlobRange;
+import com.azure.storage.blob.models.BlobRequestConditions;
+import com.azure.storage.blob.models.BlobStorageException;
+import com.azure.storage.blob.models.DownloadRetryOptions;
+import com.azure.storage.blob.models.ListBlobsOptions;
+import com.azure.storage.blob.options.BlockBlobSimpleUploadOptions;
+import io.tidemark.backup.store.ObjectStore.Entry;
+import io.tidemark.backup.store.ObjectStore.Page;
+import io.tidemark.backup.store.StoreException.Kind;
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A container of Azure Blob Storage. */
+final class AzureBucket implements Bucket {
+    private final BlobContainerClient container;
+
+    AzureBucket(StoreUri uri) {
+        this.container = AzureConnection.open(uri);
+    }
+
+    @Override
+    public boolean create(String name, byte[] content, byte[] md5) {
+        var upload = new BlockBlobSimpleUploadOptions(BinaryData.fromBytes(content))
+                .setContentMd5(md5)
+                .setRequestConditions(new BlobRequestConditions().setIfNoneMatch("*"));
+        return request(() -> {
+            try {
+                container.getBlobClient(name).getBlockBlobClient().uploadWithResponse(upload, null, Context.NONE);
+                return true;
+            } catch (BlobStorageException e) {
+                if (e.getStatusCode() == 412 || code(e).equals("BlobAlreadyExists")) {
+                    return false;
+                }
+                throw e;
+            }
+        });
+    }
+
+    @Override
+    public byte[] read(String name, @Nullable Range range) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream() {
+            @Override
+            public synchronized void write(byte[] bytes, int offset, int length) {
+                ResponseBody.checkSize((long) size() + length);
+                super.write(bytes, offset, length);
+            }
+        };
+        BlobRange part = range == null ? null : new BlobRange(range.offset(), (long) range.length());
+        var noRetries = new DownloadRetryOptions().setMaxRetryRequests(0);
+        var headers = request(() -> container
+                .getBlobClient(name)
+                .downloadStreamWithResponse(body, part, noRetries, null, false, null, Context.NONE)
+                .getDeserializedHeaders());
+        ResponseBody.checkRange(range, headers.getContentRange());
+        if (headers.getContentLength() != null && body.size() < headers.getContentLength()) {
+            throw new EOFException("the connection closed after " + body.size() + " bytes");
+        }
+        return body.toByteArray();
+    }
+
+    @Override
+    public Page list(String prefix, @Nullable String token, int limit) {
+        var options = new ListBlobsOptions()
+                .setPrefix(prefix)
+                .setMaxResultsPerPage(limit)
+                .setDetails(new BlobListDetails().setRetrieveMetadata(true));
+        PagedResponse<BlobItem> page = request(() -> container
+                .listBlobs(options, token, null)
+                .iterableByPage()
+                .iterator()
+                .next());
+        // Accounts with a hierarchical namespace list directories as blobs.
+        List<Entry> entries = page.getValue().stream()
+                .filter(blob ->
+                        blob.getMetadata() == null || !blob.getMetadata().containsKey("hdi_isfolder"))
+                .map(AzureBucket::entry)
+                .toList();
+        return new Page(entries, page.getContinuationToken());
+    }
+
+    @Override
+    public void delete(String name) {
+        request(() -> container.getBlobClient(name).deleteWithResponse(null, null, null, Context.NONE));
+    }
+
+    private static Entry entry(BlobItem blob) {
+        var properties = blob.getProperties();
+        return new Entry(
+                blob.getName(),
+                properties.getContentLength(),
+                properties.getLastModified().toInstant().toEpochMilli());
+    }
+
+    private static <T> T request(Supplier<T> request) {
+        try {
+            return request.get();
+        } catch (BlobStorageException e) {
+            Kind kind =
+                    switch (code(e)) {
+                        case "BlobNotFound" -> Kind.NOT_FOUND;
+                        case "Md5Mismatch" -> Kind.UNAVAILABLE;
+                        // Azurite's code for a checksum mismatch.
+                        case "InvalidOperation" ->
+                            String.valueOf(e.getMessage()).contains("MD5") ? Kind.UNAVAILABLE : Kind.MISCONFIGURED;
+                        case "BlobImmutableDueToPolicy",
+                                "BlobImmutableDueToLegalHold",
+                                "LeaseIdMissing",
+                                "SnapshotsPresent" -> Kind.LOCKED;
+                        case "BlobArchived" -> Kind.MISCONFIGURED;
+                        default -> RequestFailure.kindOf(e.getStatusCode());
+                    };
+            throw RequestFailure.response(kind, e.getStatusCode(), code(e), e);
+        } catch (CredentialUnavailableException e) {
+            throw new RequestFailure(
+                    Kind.DENIED, "no Azure credentials were found in AZURE_STORAGE_KEY, a login or an identity", e);
+        }
+    }
+
+    private static String code(BlobStorageException e) {
+        return Objects.toString(e.getErrorCode(), "");
+    }
+}

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.cloud;
+
+import io.tidemark.backup.store.ObjectStore;
+import io.tidemark.backup.store.StoreProvider;
+import java.net.URI;
+import java.util.Map;
+
+/** Opens {@code azure://CONTAINER/PREFIX}. The vendor's library is not loaded until then. */
+public final class AzureProvider implements StoreProvider {
+    @Override
+    public String scheme() {
+        return "azure";
+    }
+
+    @Override
+    public ObjectStore open(URI uri, Map<String, String> environment) {
+        StoreUri location = new StoreUri(uri, environment, "account");
+        return new CloudStore(location, new AzureBucket(location));
+    }
+}

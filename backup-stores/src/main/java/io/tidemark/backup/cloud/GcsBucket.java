@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.cloud;
+
+import com.google.api.client.googleapis.json.GoogleJsonResponseException;
+import com.google.api.client.http.ByteArrayContent;
+import com.google.api.client.http.HttpResponse;
+import com.google.api.client.http.HttpResponseException;
+import com.google.api.services.storage.Storage;
+import com.google.api.services.storage.model.StorageObject;
+import io.tidemark.backup.store.ObjectStore.Entry;
+import io.tidemark.backup.store.ObjectStore.Page;
+import io.tidemark.backup.store.StoreException.Kind;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A bucket of Google Cloud Storage, through its JSON API. */
+final class GcsBucket implements Bucket {
+    private final Storage.Objects objects;
+    private final String bucket;
+
+    GcsBucket(StoreUri uri) {
+        this.objects = GcsConnection.open(uri).objects();
+        this.bucket = uri.bucket();
+    }
+
+    @Override
+    public boolean create(String name, byte[] content, byte[] md5) throws IOException {
+        var metadata =
+                new StorageObject().setName(name).setMd5Hash(Base64.getEncoder().encodeToString(md5));
+        var insert = objects.insert(bucket, metadata, new ByteArrayContent("application/octet-stream", content))
+                .setIfGenerationMatch(0L);
+        insert.setDisableGZipContent(true);
+        insert.getMediaHttpUploader().setDirectUploadEnabled(true);
+        try {
+            insert.execute();
+            return true;
+        } catch (HttpResponseException e) {
+            if (e.getStatusCode() == 412) {
+                return false;
+            }
+            throw failure(e, false);
+        }
+    }
+
+    @Override
+    public byte[] read(String name, @Nullable Range range) throws IOException {
+        var get = objects.get(bucket, name);
+        get.getRequestHeaders().setAcceptEncoding("identity").setRange(range == null ? null : range.header());
+        try {
+            HttpResponse response = get.executeMedia();
+            try (InputStream body = response.getContent()) {
+                ResponseBody.checkRange(range, response.getHeaders().getContentRange());
+                return body == null
+                        ? new byte[0]
+                        : ResponseBody.read(body, response.getHeaders().getContentLength());
+            }
+        } catch (HttpResponseException e) {
+            throw failure(e, true);
+        }
+    }
+
+    @Override
+    public Page list(String prefix, @Nullable String token, int limit) throws IOException {
+        try {
+            var page = objects.list(bucket)
+                    .setPrefix(prefix)
+                    .setPageToken(token)
+                    .setMaxResults((long) limit)
+                    .setFields("kind,nextPageToken,items(name,size,timeCreated)")
+                    .execute();
+            // The library parses a missing body as an empty listing.
+            if (page == null || page.getKind() == null) {
+                throw new IOException("the response is not a listing");
+            }
+            List<StorageObject> items = page.getItems() == null ? List.of() : page.getItems();
+            return new Page(items.stream().map(GcsBucket::entry).toList(), page.getNextPageToken());
+        } catch (HttpResponseException e) {
+            throw failure(e, false);
+        }
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        try {
+            objects.delete(bucket, name).execute();
+        } catch (HttpResponseException e) {
+            throw failure(e, true);
+        }
+    }
+
+    private static Entry entry(StorageObject object) {
+        return new Entry(
+                object.getName(),
+                object.getSize().longValue(),
+                object.getTimeCreated().getValue());
+    }
+
+    /** Downloads report errors as plain text, and only the text distinguishes a missing bucket from a missing object. */
+    private static RequestFailure failure(HttpResponseException e, boolean needsObject) {
+        String body = Objects.requireNonNullElse(e.getContent(), "");
+        int status = e.getStatusCode();
+        Kind kind = RequestFailure.kindOf(status);
+        if (status == 404 && needsObject && !body.contains("bucket does not exist")) {
+            kind = Kind.NOT_FOUND;
+        } else if (status == 403
+                && body.matches("(?s).*(retentionPolicyNotMet|objectUnderActiveHold|under active).*")) {
+            kind = Kind.LOCKED;
+        } else if ((status == 400 && body.contains("MD5")) || body.contains("rateLimitExceeded")) {
+            kind = Kind.UNAVAILABLE;
+        }
+        String detail = e instanceof GoogleJsonResponseException json && json.getDetails() != null
+                ? json.getDetails().getMessage()
+                : body;
+        return RequestFailure.response(kind, status, detail, e);
+    }
+}

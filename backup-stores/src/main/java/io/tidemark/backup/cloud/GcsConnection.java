@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.cloud;
+
+import com.google.api.client.http.HttpRequestInitializer;
+import com.google.api.client.http.javanet.NetHttpTransport;
+import com.google.api.client.json.gson.GsonFactory;
+import com.google.api.services.storage.Storage;
+import com.google.api.services.storage.StorageScopes;
+import com.google.auth.http.HttpCredentialsAdapter;
+import com.google.auth.oauth2.GoogleCredentials;
+import io.tidemark.backup.store.StoreException;
+import java.io.IOException;
+import java.net.URI;
+import java.util.Optional;
+
+/** Builds the Cloud Storage client from a URI's options and the environment. */
+final class GcsConnection {
+    private GcsConnection() {}
+
+    static Storage open(StoreUri uri) {
+        Optional<URI> endpoint = uri.endpoint();
+        HttpRequestInitializer credentials = credentials(uri);
+        var builder = new Storage.Builder(new NetHttpTransport(), GsonFactory.getDefaultInstance(), request -> {
+            credentials.initialize(request);
+            request.setConnectTimeout((int) uri.idleTimeout().toMillis())
+                    .setReadTimeout((int) uri.idleTimeout().toMillis())
+                    .setWriteTimeout((int) uri.timeout().toMillis())
+                    // The library uses this retry to refresh a rejected token.
+                    .setNumberOfRetries(1);
+        });
+        endpoint.ifPresent(url -> builder.setRootUrl(url.toString()));
+        return builder.setApplicationName("tidemark-backup").build();
+    }
+
+    private static HttpRequestInitializer credentials(StoreUri uri) {
+        Optional<String> token = uri.variable("GOOGLE_OAUTH_ACCESS_TOKEN");
+        if (token.isPresent()) {
+            return request -> request.getHeaders().setAuthorization("Bearer " + token.get());
+        }
+        try {
+            return new HttpCredentialsAdapter(
+                    GoogleCredentials.getApplicationDefault().createScoped(StorageScopes.DEVSTORAGE_READ_WRITE));
+        } catch (IOException e) {
+            throw StoreException.cannot(
+                    "open " + uri.location(), StoreException.Kind.DENIED, String.valueOf(e.getMessage()), e);
+        }
+    }
+}

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.cloud;
+
+import io.tidemark.backup.store.ObjectStore.Entry;
+import io.tidemark.backup.store.ObjectStore.Page;
+import io.tidemark.backup.store.StoreException.Kind;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/** A bucket of Amazon S3 or a compatible store. */
+final class S3Bucket implements Bucket {
+    private final S3Client client;
+    private final String bucket;
+
+    S3Bucket(StoreUri uri) {
+        this.client = S3Connection.open(uri);
+        this.bucket = uri.bucket();
+    }
+
+    @Override
+    public boolean create(String name, byte[] content, byte[] md5) {
+        try {
+            client.putObject(
+                    put -> put.bucket(bucket)
+                            .key(name)
+                            .ifNoneMatch("*")
+                            .contentMD5(Base64.getEncoder().encodeToString(md5)),
+                    RequestBody.fromContentProvider(
+                            () -> new ByteArrayInputStream(content), content.length, "application/octet-stream"));
+            return true;
+        } catch (AwsServiceException e) {
+            if (e.statusCode() == 412) {
+                return false;
+            }
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public byte[] read(String name, @Nullable Range range) throws IOException {
+        try (var body =
+                client.getObject(get -> get.bucket(bucket).key(name).range(range == null ? null : range.header()))) {
+            ResponseBody.checkRange(range, body.response().contentRange());
+            return ResponseBody.read(body, body.response().contentLength());
+        } catch (AwsServiceException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public Page list(String prefix, @Nullable String token, int limit) {
+        try {
+            var page = client.listObjectsV2(list ->
+                    list.bucket(bucket).prefix(prefix).continuationToken(token).maxKeys(limit));
+            // A partial listing that passed for a complete one would hide the latest commits.
+            if (page.isTruncated() == null || (page.isTruncated() && page.nextContinuationToken() == null)) {
+                throw new RequestFailure(Kind.UNAVAILABLE, "the response is not a complete ListObjectsV2 result", null);
+            }
+            List<Entry> entries = page.contents().stream()
+                    .map(object -> new Entry(
+                            object.key(), object.size(), object.lastModified().toEpochMilli()))
+                    .toList();
+            return new Page(entries, page.isTruncated() ? page.nextContinuationToken() : null);
+        } catch (AwsServiceException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public void delete(String name) {
+        try {
+            client.deleteObject(delete -> delete.bucket(bucket).key(name));
+        } catch (AwsServiceException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+
+    private static RequestFailure failure(AwsServiceException e) {
+        String code = Objects.requireNonNullElse(e.awsErrorDetails().errorCode(), "");
+        String message = Objects.requireNonNullElse(e.awsErrorDetails().errorMessage(), "");
+        Kind kind =
+                switch (code) {
+                    case "NoSuchKey" -> Kind.NOT_FOUND;
+                    case "RequestTimeout", "BadDigest", "IncompleteBody", "XAmzContentSHA256Mismatch" ->
+                        Kind.UNAVAILABLE;
+                    case "ExpiredToken", "InvalidToken" -> Kind.DENIED;
+                    case "QuotaExceeded", "XMinioAdminBucketQuotaExceeded" -> Kind.FULL;
+                    case "InvalidObjectState" -> Kind.MISCONFIGURED;
+                    default ->
+                        message.matches("(?is).*(object lock|WORM protected).*")
+                                ? Kind.LOCKED
+                                : RequestFailure.kindOf(e.statusCode());
+                };
+        String hint = e.statusCode() == 301 ? " Set ?region= to the bucket's region." : "";
+        return RequestFailure.response(
+                kind, e.statusCode(), code + (message.isEmpty() ? "" : ": " + message) + hint, e);
+    }
+}

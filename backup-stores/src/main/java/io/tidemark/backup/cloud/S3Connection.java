@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.cloud;
+
+import io.tidemark.backup.store.StoreException.Kind;
+import java.net.URI;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/** Builds the S3 client from a URI's options and the environment. */
+final class S3Connection {
+    private S3Connection() {}
+
+    static S3Client open(StoreUri uri) {
+        Optional<URI> endpoint = uri.endpoint("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL");
+        var builder = S3Client.builder()
+                .forcePathStyle(uri.flag("path-style", endpoint.isPresent()))
+                .credentialsProvider(credentials(uri))
+                .region(uri.option("region", "AWS_REGION", "AWS_DEFAULT_REGION")
+                        .map(Region::of)
+                        .orElseGet(() -> endpoint.isPresent() ? Region.US_EAST_1 : defaultRegion(uri)))
+                .defaultsMode(DefaultsMode.STANDARD)
+                // Many compatible stores reject the SDK's trailing checksums, or store the chunk framing as data.
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                // HttpURLConnection discards the error code of a response to "Expect: 100-continue".
+                .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false).expectContinueEnabled(false))
+                .httpClientBuilder(UrlConnectionHttpClient.builder()
+                        .connectionTimeout(uri.idleTimeout())
+                        .socketTimeout(uri.idleTimeout()))
+                .overrideConfiguration(client ->
+                        client.retryStrategy(AwsRetryStrategy.doNotRetry()).apiCallAttemptTimeout(uri.timeout()));
+        endpoint.ifPresent(builder::endpointOverride);
+        return builder.build();
+    }
+
+    private static Region defaultRegion(StoreUri uri) {
+        try {
+            return new DefaultAwsRegionProviderChain().getRegion();
+        } catch (SdkClientException e) {
+            throw uri.invalid("no region is configured. Add ?region=REGION or set AWS_REGION");
+        }
+    }
+
+    private static AwsCredentialsProvider credentials(StoreUri uri) {
+        Optional<String> id = uri.variable("AWS_ACCESS_KEY_ID");
+        if (id.isEmpty()) {
+            return defaultChain();
+        }
+        String secret = uri.variable("AWS_SECRET_ACCESS_KEY")
+                .orElseThrow(() -> uri.invalid("AWS_ACCESS_KEY_ID is set, but AWS_SECRET_ACCESS_KEY is not"));
+        Optional<String> token = uri.variable("AWS_SESSION_TOKEN");
+        return StaticCredentialsProvider.create(
+                token.isPresent()
+                        ? AwsSessionCredentials.create(id.get(), secret, token.get())
+                        : AwsBasicCredentials.create(id.get(), secret));
+    }
+
+    private static AwsCredentialsProvider defaultChain() {
+        AwsCredentialsProvider chain = DefaultCredentialsProvider.builder().build();
+        AtomicBoolean resolvedBefore = new AtomicBoolean();
+        return () -> {
+            try {
+                var credentials = chain.resolveCredentials();
+                resolvedBefore.set(true);
+                return credentials;
+            } catch (SdkClientException e) {
+                // A failed refresh is an outage, which a continuous backup should outlast.
+                throw resolvedBefore.get()
+                        ? e
+                        : new RequestFailure(
+                                Kind.DENIED,
+                                "no AWS credentials were found in AWS_ACCESS_KEY_ID, a profile or a role",
+                                e);
+            }
+        };
+    }
+}

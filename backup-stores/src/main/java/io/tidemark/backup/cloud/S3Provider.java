@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.cloud;
+
+import io.tidemark.backup.store.ObjectStore;
+import io.tidemark.backup.store.StoreProvider;
+import java.net.URI;
+import java.util.Map;
+
+/** Opens {@code s3://BUCKET/PREFIX}. The vendor's library is not loaded until then. */
+public final class S3Provider implements StoreProvider {
+    @Override
+    public String scheme() {
+        return "s3";
+    }
+
+    @Override
+    public ObjectStore open(URI uri, Map<String, String> environment) {
+        StoreUri location = new StoreUri(uri, environment, "region", "path-style");
+        return new CloudStore(location, new S3Bucket(location));
+    }
+}
