@@ -20,11 +20,11 @@ public final class ImportedBatches {
 
     private ImportedBatches() {}
 
-    /** The first fault of one batch; null for none. */
+    /** The first fault of one batch; null for none. It may exceed {@link #MAX_BYTES} if the decompressed limit does. */
     public static @Nullable BatchFault validate(ByteBuffer batch, int decompressedMaxBytes) {
         BatchFault fault = BatchValidator.frameFault(batch);
         if (fault == null) {
-            fault = BatchValidator.wholeFault(batch, MAX_BYTES);
+            fault = BatchValidator.wholeFault(batch, Math.max(MAX_BYTES, decompressedMaxBytes));
         }
         if (fault == null) {
             fault = headerFault(batch);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import io.tidemark.v1.TransferServiceGrpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -54,7 +55,7 @@ class HostileRequestsTest {
             ControllerServiceGrpc.getServiceDescriptor(),
             FetchServiceGrpc.getServiceDescriptor(),
             GroupServiceGrpc.getServiceDescriptor(),
-            ProduceServiceGrpc.getServiceDescriptor(),
+            ProduceServiceGrpc.getServiceDescriptor(), TransferServiceGrpc.getServiceDescriptor(),
             ReplicaServiceGrpc.getServiceDescriptor());
 
     /** What these do by right may end a cluster of one. */
