@@ -68,7 +68,8 @@ final class ImportCall implements ProduceReply {
     }
 
     private boolean holdOrRefuse(ImportRequest request, long batches) {
-        boolean held = lease.tryHold(retainedBytes(request) + batches * BATCH_OVERHEAD_BYTES + ProduceRequests.WRITE_OVERHEAD_BYTES);
+        boolean held = lease.tryHold(
+                retainedBytes(request) + batches * BATCH_OVERHEAD_BYTES + ProduceRequests.WRITE_OVERHEAD_BYTES);
         if (!held) {
             refuse(path.overloaded(NO_MEMORY));
         }
@@ -76,10 +77,14 @@ final class ImportCall implements ProduceReply {
     }
 
     /** A parsed request keeps its whole message alive, which repeated fields can make larger than its content. */
-@SuppressWarnings("ByteBufferBackingArray")
-private static long retainedBytes(ImportRequest request) { return Math.max(request.getSerializedSize(), FieldBytes.inPlace(request.getTopicId()).array().length); }
+    @SuppressWarnings("ByteBufferBackingArray")
+    private static long retainedBytes(ImportRequest request) {
+        return Math.max(
+                request.getSerializedSize(),
+                FieldBytes.inPlace(request.getTopicId()).array().length);
+    }
 
-private void validate(ImportRequest request, ByteBuffer batches) {
+    private void validate(ImportRequest request, ByteBuffer batches) {
         List<StampedBatch> run;
         try {
             run = ImportLayout.of(request, batches, path.memory().limits().decompressedBytes());

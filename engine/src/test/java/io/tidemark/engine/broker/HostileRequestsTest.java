@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
-import io.tidemark.v1.TransferServiceGrpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -26,6 +25,7 @@ import io.tidemark.v1.FetchServiceGrpc;
 import io.tidemark.v1.GroupServiceGrpc;
 import io.tidemark.v1.ProduceServiceGrpc;
 import io.tidemark.v1.ReplicaServiceGrpc;
+import io.tidemark.v1.TransferServiceGrpc;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -55,7 +55,8 @@ class HostileRequestsTest {
             ControllerServiceGrpc.getServiceDescriptor(),
             FetchServiceGrpc.getServiceDescriptor(),
             GroupServiceGrpc.getServiceDescriptor(),
-            ProduceServiceGrpc.getServiceDescriptor(), TransferServiceGrpc.getServiceDescriptor(),
+            ProduceServiceGrpc.getServiceDescriptor(),
+            TransferServiceGrpc.getServiceDescriptor(),
             ReplicaServiceGrpc.getServiceDescriptor());
 
     /** What these do by right may end a cluster of one. */
