@@ -9,6 +9,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /** What one client does next. Values are drawn from a counter that all generators share, so each is unique. */
 final class Generator {
     private static final int MOST_SENDS = 6;
+    /** Bursts make longer batches, and keep up the write rate where round trips are slow. */
+    private static final int BURST_ONE_IN = 8;
+
+    private static final int MOST_BURST_SENDS = 48;
     private static final int REASSIGN_ONE_IN = 64;
     /** The last partition is trimmed again and again and is to be empty most of the time. */
     private static final int LAST_ONE_IN = 4;
@@ -26,7 +30,7 @@ final class Generator {
     /** Some values for some partitions; low partitions are hot. */
     List<Step.Sent> sends() {
         List<Step.Sent> sends = new ArrayList<>();
-        int count = 1 + random.nextInt(MOST_SENDS);
+        int count = 1 + random.nextInt(random.nextInt(BURST_ONE_IN) == 0 ? MOST_BURST_SENDS : MOST_SENDS);
         for (int i = 0; i < count; i++) {
             sends.add(new Step.Sent(partition(), nextValue.getAndIncrement(), -1, Outcome.INFO));
         }
