@@ -8,6 +8,8 @@ import java.util.function.Consumer;
 
 /** Many seeds one after the other, and what came of them. */
 final class Campaign {
+    private static final int PROGRESS_SEEDS = 100;
+
     private final boolean swarm;
     private final Consumer<String> out;
     private final SortedMap<String, Long> coverage = new TreeMap<>();
@@ -43,6 +45,9 @@ final class Campaign {
             out.accept("seed " + outcome.seed() + " breaks " + violation.invariant() + " at " + violation.atMs()
                     + " ms: " + violation.detail());
             out.accept("  replay: " + replay(outcome.seed()));
+        }
+        if (seeds % PROGRESS_SEEDS == 0) {
+            out.accept(seeds + " seeds done, " + violations.size() + " failed");
         }
     }
 
