@@ -52,6 +52,11 @@ public final class AnyNodeCalls {
      * @throws TidemarkException on timeout, with {@link Outcome#UNKNOWN} if an attempt may have been applied
      */
     public <Q, R> Answer<R> ask(Question<Q, R> question, long timeoutMs) {
+        return ask(question, timeoutMs, ATTEMPT_TIMEOUT_MS);
+    }
+
+    /** Like {@link #ask(Question, long)}, for a request that may take a node up to {@code attemptTimeoutMs}. */
+    public <Q, R> Answer<R> ask(Question<Q, R> question, long timeoutMs, long attemptTimeoutMs) {
         long deadlineMs = MonotonicClock.nowMs() + timeoutMs;
         boolean isUnsure = false;
         Pause pause = new Pause(question.what());
@@ -67,7 +72,7 @@ public final class AnyNodeCalls {
                             node,
                             question.method(),
                             question.request(),
-                            Math.min(remainingMs, ATTEMPT_TIMEOUT_MS),
+                            Math.min(remainingMs, attemptTimeoutMs),
                             pause);
                     ErrorCode error = question.errorOf().apply(value);
                     if (!isWorthAnotherNode(error)) {

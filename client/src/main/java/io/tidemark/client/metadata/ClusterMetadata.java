@@ -16,6 +16,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Refreshes the client's {@link ClusterView} from leader hints, on demand and periodically. Thread-safe. Listeners run
@@ -30,6 +32,9 @@ public final class ClusterMetadata implements AutoCloseable {
 
     private static final int CONFIRM_TIMEOUT_MS = 2_000;
 
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterMetadata.class);
+
+    private final ClusterChoice choice = new ClusterChoice();
     private final Object lock = new Object();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Set<String> watched = new TreeSet<>();
@@ -41,6 +46,7 @@ public final class ClusterMetadata implements AutoCloseable {
     private final Thread refresher;
 
     private volatile ClusterView view = ClusterView.empty();
+    private volatile String clusterId = "";
     private long nextPeriodicMs = MonotonicClock.nowMs();
     private long nextDemandMs = MonotonicClock.nowMs();
     private long topicAnswers;
@@ -60,6 +66,11 @@ public final class ClusterMetadata implements AutoCloseable {
     /** The current view. */
     public ClusterView view() {
         return view;
+    }
+
+    /** The id of the cluster that the view describes; empty before the first response. It can change after a failover. */
+    public String clusterId() {
+        return clusterId;
     }
 
     /** Runs after every change of the view. */
@@ -253,8 +264,24 @@ public final class ClusterMetadata implements AutoCloseable {
         }
     }
 
-    private void onCluster(DescribeClusterResponse answer) {
-        change(() -> view = view.with(answer));
+    /** Returns whether the node belongs to this client's cluster. */
+    private boolean onCluster(NodeAddress node, DescribeClusterResponse answer) {
+        change(() -> {
+            if (choice.accepts(answer.getClusterId(), bootstrap.contains(node), MonotonicClock.nowMs())) {
+                if (!clusterId.isEmpty() && !clusterId.equals(choice.clusterId())) {
+                    LOG.warn(
+                            "Cluster {} does not respond; continuing with cluster {} at {}",
+                            clusterId,
+                            choice.clusterId(),
+                            node);
+                    view = ClusterView.empty();
+                    demanded.addAll(watched);
+                }
+                clusterId = choice.clusterId();
+                view = view.with(answer);
+            }
+        });
+        return clusterId.equals(answer.getClusterId());
     }
 
     private void change(Runnable change) {

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,7 @@ final class MetadataQueries {
 
     private final Connections connections;
     private final Consumer<DescribeTopicsResponse> onTopics;
-    private final Consumer<DescribeClusterResponse> onCluster;
+    private final BiPredicate<NodeAddress, DescribeClusterResponse> onCluster;
     private final Set<NodeAddress> open = ConcurrentHashMap.newKeySet();
     private volatile String lastFault = "no response yet";
     private int cursor;
@@ -37,7 +38,7 @@ final class MetadataQueries {
     MetadataQueries(
             Connections connections,
             Consumer<DescribeTopicsResponse> onTopics,
-            Consumer<DescribeClusterResponse> onCluster) {
+            BiPredicate<NodeAddress, DescribeClusterResponse> onCluster) {
         this.connections = connections;
         this.onTopics = onTopics;
         this.onCluster = onCluster;
@@ -96,15 +97,21 @@ final class MetadataQueries {
         }
         DescribeTopicsRequest request =
                 DescribeTopicsRequest.newBuilder().addAllNames(topics).build();
-        CompletableFuture<Void> cluster = UnaryCall.start(
+        CompletableFuture<Boolean> cluster = UnaryCall.start(
                         channel,
                         AdminServiceGrpc.getDescribeClusterMethod(),
                         DescribeClusterRequest.getDefaultInstance(),
                         QUERY_TIMEOUT_MS)
-                .thenAccept(onCluster);
+                .thenApply(response -> onCluster.test(node, response));
         CompletableFuture<Void> described = UnaryCall.start(
                         channel, AdminServiceGrpc.getDescribeTopicsMethod(), request, QUERY_TIMEOUT_MS)
-                .thenAccept(onTopics);
+                .thenAcceptBoth(cluster, (response, isOwnCluster) -> {
+                    if (isOwnCluster) {
+                        onTopics.accept(response);
+                    } else {
+                        lastFault = node + " belongs to another cluster";
+                    }
+                });
         return CompletableFuture.allOf(cluster, described)
                 .whenComplete((done, failure) -> onDone(node, channel, failure));
     }

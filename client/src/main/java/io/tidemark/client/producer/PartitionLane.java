@@ -152,6 +152,10 @@ final class PartitionLane implements ProducerEffect.Handler {
         core.onRoute(new ProducerRoute(topic.topicId(), leader.leaderEpoch(), streamId), this::carryOut);
     }
 
+    void onOtherCluster() {
+        core.onOtherCluster(this::carryOut);
+    }
+
     private void onUnknownPartition() {
         String topic = partition().topic();
         if (context.metadata().isGone(topic)) {

@@ -72,6 +72,17 @@ final class ProducerPartition {
         route = next;
     }
 
+    /** The client has moved to another cluster, which cannot deduplicate retries and must issue a new producer id. */
+    void onOtherCluster(Consumer<ProducerEffect> out) {
+        failOpen(
+                ErrorCode.ERROR_CODE_INCONSISTENT_CLUSTER_ID,
+                "the client moved to another cluster during this write",
+                out);
+        sequences.markFenced();
+        sequences.renew();
+        route = ProducerRoute.NONE;
+    }
+
     /** A stream broke: nothing more will be heard of what was in flight on it. */
     void onStreamLost(long streamId, String problem, long nowMs, Consumer<ProducerEffect> out) {
         boolean isAffected = route.streamId() == streamId;

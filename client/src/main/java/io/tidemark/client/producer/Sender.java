@@ -55,6 +55,7 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
     private final Set<PartitionLane> busy = new LinkedHashSet<>();
 
     private @Nullable BatchIdentity sharedIdentity;
+    private String clusterId = "";
     private long nextSlowCheckMs;
     private volatile boolean isStopping;
 
@@ -108,6 +109,7 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
 
     private void pass() {
         inbox.runEvents();
+        followCluster();
         for (PartitionQueue queue = awakened.poll(); queue != null; queue = awakened.poll()) {
             busy.add(lane(queue));
         }
@@ -128,6 +130,16 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
             producerIds.ask(nowMs, this);
         }
         checkSlowAnswers(nowMs);
+    }
+
+    /** A producer id is unique only in the cluster that issued it. */
+    private void followCluster() {
+        String current = context.metadata().clusterId();
+        if (!clusterId.isEmpty() && !clusterId.equals(current)) {
+            sharedIdentity = null;
+            lanes.values().forEach(PartitionLane::onOtherCluster);
+        }
+        clusterId = current;
     }
 
     private PartitionLane lane(PartitionQueue queue) {

@@ -65,6 +65,19 @@ class ProducerPartitionTest {
                 .orElseThrow(() -> new AssertionError("not among " + effects));
     }
 
+    @Test
+    void anotherClusterGetsNeitherTheOldProducerIdNorARetry() {
+        ready(2);
+        send(0);
+        partition.onOtherCluster(effects::add);
+        connect(0, 2);
+
+        failed(1, ErrorCode.ERROR_CODE_INCONSISTENT_CLUSTER_ID, Outcome.UNKNOWN);
+        assertThat(next(0)).isNull();
+        partition.onProducerId(8, (short) 0);
+        assertThat(send(0).identity()).isEqualTo(new BatchIdentity(8, (short) 0, 0));
+    }
+
     @Nested
     class Sending {
         @Test
