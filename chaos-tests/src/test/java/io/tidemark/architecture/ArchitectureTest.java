@@ -39,6 +39,7 @@ class ArchitectureTest {
             "io.tidemark.metadata.image..",
             "io.tidemark.metadata.command..",
             "io.tidemark.metadata.recovery..",
+            "io.tidemark.mirror.sync..",
             "io.tidemark.metadata.control..");
 
     @ArchTest

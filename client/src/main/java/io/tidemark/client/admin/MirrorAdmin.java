@@ -2,7 +2,6 @@
 package io.tidemark.client.admin;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT;
-import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILBACK;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_RESYNC;
@@ -21,6 +20,7 @@ import io.tidemark.v1.CreateMirrorRequest;
 import io.tidemark.v1.DeleteMirrorRequest;
 import io.tidemark.v1.DescribeMirrorRequest;
 import io.tidemark.v1.ListMirrorsRequest;
+import io.tidemark.v1.ListMirrorsResponse;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorPlan;
@@ -43,6 +43,9 @@ import java.util.Optional;
  */
 public final class MirrorAdmin {
     private static final int POLL_MS = 25;
+
+    /** A broker needs five seconds to find that the source is unreachable. */
+    private static final int SOURCE_ATTEMPT_MS = 20_000;
 
     private final AnyNodeCalls calls;
     private final int timeoutMs;
@@ -67,7 +70,7 @@ public final class MirrorAdmin {
                                 "list mirrors",
                                 MirrorServiceGrpc.getListMirrorsMethod(),
                                 ListMirrorsRequest.getDefaultInstance(),
-                                response -> ERROR_CODE_UNSPECIFIED),
+                                ListMirrorsResponse::getError),
                         timeoutMs)
                 .value()
                 .getMirrorsList();
@@ -131,14 +134,10 @@ public final class MirrorAdmin {
     public MirrorPlan submit(SwitchMirrorRequest request) {
         String what = request.getKind().name().replace("MIRROR_SWITCH_", "").toLowerCase(Locale.ROOT) + " of mirror "
                 + request.getName();
-        SwitchMirrorResponse response = calls.ask(
-                        new Question<>(
-                                what,
-                                MirrorServiceGrpc.getSwitchMirrorMethod(),
-                                request,
-                                SwitchMirrorResponse::getError),
-                        timeoutMs)
-                .value();
+        SwitchMirrorResponse response = ask(
+                new Question<>(
+                        what, MirrorServiceGrpc.getSwitchMirrorMethod(), request, SwitchMirrorResponse::getError),
+                request.getKind() != MIRROR_SWITCH_FAILOVER);
         AdminErrors.check(what, response.getError(), response.getErrorMessage());
         return response.getPlan();
     }
@@ -227,9 +226,15 @@ public final class MirrorAdmin {
     }
 
     private <Q> MirrorDescription call(String what, MethodDescriptor<Q, MirrorResponse> method, Q request) {
-        MirrorResponse response = calls.ask(new Question<>(what, method, request, MirrorResponse::getError), timeoutMs)
-                .value();
+        MirrorResponse response = ask(
+                new Question<>(what, method, request, MirrorResponse::getError),
+                request instanceof CreateMirrorRequest || request instanceof AlterMirrorRequest);
         AdminErrors.check(what, response.getError(), response.getErrorMessage());
         return response.getMirror();
+    }
+
+    private <Q, R> R ask(Question<Q, R> question, boolean contactsSource) {
+        return (contactsSource ? calls.ask(question, timeoutMs, SOURCE_ATTEMPT_MS) : calls.ask(question, timeoutMs))
+                .value();
     }
 }

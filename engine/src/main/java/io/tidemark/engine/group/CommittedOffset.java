@@ -9,4 +9,12 @@ package io.tidemark.engine.group;
  * @param metadata as it was committed
  * @param commitTimestampMs when, milliseconds since 1970-01-01 UTC
  */
-public record CommittedOffset(long offset, int leaderEpoch, String metadata, long commitTimestampMs) {}
+public record CommittedOffset(long offset, int leaderEpoch, String metadata, long commitTimestampMs) {
+    /** Stored as the leader epoch of an offset that a mirror copied; the source's epochs mean nothing here. */
+    public static final int MIRRORED = -2;
+
+    /** Whether a mirror committed it, rather than a client of this cluster. */
+    public boolean isMirrored() {
+        return leaderEpoch == MIRRORED;
+    }
+}

@@ -2,6 +2,7 @@
 package io.tidemark.engine.group;
 
 import io.tidemark.metadata.image.PartitionKey;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.SortedMap;
@@ -51,6 +52,7 @@ public sealed interface GroupRequest
      * @param sequence rises with each attempt of the member or committer; 0 for one that has no order
      * @param coordinatorEpoch leader epoch of the coordinator that is asked; empty for any
      * @param offsets the offsets
+     * @param replacesUpTo for a mirrored offset, the highest commit of a client that it may replace
      */
     record Commit(
             String groupId,
@@ -59,8 +61,29 @@ public sealed interface GroupRequest
             int memberEpoch,
             long sequence,
             OptionalInt coordinatorEpoch,
-            SortedMap<PartitionKey, CommittedOffset> offsets)
-            implements GroupRequest {}
+            SortedMap<PartitionKey, CommittedOffset> offsets,
+            SortedMap<PartitionKey, Long> replacesUpTo)
+            implements GroupRequest {
+        /** A client's commit. */
+        public Commit(
+                String groupId,
+                String memberId,
+                String committerId,
+                int memberEpoch,
+                long sequence,
+                OptionalInt coordinatorEpoch,
+                SortedMap<PartitionKey, CommittedOffset> offsets) {
+            this(
+                    groupId,
+                    memberId,
+                    committerId,
+                    memberEpoch,
+                    sequence,
+                    coordinatorEpoch,
+                    offsets,
+                    Collections.emptySortedMap());
+        }
+    }
 
     /** Asks for the group as it is committed. */
     record Describe(String groupId) implements GroupRequest {}

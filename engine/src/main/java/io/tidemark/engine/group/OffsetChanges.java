@@ -29,7 +29,11 @@ final class OffsetChanges {
             boolean mayCommit = request.memberId().isEmpty()
                     || group.current(request.memberId()).owns(key);
             errors.put(key, mayCommit ? GroupError.NONE : GroupError.PARTITION_NOT_OWNED);
-            if (mayCommit) {
+            CommittedOffset present = offset.isMirrored() ? group.offsets().get(key) : null;
+            boolean keepsLocal = present != null
+                    && !present.isMirrored()
+                    && present.offset() > request.replacesUpTo().getOrDefault(key, -1L);
+            if (mayCommit && !keepsLocal) {
                 draft.emit(new GroupRecord.Offset(group.groupId(), key, offset));
             }
         });

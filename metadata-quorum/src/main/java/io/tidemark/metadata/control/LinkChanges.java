@@ -43,9 +43,13 @@ final class LinkChanges {
                     "a cluster may have at most " + LINKS_MAX + " mirrors; delete one first");
         }
         if (change.hasLink()) {
+            long created = change.getLink().getCreatedVersion();
             cluster.put(
                     MirrorLinks.TABLE,
-                    change.getLink().toBuilder().setVersion(cluster.index()).build());
+                    change.getLink().toBuilder()
+                            .setVersion(cluster.index())
+                            .setCreatedVersion(created == 0 ? cluster.index() : created)
+                            .build());
         }
         if (change.hasReport()) {
             cluster.put(

@@ -28,6 +28,9 @@ public final class MirrorLinks {
                     row -> new PartitionKey(Uuids.of(row.getTopicId()), row.getPartition()))
             .ownedByTopic(row -> Uuids.of(row.getTopicId()));
 
+    /** The owner of topics that a failback or resync has renamed. They are not mirrored. */
+    public static final String DIVERGED_OWNER = "diverged";
+
     private static final String OWNER_PREFIX = "mirror:";
 
     private MirrorLinks() {}

@@ -9,6 +9,8 @@ import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.engine.request.WireIds;
+import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.SourceOffset;
@@ -59,14 +61,24 @@ final class TidemarkSource implements MirrorSource {
         return call(() -> admin.describeTopics(List.of())).stream()
                 .filter(topic -> !topic.getName().startsWith(INTERNAL_PREFIX))
                 .filter(topic -> topic.getStatus().getState() != TopicState.TOPIC_STATE_RESTORING)
+                .filter(topic -> !isDiverged(topic.getStatus()))
                 .map(TidemarkSource::topic)
                 .sorted(Comparator.comparing(SourceTopic::name))
                 .toList();
     }
 
+    private static boolean isDiverged(TopicStatus status) {
+        return status.getState() == TopicState.TOPIC_STATE_READ_ONLY
+                && status.getOwner().equals(MirrorLinks.DIVERGED_OWNER);
+    }
+
     private static SourceTopic topic(TopicDescription topic) {
         TopicStatus status = topic.getStatus();
-        List<String> origins = status.getState() == TopicState.TOPIC_STATE_MIRROR
+        // A deleted link leaves read-only copies, which must not return to their origin either.
+        boolean isCopy = TopicStates.isCopy(status.getState())
+                || (status.getState() == TopicState.TOPIC_STATE_READ_ONLY
+                        && MirrorLinks.isLinkOwner(status.getOwner()));
+        List<String> origins = isCopy
                 ? status.getOriginsList().stream()
                         .map(TopicOrigin::getClusterId)
                         .toList()

@@ -212,6 +212,7 @@ final class GroupWire {
                 .setOffset(offset.offset())
                 .setMetadata(offset.metadata())
                 .setCommitTimestampMs(offset.commitTimestampMs());
+        wire.setMirrored(offset.isMirrored());
         if (offset.leaderEpoch() >= 0) {
             wire.setLeaderEpoch(offset.leaderEpoch());
         }

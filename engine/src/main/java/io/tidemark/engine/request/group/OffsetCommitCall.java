@@ -8,12 +8,14 @@ import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.request.PartitionRef;
 import io.tidemark.engine.request.TopicAccess;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.CommitOffsetsRequest;
 import io.tidemark.v1.CommitOffsetsResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.LeaderHint;
 import io.tidemark.v1.OffsetToCommit;
 import io.tidemark.v1.PartitionCommit;
+import io.tidemark.v1.TopicState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -46,6 +48,10 @@ final class OffsetCommitCall {
         }
         TopicAccess.Resolved target =
                 topics.apply(new PartitionRef(offset.getTopic(), offset.getTopicId(), offset.getPartition()));
+        TopicImage topic = target.topic();
+        if (offset.hasMirrorReplacesUpTo() && topic != null && topic.state() != TopicState.TOPIC_STATE_MIRROR) {
+            return refused(offset, "topic " + topic.name() + " is not a mirror topic");
+        }
         return new Wanted(offset, target.key(), target.error(), target.message());
     }
 
@@ -55,10 +61,15 @@ final class OffsetCommitCall {
 
     GroupRequest.Commit toRequest(long wallMs) {
         SortedMap<PartitionKey, CommittedOffset> offsets = new TreeMap<>();
+        SortedMap<PartitionKey, Long> replacesUpTo = new TreeMap<>();
         for (Wanted each : wanted) {
             if (each.key != null) {
                 OffsetToCommit offset = each.offset;
-                int leaderEpoch = offset.hasLeaderEpoch() ? offset.getLeaderEpoch() : -1;
+                int leaderEpoch = offset.hasLeaderEpoch() ? Math.max(-1, offset.getLeaderEpoch()) : -1;
+                if (offset.hasMirrorReplacesUpTo()) {
+                    leaderEpoch = CommittedOffset.MIRRORED;
+                    replacesUpTo.put(each.key, offset.getMirrorReplacesUpTo());
+                }
                 offsets.put(
                         each.key, new CommittedOffset(offset.getOffset(), leaderEpoch, offset.getMetadata(), wallMs));
             }
@@ -70,7 +81,8 @@ final class OffsetCommitCall {
                 request.getMemberEpoch(),
                 Math.max(0, request.getSequence()),
                 request.hasCoordinatorEpoch() ? OptionalInt.of(request.getCoordinatorEpoch()) : OptionalInt.empty(),
-                offsets);
+                offsets,
+                replacesUpTo);
     }
 
     CommitOffsetsResponse answer(GroupReply reply, LeaderHint coordinator) {

@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.control;
+
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING;
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_PAUSED;
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_PROMOTED;
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_PROMOTING;
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_RETRYING;
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_STARTING;
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_STOPPED;
+
+import io.tidemark.client.TopicPartition;
+import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.mirror.copy.CopyState;
+import io.tidemark.mirror.copy.CopyStatus;
+import io.tidemark.mirror.sync.Links;
+import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorPartitionRecord;
+import io.tidemark.v1.MirrorPartitionState;
+import io.tidemark.v1.MirrorPartitionStatus;
+import io.tidemark.v1.MirrorReport;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Describes links from the image and from the leaders of their partitions. Thread-safe. */
+final class LinkDescriptions {
+    private final TargetCluster target;
+    private final Supplier<CompletableFuture<List<CopyStatus>>> copiers;
+
+    LinkDescriptions(TargetCluster target, Supplier<CompletableFuture<List<CopyStatus>>> copiers) {
+        this.target = target;
+        this.copiers = copiers;
+    }
+
+    static MirrorDescription summary(ClusterImage image, MirrorLink link) {
+        String name = link.getSpec().getName();
+        return MirrorDescription.newBuilder()
+                .setLink(link)
+                .setReport(image.rows(MirrorLinks.REPORTS).getOrDefault(name, MirrorReport.getDefaultInstance()))
+                .setCoordinatorId(Links.coordinator(image, name))
+                .addAllTopics(Links.topicsOf(image, link).stream()
+                        .map(TopicImage::name)
+                        .toList())
+                .build();
+    }
+
+    /** Blocks until every leader has responded or timed out. */
+    MirrorDescription describe(ClusterImage image, MirrorLink link) {
+        Map<TopicPartition, MirrorPartitionStatus> reported =
+                MirrorLinks.isFollowing(link) ? askLeaders(image, link) : Map.of();
+        MirrorDescription.Builder description = summary(image, link).toBuilder();
+        for (TopicImage topic : Links.topicsOf(image, link)) {
+            for (int number = 0; number < topic.partitions().size(); number++) {
+                MirrorPartitionStatus status = reported.get(new TopicPartition(topic.name(), number));
+                description.addPartitions(status == null ? withoutCopier(image, topic, number) : status);
+            }
+        }
+        return description.build();
+    }
+
+    private Map<TopicPartition, MirrorPartitionStatus> askLeaders(ClusterImage image, MirrorLink link) {
+        String name = link.getSpec().getName();
+        Map<Integer, CompletableFuture<List<MirrorPartitionStatus>>> calls = new TreeMap<>();
+        Map<TopicPartition, Integer> leaders = new HashMap<>();
+        for (TopicImage topic : Links.topicsOf(image, link)) {
+            for (int number = 0; number < topic.partitions().size(); number++) {
+                BrokerImage leader =
+                        image.brokers().get(topic.partitions().get(number).leader());
+                if (leader != null) {
+                    leaders.put(new TopicPartition(topic.name(), number), leader.brokerId());
+                    calls.computeIfAbsent(
+                            leader.brokerId(),
+                            id -> id == target.broker().identity().brokerId()
+                                    ? local(name)
+                                    : target.statusesAt(leader, name));
+                }
+            }
+        }
+        Map<TopicPartition, MirrorPartitionStatus> reported = new HashMap<>();
+        calls.forEach((brokerId, call) -> Tasks.await(call).forEach(status -> {
+            TopicPartition partition = new TopicPartition(status.getTopic(), status.getPartition());
+            if (brokerId.equals(leaders.get(partition))
+                    && Uuids.of(status.getTopicId()).equals(image.topicIds().get(status.getTopic()))) {
+                reported.put(partition, status);
+            }
+        }));
+        return reported;
+    }
+
+    /** The partitions that this broker copies. Does not block. */
+    CompletableFuture<List<MirrorPartitionStatus>> local(String linkName) {
+        return copiers.get().exceptionally(timeout -> List.of()).thenApply(statuses -> {
+            ClusterImage image = target.image();
+            long wallMs = target.broker().clock().wallMs();
+            List<MirrorPartitionStatus> result = new ArrayList<>();
+            for (CopyStatus status : statuses) {
+                TopicImage topic = image.topics().get(status.partition().topicId());
+                if (topic != null && status.link().equals(linkName)) {
+                    result.add(stored(image, topic, status.partition().partition())
+                            .setState(stateOf(status.state()))
+                            .setMessage(status.message())
+                            .setEndOffset(status.committedOffset())
+                            .setSourceEndOffset(status.sourceEndOffset())
+                            .setLagRecords(status.lagRecords())
+                            .setRecoveryPointMs(status.recoveryPointMs(wallMs))
+                            .build());
+                }
+            }
+            return result;
+        });
+    }
+
+    private static MirrorPartitionState stateOf(CopyState state) {
+        return switch (state) {
+            case STARTING -> MIRROR_PARTITION_STATE_STARTING;
+            case COPYING -> MIRROR_PARTITION_STATE_COPYING;
+            case PAUSED -> MIRROR_PARTITION_STATE_PAUSED;
+            default -> state.isStopped() ? MIRROR_PARTITION_STATE_STOPPED : MIRROR_PARTITION_STATE_RETRYING;
+        };
+    }
+
+    private static MirrorPartitionStatus withoutCopier(ClusterImage image, TopicImage topic, int number) {
+        MirrorPartitionStatus.Builder status = stored(image, topic, number)
+                .setEndOffset(-1)
+                .setSourceEndOffset(-1)
+                .setLagRecords(-1)
+                .setRecoveryPointMs(-1);
+        boolean hasLeader = topic.partitions().get(number).hasLeader();
+        switch (topic.state(number)) {
+            case TOPIC_STATE_MIRROR ->
+                status.setMessage(hasLeader ? "its leader has not reported" : "it has no leader");
+            case TOPIC_STATE_PROMOTING ->
+                status.setState(MIRROR_PARTITION_STATE_PROMOTING)
+                        .setMessage(
+                                hasLeader
+                                        ? "waiting for min.insync.replicas to confirm the log end"
+                                        : "it has no leader");
+            default -> {
+                long fork = Math.max(0, topic.forkOffset(number));
+                status.setState(MIRROR_PARTITION_STATE_PROMOTED)
+                        .setForkOffset(fork)
+                        .setEndOffset(fork);
+            }
+        }
+        return status.build();
+    }
+
+    private static MirrorPartitionStatus.Builder stored(ClusterImage image, TopicImage topic, int number) {
+        MirrorPartitionRecord row = image.rows(MirrorLinks.PARTITIONS)
+                .getOrDefault(new PartitionKey(topic.topicId(), number), MirrorPartitionRecord.getDefaultInstance());
+        return MirrorPartitionStatus.newBuilder()
+                .setTopic(topic.name())
+                .setTopicId(Uuids.toBytes(topic.topicId()))
+                .setPartition(number)
+                .setSourceTopic(topic.status().getOrigins(0).getTopic())
+                .addAllGaps(row.getGapsList());
+    }
+}

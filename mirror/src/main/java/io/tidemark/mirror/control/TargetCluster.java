@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.control;
+
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT;
+
+import io.grpc.ManagedChannel;
+import io.tidemark.client.consumer.CoordinatorCalls;
+import io.tidemark.client.metadata.CallFault;
+import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.metadata.ClusterMetadata;
+import io.tidemark.client.metadata.Connections;
+import io.tidemark.client.metadata.Lane;
+import io.tidemark.client.metadata.NodeAddress;
+import io.tidemark.client.metadata.UnaryCall;
+import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.metadata.command.CommandAnswer;
+import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.mirror.sync.LinkException;
+import io.tidemark.mirror.sync.Links;
+import io.tidemark.v1.ChangeMirror;
+import io.tidemark.v1.CommitOffsetsRequest;
+import io.tidemark.v1.CommitOffsetsResponse;
+import io.tidemark.v1.DescribeGroupRequest;
+import io.tidemark.v1.DescribeGroupResponse;
+import io.tidemark.v1.DescribeMirrorRequest;
+import io.tidemark.v1.GroupServiceGrpc;
+import io.tidemark.v1.MirrorPartitionStatus;
+import io.tidemark.v1.MirrorServiceGrpc;
+import io.tidemark.v1.OffsetToCommit;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster that this broker belongs to: its metadata, brokers and group coordinators. Thread-safe; calls block. */
+final class TargetCluster implements AutoCloseable {
+    private static final int GROUP_TIMEOUT_MS = 5_000;
+    private static final int STATUS_TIMEOUT_MS = 2_000;
+
+    private final BrokerContext broker;
+    private @Nullable Clients clients;
+    private boolean closed;
+
+    private record Clients(Connections connections, ClusterMetadata metadata) {}
+
+    TargetCluster(BrokerContext broker) {
+        this.broker = broker;
+    }
+
+    BrokerContext broker() {
+        return broker;
+    }
+
+    ClusterImage image() {
+        return broker.metadata().image();
+    }
+
+    /** An image without this broker's registration may be arbitrarily old. */
+    boolean isCurrent(ClusterImage image) {
+        long epoch = broker.identity().brokerEpoch();
+        return epoch >= 0 && image.index() >= epoch;
+    }
+
+    boolean coordinates(ClusterImage image, String linkName) {
+        return isCurrent(image)
+                && Links.coordinator(image, linkName) == broker.identity().brokerId();
+    }
+
+    /** Throws {@link LinkException} unless the command is applied. On return or refusal, the image is at least as new as the decision. */
+    void submit(ClusterCommand command) {
+        CommandAnswer answer = Tasks.await(broker.admin().submit(command).toCompletableFuture());
+        if (!answer.isOk()) {
+            Tasks.await(broker.admin().progress().reached(answer.index()).toCompletableFuture());
+            throw new LinkException(answer.error(), answer.message());
+        }
+    }
+
+    void submit(ChangeMirror.Builder change) {
+        submit(new TopicStateCommands.ChangeLink(change.build()));
+    }
+
+    /** The partitions that another broker copies; none if it does not respond. */
+    CompletableFuture<List<MirrorPartitionStatus>> statusesAt(BrokerImage other, String linkName) {
+        NodeAddress node =
+                new NodeAddress(other.endpoint().host(), other.endpoint().port());
+        Connections connections = clients().connections();
+        ManagedChannel channel = connections.channel(node, Lane.CONTROL);
+        DescribeMirrorRequest request = DescribeMirrorRequest.newBuilder()
+                .setName(linkName)
+                .setLocal(true)
+                .build();
+        return UnaryCall.start(channel, MirrorServiceGrpc.getDescribeMirrorMethod(), request, STATUS_TIMEOUT_MS)
+                .thenApply(response -> response.getMirror().getPartitionsList())
+                .exceptionally(failure -> {
+                    if (CallFault.of(failure).isConnectionFault()) {
+                        connections.drop(node, Lane.CONTROL, channel);
+                    }
+                    return List.of();
+                });
+    }
+
+    /** A group that does not exist has no members and no offsets. */
+    DescribeGroupResponse describeGroup(String groupId) {
+        DescribeGroupRequest request =
+                DescribeGroupRequest.newBuilder().setGroupId(groupId).build();
+        return ask(
+                groupId,
+                new CoordinatorCalls.Question<>(
+                        "describe local group " + groupId,
+                        GroupServiceGrpc.getDescribeGroupMethod(),
+                        epoch -> request,
+                        DescribeGroupResponse::getError,
+                        DescribeGroupResponse::getCoordinator));
+    }
+
+    CommitOffsetsResponse commit(String groupId, List<OffsetToCommit> offsets) {
+        CommitOffsetsRequest.Builder request =
+                CommitOffsetsRequest.newBuilder().setGroupId(groupId).addAllOffsets(offsets);
+        return ask(
+                groupId,
+                new CoordinatorCalls.Question<>(
+                        "commit offsets of local group " + groupId,
+                        GroupServiceGrpc.getCommitOffsetsMethod(),
+                        epoch -> request.setCoordinatorEpoch(epoch).build(),
+                        CommitOffsetsResponse::getError,
+                        CommitOffsetsResponse::getCoordinator));
+    }
+
+    private <Q, R> R ask(String groupId, CoordinatorCalls.Question<Q, R> question) {
+        Clients open = clients();
+        return new CoordinatorCalls(groupId, open.metadata(), open.connections())
+                .ask(question, GROUP_TIMEOUT_MS)
+                .value();
+    }
+
+    private synchronized Clients clients() {
+        if (closed) {
+            throw new LinkException(ERROR_CODE_REQUEST_TIMED_OUT, "the broker is shutting down");
+        }
+        if (clients == null) {
+            Connections connections = new Connections("mirror-control");
+            clients = new Clients(
+                    connections,
+                    new ClusterMetadata(
+                            ClientConfig.of(broker.config().advertisedListener().toString()), connections));
+        }
+        return clients;
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        if (clients != null) {
+            clients.metadata().close();
+            clients.connections().close();
+        }
+    }
+}

@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.control;
+
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_UPDATE_VERSION;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_DRAINING;
+import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_CONFIG;
+import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_UNSPECIFIED;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
+
+import io.tidemark.engine.request.admin.TopicStateRequests;
+import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.metadata.command.CommandAnswer;
+import io.tidemark.metadata.command.CommandContext;
+import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.metadata.control.ClusterController;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.mirror.source.MirrorSource;
+import io.tidemark.mirror.source.SourceTopic;
+import io.tidemark.mirror.sync.ConfigSync;
+import io.tidemark.mirror.sync.LinkException;
+import io.tidemark.mirror.sync.Links;
+import io.tidemark.mirror.sync.TopicSync;
+import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorProblem;
+import io.tidemark.v1.MirrorReport;
+import io.tidemark.v1.TopicAlteration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Creates a link's mirror topics and updates their partition counts and configs. One thread at a time. */
+final class TopicFollower {
+    /** Configs take one request per topic, so a synchronization reads only this many, in rotation. */
+    static final int CHUNK = 100;
+
+    private final TargetCluster target;
+    private final MirrorSource source;
+    private final ExecutorService pool;
+    private final Map<String, List<MirrorProblem>> configProblems = new TreeMap<>();
+    private int rotation;
+
+    TopicFollower(TargetCluster target, MirrorSource source, ExecutorService pool) {
+        this.target = target;
+        this.source = source;
+        this.pool = pool;
+    }
+
+    /** Applies the differences in topics and partitions, and returns the comparison afterwards. */
+    TopicSync syncTopics(MirrorLink link, MirrorReport.Builder report) {
+        List<SourceTopic> topics = source.topics();
+        Links.requireSource(link, source.clusterId());
+        TopicSync sync = TopicSync.of(target.image(), link, topics);
+        report.addAllProblems(sync.problems());
+        for (TopicImage topic : sync.resumable()) {
+            target.submit(Links.change(link)
+                    .addTopics(TopicAlteration.newBuilder()
+                            .setTopicId(Uuids.toBytes(topic.topicId()))
+                            .setExpectedOwner(topic.status().getOwner())
+                            .setState(TOPIC_STATE_MIRROR)
+                            .addAllForkOffsets(topic.status().getForkOffsetsList())));
+        }
+        sync.missing().forEach((name, topic) -> apply(link, name, creation(link, name, topic))
+                .ifPresent(report::addProblems));
+        for (TopicSync.Pair pair : sync.followed()) {
+            if (pair.lacksPartitions()) {
+                apply(
+                                link,
+                                pair.local().name(),
+                                new ClusterCommand.AddPartitions(
+                                        pair.local().topicId(), pair.source().partitions(), List.of()))
+                        .ifPresent(report::addProblems);
+            }
+        }
+        return sync.isComplete() ? sync : TopicSync.of(target.image(), link, topics);
+    }
+
+    private ClusterCommand creation(MirrorLink link, String name, SourceTopic topic) {
+        CreateTopicRequest request = CreateTopicRequest.newBuilder()
+                .setName(name)
+                .setPartitionCount(topic.partitions())
+                .setReplicationFactor(link.getSpec().getReplicationFactor())
+                .putAllConfigs(ConfigSync.of(source.configs(topic.name())).accepted())
+                .build();
+        return new TopicStateCommands.Create(
+                new TopicStateRequests(target.broker().admin()).withDefaults(request, UUID.randomUUID()),
+                TopicSync.statusOf(link, topic),
+                link.getVersion());
+    }
+
+    /** Updates the configs of the next chunk of topics, or of all before a switchover. */
+    void syncConfigs(MirrorLink link, List<TopicSync.Pair> followed, MirrorReport.Builder report) {
+        List<List<TopicSync.Pair>> chunks = Tasks.chunks(followed, CHUNK);
+        boolean all = chunks.isEmpty() || link.getPhase() == MIRROR_PHASE_DRAINING;
+        for (List<TopicSync.Pair> chunk :
+                all ? chunks : List.of(chunks.get(Math.floorMod(rotation++, chunks.size())))) {
+            List<ConfigSync> configs = Tasks.map(
+                    pool,
+                    chunk,
+                    pair -> ConfigSync.of(source.configs(pair.source().name())));
+            if (IntStream.range(0, chunk.size())
+                    .anyMatch(
+                            i -> !configs.get(i).changesOf(chunk.get(i).local()).isEmpty())) {
+                requireUnchanged(source, chunk);
+            }
+            for (int i = 0; i < chunk.size(); i++) {
+                update(link, chunk.get(i).local(), configs.get(i));
+            }
+        }
+        configProblems
+                .keySet()
+                .retainAll(followed.stream().map(pair -> pair.local().name()).collect(Collectors.toSet()));
+        configProblems.values().forEach(report::addAllProblems);
+    }
+
+    /** Configs and group offsets are read by topic name, so the names must still have their ids afterwards. */
+    static void requireUnchanged(MirrorSource source, List<TopicSync.Pair> followed) {
+        Map<String, UUID> ids =
+                source.topics().stream().collect(Collectors.toMap(SourceTopic::name, SourceTopic::topicId));
+        if (!followed.stream()
+                .allMatch(pair ->
+                        pair.source().topicId().equals(ids.get(pair.source().name())))) {
+            throw new LinkException(ERROR_CODE_INVALID_UPDATE_VERSION, "the source's topics have changed");
+        }
+    }
+
+    private void update(MirrorLink link, TopicImage topic, ConfigSync configs) {
+        List<MirrorProblem> problems = new ArrayList<>();
+        configs.rejected()
+                .forEach(line -> problems.add(
+                        Links.problem(MIRROR_PROBLEM_KIND_CONFIG, topic.name(), "a config is not copied: " + line)));
+        List<ClusterCommand.ConfigChange> changes = configs.changesOf(topic);
+        if (!changes.isEmpty()) {
+            apply(link, topic.name(), new ClusterCommand.AlterConfigs(changes)).ifPresent(problems::add);
+        }
+        configProblems.put(topic.name(), problems);
+    }
+
+    /** Tries the command on the local image first, so that a lasting refusal does not fill the metadata log. */
+    private Optional<MirrorProblem> apply(MirrorLink link, String topic, ClusterCommand command) {
+        ClusterImage image = target.image();
+        if (!link.equals(image.rows(MirrorLinks.TABLE).get(link.getSpec().getName()))) {
+            throw new LinkException(ERROR_CODE_INVALID_UPDATE_VERSION, "the mirror has changed");
+        }
+        CommandAnswer trial = ClusterController.decide(image, command, new CommandContext(image.index() + 1, 0, 0, 0))
+                .answer();
+        if (!trial.isOk()) {
+            return Optional.of(Links.problem(MIRROR_PROBLEM_KIND_UNSPECIFIED, topic, trial.message()));
+        }
+        target.submit(command);
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.sync;
+
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING;
+
+import io.tidemark.v1.MirrorPartitionStatus;
+import java.util.List;
+import java.util.Map;
+
+/** Decides whether a switchover can promote without loss. Log ends are given by source topic and partition number. */
+public final class Drain {
+    private Drain() {}
+
+    /** What the first source partition without a final log end is waiting for; empty if all have one. */
+    public static String unsealed(Map<String, List<Long>> sourceEnds) {
+        return sourceEnds.entrySet().stream()
+                .filter(topic -> topic.getValue().contains(-1L))
+                .map(topic -> "the in-sync replicas of source partition " + topic.getKey() + "-"
+                        + topic.getValue().indexOf(-1L) + " to confirm its log end")
+                .findFirst()
+                .orElse("");
+    }
+
+    /** What the switchover is waiting for; empty if every partition has committed exactly the source's log. */
+    public static String waitingFor(Map<String, List<Long>> sourceEnds, List<MirrorPartitionStatus> partitions) {
+        String unsealed = unsealed(sourceEnds);
+        if (!unsealed.isEmpty()) {
+            return unsealed;
+        }
+        int drained = 0;
+        for (MirrorPartitionStatus partition : partitions) {
+            List<Long> ends = sourceEnds.getOrDefault(partition.getSourceTopic(), List.of());
+            if (partition.getPartition() < ends.size()) {
+                if (partition.getState() != MIRROR_PARTITION_STATE_COPYING
+                        || partition.getEndOffset() != ends.get(partition.getPartition())) {
+                    return "partition " + partition.getTopic() + "-" + partition.getPartition()
+                            + " to reach the end of the source"
+                            + (partition.getMessage().isEmpty() ? "" : ": " + partition.getMessage());
+                }
+                drained++;
+            }
+        }
+        return drained == sourceEnds.values().stream().mapToInt(List::size).sum() ? "" : "new partitions to be created";
+    }
+}

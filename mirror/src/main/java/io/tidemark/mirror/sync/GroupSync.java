@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.sync;
+
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING;
+
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.mirror.source.SourceOffset;
+import io.tidemark.v1.CommittedOffset;
+import io.tidemark.v1.DescribeGroupResponse;
+import io.tidemark.v1.MirrorPartitionStatus;
+import io.tidemark.v1.OffsetToCommit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which of a source group's offsets to commit in the target. Immutable. */
+public final class GroupSync {
+    private final Map<String, TopicImage> bySourceName = new HashMap<>();
+    private final Map<PartitionKey, Long> highWatermarks = new HashMap<>();
+    private final long refreshBeforeMs;
+
+    /**
+     * The result for one group.
+     *
+     * @param usedLocally whether offsets were skipped because the group has members or its own commits in the target
+     */
+    public record Commits(List<OffsetToCommit> offsets, boolean usedLocally) {}
+
+    /**
+     * Prepares the decisions of one synchronization.
+     *
+     * @param refreshBeforeMs offsets committed before this time are committed again, so that they do not expire
+     */
+    public GroupSync(List<TopicSync.Pair> topics, List<MirrorPartitionStatus> partitions, long refreshBeforeMs) {
+        this.refreshBeforeMs = refreshBeforeMs;
+        topics.forEach(pair -> bySourceName.put(pair.source().name(), pair.local()));
+        for (MirrorPartitionStatus partition : partitions) {
+            TopicImage topic = bySourceName.get(partition.getSourceTopic());
+            // In any other state the source may have been truncated, and its offsets may refer to other records.
+            if (topic != null
+                    && partition.getState() == MIRROR_PARTITION_STATE_COPYING
+                    && partition.getEndOffset() >= 0) {
+                highWatermarks.put(
+                        new PartitionKey(topic.topicId(), partition.getPartition()), partition.getEndOffset());
+            }
+        }
+    }
+
+    /** The offset to commit. A group that is ahead of its data would skip records written after a failover. */
+    public static long clamp(long sourceOffset, long localHighWatermark) {
+        return Math.min(sourceOffset, localHighWatermark);
+    }
+
+    /** Whether any of the offsets belongs to a mirrored topic. */
+    public boolean concerns(List<SourceOffset> offsets) {
+        return offsets.stream().anyMatch(offset -> bySourceName.containsKey(offset.topic()));
+    }
+
+    /** Compares a group's offsets in the source with its local state. The group coordinator checks again atomically. */
+    public Commits decide(List<SourceOffset> offsets, DescribeGroupResponse local) {
+        if (local.getMembersCount() > 0) {
+            return new Commits(List.of(), true);
+        }
+        Map<PartitionKey, CommittedOffset> committed = new HashMap<>();
+        local.getOffsetsList()
+                .forEach(each ->
+                        committed.put(new PartitionKey(Uuids.of(each.getTopicId()), each.getPartition()), each));
+        List<OffsetToCommit> commits = new ArrayList<>();
+        boolean usedLocally = false;
+        for (SourceOffset source : offsets) {
+            TopicImage topic = bySourceName.get(source.topic());
+            if (topic == null || source.offset() < 0) {
+                continue;
+            }
+            PartitionKey key = new PartitionKey(topic.topicId(), source.partition());
+            Long end = highWatermarks.get(key);
+            CommittedOffset present = committed.get(key);
+            long fork = topic.forkOffset(source.partition());
+            if (present != null && !present.getMirrored() && present.getOffset() > fork) {
+                usedLocally = true;
+            } else if (end != null && isOutdated(present, clamp(source.offset(), end), source.metadata())) {
+                long offset = clamp(source.offset(), end);
+                commits.add(OffsetToCommit.newBuilder()
+                        .setTopicId(Uuids.toBytes(topic.topicId()))
+                        .setPartition(source.partition())
+                        .setOffset(offset)
+                        .setMetadata(source.metadata())
+                        .setMirrorReplacesUpTo(Math.min(fork, offset))
+                        .build());
+            }
+        }
+        return new Commits(commits, usedLocally);
+    }
+
+    private boolean isOutdated(@Nullable CommittedOffset present, long offset, String metadata) {
+        if (present == null) {
+            return true;
+        }
+        if (!present.getMirrored()) {
+            // Committed while this cluster was the source. The mirror takes over once the group has got as far
+            // elsewhere.
+            return offset >= present.getOffset();
+        }
+        return offset != present.getOffset()
+                || !metadata.equals(present.getMetadata())
+                || present.getCommitTimestampMs() < refreshBeforeMs;
+    }
+}

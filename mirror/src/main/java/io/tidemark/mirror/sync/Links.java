@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.sync;
+
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_INCONSISTENT_CLUSTER_ID;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILED_BACK;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHED_OVER;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_PROMOTING;
+
+import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.Demotion;
+import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.mirror.source.SourceAddress;
+import io.tidemark.v1.ChangeMirror;
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorProblem;
+import io.tidemark.v1.MirrorProblemKind;
+import io.tidemark.v1.MirrorReport;
+import io.tidemark.v1.MirrorSpec;
+import java.util.Collections;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Validation and derived properties of links. */
+public final class Links {
+    /** Most broker addresses that a link stores. */
+    public static final int BROKERS_MAX = 16;
+
+    private static final int SPEC_MAX_BYTES = 32 << 10;
+    private static final int SYNC_INTERVAL_MS = 1_000;
+    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]{1,100}");
+
+    private Links() {}
+
+    /** Throws {@link LinkException} unless the spec is valid. The source's provider checks the address. */
+    public static void validate(MirrorSpec spec) {
+        require(
+                spec.getSerializedSize() <= SPEC_MAX_BYTES,
+                "the settings of a mirror may have at most " + SPEC_MAX_BYTES + " bytes");
+        require(
+                NAME.matcher(spec.getName()).matches(),
+                "a mirror's name must have 1 to 100 letters, digits, '.', '_' or '-'");
+        require(!spec.getSource().isBlank(), "the source is missing; give HOST:PORT or kafka://HOST:PORT");
+        String prefix = spec.getPrefix();
+        require(
+                prefix.isEmpty() || (NAME.matcher(prefix).matches() && !prefix.startsWith("__")),
+                "a prefix may have up to 100 letters, digits, '.', '_' or '-', and must not start with \"__\"");
+        require(spec.getThrottleBytesPerS() >= 0, "the throttle must not be negative; 0 means no limit");
+        require(spec.getReplicationFactor() >= 0, "the replication factor must not be negative; 0 means the default");
+        require(
+                syncIntervalMs(spec) >= 50 && syncIntervalMs(spec) <= 3_600_000,
+                "the sync interval must be between 50 ms and one hour");
+        Stream.of(spec.getTopicsList(), spec.getGroupsList()).forEach(NameFilter::new);
+    }
+
+    /** Throws {@link LinkException} with the message unless the condition holds. */
+    public static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new LinkException(message);
+        }
+    }
+
+    /** Throws {@link LinkException} if another cluster responds at the source's address. */
+    public static void requireSource(MirrorLink link, String clusterId) {
+        require(!clusterId.isEmpty(), "the source at " + link.getSpec().getSource() + " is still starting");
+        if (!clusterId.equals(link.getSourceClusterId())) {
+            throw new LinkException(
+                    ERROR_CODE_INCONSISTENT_CLUSTER_ID,
+                    "the cluster at " + link.getSpec().getSource() + " has id " + clusterId
+                            + ", but the mirror follows " + link.getSourceClusterId()
+                            + "; correct the address, or create a new mirror");
+        }
+    }
+
+    /** The time between synchronizations. */
+    public static int syncIntervalMs(MirrorSpec spec) {
+        return spec.getSyncIntervalMs() == 0 ? SYNC_INTERVAL_MS : spec.getSyncIntervalMs();
+    }
+
+    /** Whether the source is a Tidemark cluster, which can be made read-only and can become a target. */
+    public static boolean controlsSource(MirrorLink link) {
+        return SourceAddress.parse(link.getSpec().getSource(), Collections.emptyMap())
+                .scheme()
+                .equals(SourceAddress.TIDEMARK);
+    }
+
+    /** Whether the link only records a completed switch. */
+    public static boolean isFinished(MirrorLink link) {
+        return link.getPhase() == MIRROR_PHASE_SWITCHED_OVER || link.getPhase() == MIRROR_PHASE_FAILED_BACK;
+    }
+
+    /** Whether a topic of the link has partitions without a fork offset. */
+    public static boolean isPromoting(ClusterImage image, MirrorLink link) {
+        return topicsOf(image, link).stream().anyMatch(topic -> topic.state() == TOPIC_STATE_PROMOTING);
+    }
+
+    /** The link's topics, without those that a deleted link of the same name left behind. */
+    public static List<TopicImage> topicsOf(ClusterImage image, MirrorLink link) {
+        return MirrorLinks.topicsOf(image, link.getSpec().getName()).stream()
+                .filter(topic -> !MirrorLinks.isFollowing(link) || topic.state() == TOPIC_STATE_MIRROR)
+                .toList();
+    }
+
+    /** The broker that synchronizes a link; -1 if none is live. Every broker derives the same one from an image. */
+    public static int coordinator(ClusterImage image, String linkName) {
+        List<BrokerImage> live = image.brokers().values().stream()
+                .filter(BrokerImage::isEligible)
+                .toList();
+        List<BrokerImage> healthy = live.stream()
+                .filter(broker -> !image.rows(Demotion.TABLE).containsKey(broker.brokerId()))
+                .toList();
+        List<BrokerImage> candidates = healthy.isEmpty() ? live : healthy;
+        return candidates.isEmpty()
+                ? -1
+                : candidates
+                        .get(Math.floorMod(linkName.hashCode(), candidates.size()))
+                        .brokerId();
+    }
+
+    /** The start of a command that applies only if the link is unchanged. */
+    public static ChangeMirror.Builder change(MirrorLink link) {
+        return ChangeMirror.newBuilder().setName(link.getSpec().getName()).setExpectedVersion(link.getVersion());
+    }
+
+    /** A command that replaces the link and clears its report. */
+    public static ChangeMirror.Builder replace(MirrorLink link, MirrorLink.Builder next) {
+        return change(link).setLink(next).setReport(MirrorReport.getDefaultInstance());
+    }
+
+    /** An entry of a link's report. */
+    public static MirrorProblem problem(MirrorProblemKind kind, String subject, String message) {
+        return MirrorProblem.newBuilder()
+                .setKind(kind)
+                .setSubject(subject)
+                .setMessage(message)
+                .build();
+    }
+}

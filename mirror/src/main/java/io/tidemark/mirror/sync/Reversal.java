@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.sync;
+
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHING_OVER;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.metadata.control.TopicName;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.v1.ChangeMirror;
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.ReverseMirrorRequest;
+import io.tidemark.v1.TopicAlteration;
+import io.tidemark.v1.TopicOrigin;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the request that turns the old source into a mirror of this cluster. It never discards a record. */
+public final class Reversal {
+    private static final int TAILS_MAX = 1_000;
+
+    private final ClusterImage image;
+    private final MirrorLink link;
+    private final Set<String> taken;
+    private final ReverseMirrorRequest.Builder request = ReverseMirrorRequest.newBuilder();
+
+    /** Starts with the reversed link and no topics. {@code sourceNames} are the names of all the old source's topics. */
+    public Reversal(ClusterImage image, MirrorLink link, Collection<String> sourceNames) {
+        this.image = image;
+        this.link = link;
+        this.taken = takenNames(sourceNames);
+        String address = link.getOptions().getReverseSource();
+        if (address.isEmpty()) {
+            address = image.brokers().values().stream()
+                    .limit(Links.BROKERS_MAX)
+                    .map(broker -> broker.endpoint().toString())
+                    .collect(Collectors.joining(","));
+        }
+        request.setClusterId(link.getSourceClusterId())
+                .getLinkBuilder()
+                .setSpec(link.getSpec().toBuilder()
+                        .setSource(address)
+                        .setPrefix(link.getSourcePrefix())
+                        .clearReplicationFactor())
+                .setSourcePrefix(link.getSpec().getPrefix())
+                .setSourceClusterId(image.clusterId())
+                .setPhase(MIRROR_PHASE_MIRRORING)
+                .setReversesVersion(link.getCreatedVersion());
+    }
+
+    /**
+     * Adds a promoted topic. After a switchover, a source log that ends at the fork continues as the mirror. After a failover
+     * equal ends prove nothing, because the source may have been truncated and written again, so it is always renamed.
+     *
+     * @param sourceEnds the final log ends of its source topic
+     */
+    public void add(TopicImage promoted, List<Long> sourceEnds) {
+        TopicOrigin origin = promoted.status().getOrigins(0);
+        boolean sameName = (link.getSourcePrefix() + stripped(promoted.name())).equals(origin.getTopic());
+        if (link.getPhase() == MIRROR_PHASE_SWITCHING_OVER
+                && sameName
+                && sourceEnds.equals(promoted.status().getForkOffsetsList())) {
+            request.addTopicsBuilder()
+                    .setTopicId(origin.getTopicId())
+                    .setState(TOPIC_STATE_MIRROR)
+                    .setOwner(promoted.status().getOwner())
+                    .addAllForkOffsets(sourceEnds)
+                    .addOriginsBuilder()
+                    .setClusterId(image.clusterId())
+                    .setTopicId(Uuids.toBytes(promoted.topicId()))
+                    .setTopic(promoted.name());
+            return;
+        }
+        TopicAlteration kept = keep(origin.getTopicId(), origin.getTopic(), taken);
+        request.addTopics(kept);
+        for (int partition = 0; partition < sourceEnds.size(); partition++) {
+            long fork = Math.max(0, promoted.forkOffset(partition));
+            if (sourceEnds.get(partition) > fork && request.getLinkBuilder().getTailsCount() < TAILS_MAX) {
+                request.getLinkBuilder()
+                        .addTailsBuilder()
+                        .setTopic(origin.getTopic())
+                        .setPartition(partition)
+                        .setForkOffset(fork)
+                        .setEndOffset(sourceEnds.get(partition))
+                        .setKeptAs(kept.getNewName());
+            }
+        }
+    }
+
+    private String stripped(String name) {
+        String prefix = link.getSpec().getPrefix();
+        return name.startsWith(prefix) ? name.substring(prefix.length()) : "";
+    }
+
+    /** The request for the old source. */
+    public ReverseMirrorRequest request() {
+        return request.build();
+    }
+
+    /** Whether {@code other}, a link of the old source, results from reversing {@code link} or a later one. */
+    public static boolean isReverseOf(MirrorLink other, MirrorLink link, String clusterId) {
+        return other.getSourceClusterId().equals(clusterId) && other.getReversesVersion() >= link.getCreatedVersion();
+    }
+
+    /** The old source's decision on a request; null if it was applied before. */
+    public static ChangeMirror.@Nullable Builder accept(ClusterImage image, ReverseMirrorRequest request) {
+        MirrorLink wanted = request.getLink();
+        Links.validate(wanted.getSpec());
+        Links.require(
+                request.getClusterId().equals(image.clusterId()),
+                "the request is meant for another cluster than " + image.clusterId());
+        Links.require(
+                wanted.getPhase() == MIRROR_PHASE_MIRRORING
+                        && wanted.getReversesVersion() > 0
+                        && !wanted.getSourceClusterId().equals(image.clusterId()),
+                "the request does not describe a reversed mirror");
+        String name = wanted.getSpec().getName();
+        MirrorLink present = image.rows(MirrorLinks.TABLE).getOrDefault(name, MirrorLink.getDefaultInstance());
+        if (present.getSourceClusterId().equals(wanted.getSourceClusterId())
+                && present.getReversesVersion() >= wanted.getReversesVersion()) {
+            return null;
+        }
+        Links.require(
+                present.getVersion() == 0 || Links.isFinished(present),
+                "the old source has another mirror named " + name + "; delete it first");
+        for (TopicAlteration alteration : request.getTopicsList()) {
+            TopicImage topic = image.topics().get(Uuids.of(alteration.getTopicId()));
+            Links.require(
+                    topic != null && topic.state() == TOPIC_STATE_READ_ONLY,
+                    "a topic of the old source is no longer read-only");
+            Links.require(!alteration.getNewName().startsWith("__"), "names that start with \"__\" are reserved");
+        }
+        return Links.replace(present, wanted.toBuilder().clearCreatedVersion())
+                .setName(name)
+                .addAllTopics(request.getTopicsList());
+    }
+
+    /** Names in the form in which they must be unique. */
+    static Set<String> takenNames(Collection<String> names) {
+        return names.stream().map(name -> name.replace('.', '_')).collect(Collectors.toCollection(HashSet::new));
+    }
+
+    /** Preserves a topic under the first free name {@code NAME.diverged.N}, which is added to {@code taken}. */
+    static TopicAlteration keep(ByteString topicId, String name, Set<String> taken) {
+        for (int number = 1; ; number++) {
+            String suffix = ".diverged." + number;
+            String free = name.substring(0, Math.min(name.length(), TopicName.MAX_LENGTH - suffix.length())) + suffix;
+            if (taken.add(free.replace('.', '_'))) {
+                return TopicAlteration.newBuilder()
+                        .setTopicId(topicId)
+                        .setNewName(free)
+                        .setState(TOPIC_STATE_READ_ONLY)
+                        .setOwner(MirrorLinks.DIVERGED_OWNER)
+                        .setCleanupHeld(true)
+                        .build();
+            }
+        }
+    }
+}

@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.sync;
+
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_STOPPED;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_DRAINING;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILED_BACK;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILED_OVER;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_BACK;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_OVER;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHED_OVER;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHING_OVER;
+import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_DELETED;
+import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_RECREATED;
+
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.v1.ChangeMirror;
+import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorPartitionStatus;
+import io.tidemark.v1.MirrorPhase;
+import io.tidemark.v1.MirrorPlan;
+import io.tidemark.v1.MirrorProblem;
+import io.tidemark.v1.MirrorReport;
+import io.tidemark.v1.SwitchMirrorRequest;
+import io.tidemark.v1.TopicAlteration;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** Validates a requested switch, explains it, and derives the command that starts it. */
+public final class SwitchDecision {
+    private final MirrorDescription mirror;
+    private final MirrorLink link;
+    private final SwitchMirrorRequest request;
+    private final MirrorPlan.Builder plan = MirrorPlan.newBuilder();
+    private final ChangeMirror.Builder change;
+
+    /** Decides; throws {@link LinkException} if the switch is not possible in the link's state. */
+    public SwitchDecision(ClusterImage image, MirrorDescription mirror, SwitchMirrorRequest request) {
+        this.mirror = mirror;
+        this.link = mirror.getLink();
+        this.request = request;
+        this.change = Links.change(link);
+        plan.setMirror(mirror);
+        switch (request.getKind()) {
+            case MIRROR_SWITCH_SWITCHOVER -> switchover();
+            case MIRROR_SWITCH_FAILOVER -> failover();
+            case MIRROR_SWITCH_FAILBACK -> failback();
+            case MIRROR_SWITCH_RESYNC -> resync(image);
+            default -> throw new LinkException("the kind of switch is missing or unknown");
+        }
+    }
+
+    /** The steps and risks. */
+    public MirrorPlan plan() {
+        return plan.build();
+    }
+
+    /** The command that starts the switch. It changes nothing if the switch has already started. */
+    public ChangeMirror change() {
+        return change.build();
+    }
+
+    private void switchover() {
+        if (hasStarted(MIRROR_PHASE_DRAINING, MIRROR_PHASE_SWITCHING_OVER, MIRROR_PHASE_SWITCHED_OVER)) {
+            return;
+        }
+        Links.require(
+                link.getPhase() == MIRROR_PHASE_MIRRORING,
+                "the mirror has failed over; after a failback, run the switchover on the other cluster");
+        Links.require(!link.getPaused(), "the mirror is paused; resume it first");
+        SortedSet<String> stopped = stoppedTopics();
+        Links.require(
+                stopped.isEmpty(),
+                "copying of " + stopped
+                        + " has stopped, so a switchover would lose records; run `tidemark mirror resync` first");
+        boolean controlled = Links.controlsSource(link);
+        if (controlled) {
+            plan.addSteps("Make " + topics() + " read-only on " + source() + ".");
+        } else {
+            plan.addWarnings(
+                    "A Kafka source cannot be made read-only. Stop its producers first; later writes are not copied.");
+        }
+        plan.addSteps("Copy the remaining records" + (link.getSpec().getSkipGroups() ? "." : " and group offsets."));
+        plan.addSteps("Make " + topics() + " writable on this cluster.");
+        if (controlled && !request.getOptions().getNoReverse()) {
+            plan.addSteps("Reverse the link, so that " + source() + " mirrors this cluster.");
+        }
+        plan.addWarnings("Stop the source's consumers first; offsets that they commit later are not copied.");
+        if (link.getSpec().getThrottleBytesPerS() > 0) {
+            plan.addWarnings("The throttle stays in force, and nobody can write until the backlog is copied.");
+        }
+        warnOfProblems();
+        enter(MIRROR_PHASE_DRAINING);
+    }
+
+    private void failover() {
+        if (hasStarted(MIRROR_PHASE_FAILING_OVER, MIRROR_PHASE_FAILED_OVER)) {
+            return;
+        }
+        Links.require(
+                !Links.isFinished(link),
+                "this cluster is no longer the mirror's target; run the failover on the cluster that should take the writes");
+        plan.addSteps("Stop copying from " + source() + ".");
+        plan.addSteps("Record each partition's fork offset and make " + topics() + " writable on this cluster.");
+        if (Links.controlsSource(link) && !request.getOptions().getNoFence()) {
+            plan.addSteps("Keep trying to make the topics read-only on " + source() + ".");
+        }
+        if (MirrorLinks.isFollowing(link)) {
+            List<MirrorPartitionStatus> partitions = mirror.getPartitionsList();
+            long lossMs = partitions.stream()
+                    .mapToLong(MirrorPartitionStatus::getRecoveryPointMs)
+                    .max()
+                    .orElse(0);
+            plan.addWarnings(
+                    partitions.stream().anyMatch(partition -> partition.getRecoveryPointMs() < 0)
+                            ? "The recovery point of some partitions is unknown; any number of their records may be missing here."
+                            : "Records that the source acknowledged in the last " + lossMs
+                                    + " ms may be missing here.");
+            plan.addWarnings(
+                    "Producers that still reach the source can write there until it is read-only. Redirect or stop them.");
+        }
+        warnOfProblems();
+        enter(MIRROR_PHASE_FAILING_OVER);
+    }
+
+    private void failback() {
+        if (hasStarted(MIRROR_PHASE_FAILING_BACK, MIRROR_PHASE_FAILED_BACK)) {
+            plan.addAllTails(link.getTailsList());
+            return;
+        }
+        Links.require(Links.controlsSource(link), "a Kafka cluster cannot become the target of a mirror");
+        Links.require(
+                link.getPhase() == MIRROR_PHASE_FAILED_OVER,
+                "a failback needs a completed failover; run it on the cluster that took over");
+        plan.addSteps("Make " + topics() + " read-only on " + source() + ".");
+        plan.addSteps("Keep each there as NAME.diverged.N, with retention and compaction suspended.");
+        plan.addSteps("Reverse the link, so that " + source() + " copies the topics from this cluster.");
+        plan.addWarnings("The old source needs disk space for a second copy until you delete the diverged topics.");
+        plan.addWarnings("Writes stay on this cluster. To move them back, then run `tidemark mirror switchover "
+                + link.getSpec().getName() + "` on " + source() + ".");
+        enter(MIRROR_PHASE_FAILING_BACK);
+    }
+
+    private void resync(ClusterImage image) {
+        Links.require(
+                MirrorLinks.isFollowing(link), "the mirror's topics have been promoted, so there is nothing to resync");
+        Set<String> taken = Reversal.takenNames(image.topicIds().keySet());
+        for (String name : request.getTopicsCount() > 0 ? new TreeSet<>(request.getTopicsList()) : stoppedTopics()) {
+            TopicImage topic = image.topic(name);
+            if (topic == null || !mirror.getTopicsList().contains(name)) {
+                throw new LinkException("topic " + name + " does not belong to this mirror");
+            }
+            TopicAlteration kept = Reversal.keep(Uuids.toBytes(topic.topicId()), name, taken);
+            change.addTopics(kept).setLink(link).setReport(MirrorReport.getDefaultInstance());
+            plan.addSteps(
+                    "Keep " + name + " read-only as " + kept.getNewName() + ", and copy it again from the start.");
+        }
+        if (change.getTopicsCount() == 0) {
+            plan.addSteps("Nothing to do: no topic needs a resync.");
+        } else {
+            plan.addWarnings("A failover before the new copies have caught up promotes incomplete topics.");
+        }
+    }
+
+    /** Excludes topics whose source was deleted: nothing is left to copy. */
+    private SortedSet<String> stoppedTopics() {
+        SortedSet<String> stopped = new TreeSet<>();
+        mirror.getPartitionsList().stream()
+                .filter(partition -> partition.getState() == MIRROR_PARTITION_STATE_STOPPED)
+                .forEach(partition -> stopped.add(partition.getTopic()));
+        for (MirrorProblem problem : mirror.getReport().getProblemsList()) {
+            if (problem.getKind() == MIRROR_PROBLEM_KIND_SOURCE_RECREATED) {
+                stopped.add(problem.getSubject());
+            } else if (problem.getKind() == MIRROR_PROBLEM_KIND_SOURCE_DELETED) {
+                stopped.remove(problem.getSubject());
+            }
+        }
+        stopped.retainAll(mirror.getTopicsList());
+        return stopped;
+    }
+
+    /** The last of the phases is the completed one. */
+    private boolean hasStarted(MirrorPhase... phases) {
+        int at = List.of(phases).indexOf(link.getPhase());
+        if (at >= 0) {
+            plan.addSteps(
+                    at == phases.length - 1
+                            ? "Nothing to do: this switch is already complete."
+                            : "Wait for the switch that is in progress.");
+        }
+        return at >= 0;
+    }
+
+    private void warnOfProblems() {
+        mirror.getReport()
+                .getProblemsList()
+                .forEach(problem -> plan.addWarnings(problem.getSubject() + ": " + problem.getMessage()));
+    }
+
+    private void enter(MirrorPhase phase) {
+        change.setLink(link.toBuilder()
+                        .setPhase(phase)
+                        .setPaused(false)
+                        .clearTails()
+                        .setOptions(request.getOptions()))
+                .setReport(MirrorReport.getDefaultInstance());
+    }
+
+    private String topics() {
+        return mirror.getTopicsCount() + (mirror.getTopicsCount() == 1 ? " topic" : " topics");
+    }
+
+    private String source() {
+        return "cluster " + link.getSourceClusterId();
+    }
+}

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.sync;
+
+import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_NAME_CLASH;
+import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_DELETED;
+import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_RECREATED;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
+
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.mirror.source.SourceTopic;
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorProblem;
+import io.tidemark.v1.TopicStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The comparison of a source's topics with the target's. It never deletes or overwrites a local topic.
+ *
+ * @param missing source topics to create, by local name
+ * @param resumable read-only topics that a deleted link of the same name copied from the same source topic
+ * @param followed mirror topics whose source topic exists
+ */
+public record TopicSync(
+        SortedMap<String, SourceTopic> missing,
+        List<TopicImage> resumable,
+        List<Pair> followed,
+        List<MirrorProblem> problems) {
+    /** A drill names its scratch topic and its own link alike. */
+    private static final String DRILL_PREFIX = "tidemark-drill-";
+
+    /** A mirror topic and its source. */
+    public record Pair(TopicImage local, SourceTopic source) {
+        /** Whether the source has more partitions. */
+        public boolean lacksPartitions() {
+            return local.partitions().size() < source.partitions();
+        }
+    }
+
+    /** Compares the source's topics with an image. */
+    public static TopicSync of(ClusterImage image, MirrorLink link, List<SourceTopic> topics) {
+        TopicSync sync = new TopicSync(new TreeMap<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        SortedMap<String, SourceTopic> byName = new TreeMap<>();
+        topics.forEach(topic -> byName.put(topic.name(), topic));
+        for (TopicImage local : Links.topicsOf(image, link)) {
+            sync.compare(link, local, byName.remove(local.status().getOrigins(0).getTopic()));
+        }
+        NameFilter filter = new NameFilter(link.getSpec().getTopicsList());
+        for (SourceTopic source : byName.values()) {
+            // Cluster ids identify a loop whatever the link names, prefixes and addresses are.
+            if (source.name().startsWith(link.getSourcePrefix())
+                    && !source.originClusterIds().contains(image.clusterId())) {
+                String plain = source.name().substring(link.getSourcePrefix().length());
+                boolean ofAnotherDrill = plain.startsWith(DRILL_PREFIX)
+                        && !plain.equals(link.getSpec().getName());
+                if (filter.selects(plain) && !ofAnotherDrill) {
+                    sync.place(image, link, link.getSpec().getPrefix() + plain, source);
+                }
+            }
+        }
+        return sync;
+    }
+
+    private void compare(MirrorLink link, TopicImage local, @Nullable SourceTopic source) {
+        if (source == null) {
+            problems.add(Links.problem(
+                    MIRROR_PROBLEM_KIND_SOURCE_DELETED,
+                    local.name(),
+                    "the source topic was deleted or renamed; the copy stays until you delete it"));
+        } else if (isCopyOf(link, local, source)) {
+            followed.add(new Pair(local, source));
+        } else {
+            problems.add(Links.problem(
+                    MIRROR_PROBLEM_KIND_SOURCE_RECREATED,
+                    local.name(),
+                    "the source topic was recreated; `tidemark mirror resync "
+                            + link.getSpec().getName()
+                            + "` keeps this copy under another name and copies the new topic"));
+        }
+    }
+
+    private void place(ClusterImage image, MirrorLink link, String name, SourceTopic source) {
+        TopicImage local = image.topic(name);
+        if (name.startsWith("__")) {
+            problems.add(Links.problem(
+                    MIRROR_PROBLEM_KIND_NAME_CLASH,
+                    name,
+                    "names that start with \"__\" are reserved; use another prefix"));
+        } else if (local == null) {
+            missing.put(name, source);
+        } else if (local.state() == TOPIC_STATE_READ_ONLY && isCopyOf(link, local, source)) {
+            resumable.add(local);
+        } else {
+            problems.add(
+                    Links.problem(
+                            MIRROR_PROBLEM_KIND_NAME_CLASH,
+                            name,
+                            "not mirrored, because a local topic already has this name; rename the local topic, or use a prefix"));
+        }
+    }
+
+    private static boolean isCopyOf(MirrorLink link, TopicImage local, SourceTopic source) {
+        TopicStatus wanted = statusOf(link, source);
+        return local.status().getOwner().equals(wanted.getOwner())
+                && local.status().getOriginsCount() > 0
+                && local.status().getOrigins(0).equals(wanted.getOrigins(0));
+    }
+
+    /** Whether every selected topic that can be mirrored exists with all its partitions. */
+    public boolean isComplete() {
+        return missing.isEmpty() && resumable.isEmpty() && followed.stream().noneMatch(Pair::lacksPartitions);
+    }
+
+    /** The status of a new mirror topic. */
+    public static TopicStatus statusOf(MirrorLink link, SourceTopic source) {
+        TopicStatus.Builder status = TopicStatus.newBuilder()
+                .setState(TOPIC_STATE_MIRROR)
+                .setOwner(MirrorLinks.owner(link.getSpec().getName()));
+        status.addOriginsBuilder()
+                .setClusterId(link.getSourceClusterId())
+                .setTopicId(Uuids.toBytes(source.topicId()))
+                .setTopic(source.name());
+        source.originClusterIds().forEach(id -> status.addOriginsBuilder().setClusterId(id));
+        return status.build();
+    }
+}
