@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.capture;
+
+import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.catalog.Pack;
+import io.tidemark.backup.catalog.Timeline;
+import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.backup.catalog.Window;
+import io.tidemark.backup.format.Change;
+import io.tidemark.backup.format.Index;
+import io.tidemark.backup.format.RepositoryState;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** What a backup has learned since its last commit, on top of the committed catalog. Not thread-safe. */
+public final class Capture {
+    /** Limit on timelines, gaps and topic versions together, which keeps the catalog within a 256 MiB heap. */
+    public static final int ROWS_MAX = 50_000;
+
+    /** Limit on index objects, for the same reason. */
+    public static final int INDEXES_MAX = 500_000;
+
+    private final Predicate<String> filter;
+    private final Output output;
+    private final PendingChanges pending;
+    private final Map<UUID, List<PartitionCapture>> active = new LinkedHashMap<>();
+    private Catalog catalog;
+    private long listedMs;
+
+    /** Receives the results. */
+    public interface Output {
+        /** Consecutive batches that must be in a pack of the next commit. */
+        void store(int timelineId, List<ArrivedBatch> batches);
+
+        /** Records were lost to the backup. */
+        void onGap(String message);
+
+        void warn(String message);
+    }
+
+    public Capture(RepositoryState state, Predicate<String> filter, Output output) {
+        this.filter = filter.or(TopicSettings.GROUP_OFFSETS::equals);
+        this.output = output;
+        this.pending = new PendingChanges(state.nextTimelineId());
+        this.catalog = state.toCatalog();
+        this.listedMs = state.listedMs();
+    }
+
+    /** The committed catalog. */
+    public Catalog catalog() {
+        return catalog;
+    }
+
+    /** The partitions to read. */
+    public List<PartitionCapture> partitions() {
+        return active.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** When a change of a topic, a log start or a timeline was last seen. Only later points in time reflect it. */
+    public long lastEventMs() {
+        return pending.lastEventMs();
+    }
+
+    /** Takes a listing that the cluster made at some time in {@code during}. At most one may precede each commit. */
+    public void onListing(Map<UUID, TopicSettings> listing, Window during) {
+        long seenMs = Math.max(during.lastMs(), listedMs);
+        for (TopicHistory known : catalog.topics()) {
+            TopicSettings settings = listing.get(known.id());
+            TopicHistory topic = updated(known, settings, seenMs);
+            if (!topic.equals(known)) {
+                pending.topics.put(topic.id(), topic);
+                pending.onEvent(seenMs);
+            }
+            track(topic, seenMs);
+        }
+        listing.forEach((id, settings) -> {
+            if (catalog.topic(id).isEmpty() && filter.test(settings.name())) {
+                TopicHistory topic = new TopicHistory(
+                        id, listedMs + 1, 0, true, List.of(new TopicHistory.Version(seenMs, false, settings)));
+                pending.topics.put(id, topic);
+                track(topic, seenMs);
+            }
+        });
+        listedMs = Math.max(listedMs, during.firstMs());
+    }
+
+    /** The next commit, on top of {@code state}, which a concurrent prune may have changed. */
+    public Change toChange(RepositoryState state, List<Pack> packs) {
+        Set<UUID> remaining = state.topics().stream().map(TopicHistory::id).collect(Collectors.toSet());
+        for (TopicHistory topic : pending.topics.values()) {
+            if (catalog.topic(topic.id()).isPresent() && !remaining.contains(topic.id())) {
+                throw new BackupException(
+                        BackupException.Kind.FENCED,
+                        "Topic " + topic.name()
+                                + " was undeleted while a prune removed its backup. Start the backup again.");
+            }
+        }
+        requireRoom(state);
+        return Change.of(new Change.Append(
+                listedMs,
+                List.copyOf(pending.topics.values()),
+                List.copyOf(pending.timelines.values()),
+                new Index(packs, pending.logStarts)));
+    }
+
+    public void onCommitted(RepositoryState state) {
+        catalog = state.toCatalog();
+        pending.clear();
+    }
+
+    private TopicHistory updated(TopicHistory known, @Nullable TopicSettings listed, long seenMs) {
+        TopicHistory.Version latest = known.latest();
+        boolean deleted = listed == null;
+        // Partitions are never removed, so a lower count comes from a node that lags.
+        TopicSettings settings =
+                listed == null || listed.partitionCount() < latest.settings().partitionCount()
+                        ? latest.settings()
+                        : listed;
+        List<TopicHistory.Version> versions = new ArrayList<>(known.versions());
+        if (deleted != latest.deleted() || !settings.equals(latest.settings())) {
+            versions.add(new TopicHistory.Version(Math.max(seenMs, latest.seenMs()), deleted, settings));
+        }
+        return new TopicHistory(
+                known.id(),
+                known.notBeforeMs(),
+                known.prunedBeforeMs(),
+                deleted ? known.selected() : filter.test(settings.name()),
+                versions);
+    }
+
+    private void track(TopicHistory topic, long seenMs) {
+        List<PartitionCapture> partitions = active.computeIfAbsent(topic.id(), id -> new ArrayList<>());
+        partitions.forEach(partition -> partition.setTopic(topic));
+        int count = topic.latest().deleted() ? 0 : topic.latest().settings().partitionCount();
+        if (partitions.size() < count) {
+            Map<Integer, Timeline> newest = new TreeMap<>();
+            catalog.timelines(topic).forEach(timeline -> newest.put(timeline.partition(), timeline));
+            while (partitions.size() < count) {
+                Timeline timeline = newest.computeIfAbsent(
+                        partitions.size(),
+                        number -> pending.open(
+                                topic.id(), number, 0, listedMs + 1, 0, Timeline.Resume.opened(seenMs, 0)));
+                partitions.add(new PartitionCapture(topic, timeline, pending, output));
+            }
+        }
+        if (!topic.isActive()) {
+            active.remove(topic.id());
+        }
+    }
+
+    private static void requireRoom(RepositoryState state) {
+        long rows = state.timelines().stream()
+                        .mapToLong(timeline -> 1L + timeline.gaps().size())
+                        .sum()
+                + state.topics().stream()
+                        .mapToLong(topic -> topic.versions().size())
+                        .sum();
+        if (rows > ROWS_MAX || state.indexes().size() > INDEXES_MAX) {
+            throw new BackupException(
+                    BackupException.Kind.REFUSED,
+                    "The repository's catalog is full: it has " + rows + " of " + ROWS_MAX + " rows and "
+                            + state.indexes().size() + " of " + INDEXES_MAX
+                            + " index objects. Run 'tidemark backup prune', or back up to a new location.");
+        }
+    }
+}

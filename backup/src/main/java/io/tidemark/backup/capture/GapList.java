@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.capture;
+
+import io.tidemark.backup.catalog.Gap;
+import io.tidemark.backup.catalog.Window;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The gaps of one timeline, oldest first. A compaction gap stays open until the copy has passed its end. */
+final class GapList {
+    /** Beyond this, the two oldest gaps merge, which gives up the window between them. */
+    static final int GAPS_MAX = 16;
+
+    private static final long OPEN = Long.MAX_VALUE;
+
+    private final List<Gap> gaps;
+    private long openEndOffset;
+
+    GapList(List<Gap> gaps) {
+        this.gaps = new ArrayList<>(gaps);
+        this.openEndOffset = gaps.stream()
+                .filter(GapList::isOpen)
+                .mapToLong(Gap::endOffset)
+                .max()
+                .orElse(-1);
+    }
+
+    List<Gap> toList() {
+        return List.copyOf(gaps);
+    }
+
+    void addDeleted(long startOffset, long endOffset, Window affected) {
+        add(new Gap(Gap.Cause.DELETED, startOffset, endOffset, affected));
+    }
+
+    void openCompacted(long startOffset, long endOffset, long fromMs) {
+        if (openEndOffset < 0) {
+            add(new Gap(Gap.Cause.COMPACTED, startOffset, endOffset, new Window(fromMs, OPEN)));
+        } else if (endOffset > openEndOffset) {
+            gaps.replaceAll(
+                    gap -> isOpen(gap) ? new Gap(gap.cause(), gap.startOffset(), endOffset, gap.affected()) : gap);
+        }
+        openEndOffset = Math.max(openEndOffset, endOffset);
+    }
+
+    /** Everything below {@code offset} has been read, and had arrived by {@code arrivalMs}. */
+    void onReached(long offset, long arrivalMs) {
+        if (openEndOffset >= 0 && offset >= openEndOffset) {
+            gaps.replaceAll(gap -> isOpen(gap)
+                    ? new Gap(
+                            gap.cause(),
+                            gap.startOffset(),
+                            gap.endOffset(),
+                            new Window(gap.affected().firstMs(), arrivalMs - 1))
+                    : gap);
+            openEndOffset = -1;
+        }
+    }
+
+    private void add(Gap gap) {
+        gaps.add(gap);
+        if (gaps.size() > GAPS_MAX) {
+            Gap first = gaps.remove(0);
+            Gap second = gaps.get(0);
+            gaps.set(
+                    0,
+                    new Gap(
+                            first.cause() == second.cause() ? first.cause() : Gap.Cause.DELETED,
+                            first.startOffset(),
+                            Math.max(first.endOffset(), second.endOffset()),
+                            new Window(
+                                    first.affected().firstMs(),
+                                    Math.max(
+                                            first.affected().lastMs(),
+                                            second.affected().lastMs()))));
+        }
+    }
+
+    static boolean isOpen(Gap gap) {
+        return gap.affected().lastMs() == OPEN;
+    }
+}

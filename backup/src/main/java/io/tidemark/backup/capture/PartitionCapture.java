@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.capture;
+
+import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.Timeline;
+import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.format.Index;
+import io.tidemark.backup.source.BackupSource;
+import io.tidemark.record.CompactedBatches;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.text.Durations;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** Follows one partition, and starts its next timeline when the current one cannot be continued. */
+public final class PartitionCapture {
+    private static final long DEFAULT_DELETE_RETENTION_MS = 86_400_000;
+
+    private final PendingChanges pending;
+    private final Capture.Output output;
+    private TopicHistory topic;
+    private Timeline timeline;
+    private long highWatermark;
+    private long compactionSeenMs = -1;
+    private String problem = "its leader has not responded";
+    /** The read position while searching for the last expired tombstone, or -1. */
+    private long scanOffset = -1;
+
+    private long expiredEndOffset;
+
+    PartitionCapture(TopicHistory topic, Timeline timeline, PendingChanges pending, Capture.Output output) {
+        this.topic = topic;
+        this.timeline = timeline;
+        this.pending = pending;
+        this.output = output;
+    }
+
+    public BackupSource.Position position() {
+        return new BackupSource.Position(
+                topic.id(),
+                topic.name(),
+                timeline.partition(),
+                offset(),
+                scanOffset < 0 ? timeline.resume().leaderEpoch() : -1);
+    }
+
+    public boolean isCompleteUntil(long timeMs) {
+        return timeline.completeUntilMs() >= Math.max(timeMs, timeline.fromMs())
+                && timeline.gaps().stream().noneMatch(GapList::isOpen);
+    }
+
+    /** How many offsets are known to be unread. */
+    public long lag() {
+        return Math.max(0, highWatermark - offset());
+    }
+
+    /** The partition's name, and why it is not complete. */
+    public String describeProblem() {
+        return name() + ": " + problem;
+    }
+
+    /** Takes the result of reading at {@link #position}. */
+    public void accept(BackupSource.Read read, long nowMs) {
+        if (read instanceof BackupSource.Unavailable unavailable) {
+            problem = unavailable.reason();
+        } else if (read instanceof BackupSource.Records records && (scanOffset >= 0 || continues(records))) {
+            problem = records.highWatermark() > offset()
+                    ? "it is still being copied"
+                    : "its leader has not confirmed that it is complete (a replica or a mirror's source may be down)";
+            highWatermark = records.highWatermark() < 0 ? highWatermark : records.highWatermark();
+            if (scanOffset >= 0 || mayHaveMissedTombstones(records, nowMs)) {
+                scan(records, nowMs);
+            } else {
+                extend(records, nowMs);
+            }
+        } else {
+            output.warn(name() + " was truncated below offset " + offset()
+                    + " in the cluster. Copying it again; earlier points in time remain restorable.");
+            startTimeline(nowMs, 0, nowMs, 0);
+        }
+    }
+
+    void setTopic(TopicHistory latest) {
+        topic = latest;
+    }
+
+    /** Only a placeholder, or the batch that holds the log start, may begin below the position. */
+    private boolean continues(BackupSource.Records records) {
+        if (records.batches().isEmpty() || timeline.resume().leaderEpoch() < 0) {
+            return true;
+        }
+        ByteBuffer first = records.batches().get(0).batch();
+        return RecordBatch.baseOffset(first) >= offset() || CompactedBatches.isPlaceholder(first);
+    }
+
+    private void extend(BackupSource.Records records, long nowMs) {
+        TimelineDraft draft = new TimelineDraft(timeline);
+        long logStart = records.logStartOffset();
+        if (logStart > logStartOffset()) {
+            long seenMs = Math.max(nowMs, timeline.completeUntilMs() + 1);
+            draft.raiseLogStart(logStart, seenMs);
+            pending.logStarts.add(new Index.LogStart(timeline.id(), seenMs, logStart));
+            pending.onEvent(seenMs);
+            if (logStart > offset() && !TimelineDraft.isUnread(timeline)) {
+                output.onGap(
+                        "Offsets " + offset() + " to " + (logStart - 1) + " of " + name()
+                                + " were deleted before the backup read them. Back up more often, or raise the topic's retention.");
+            }
+        }
+        if (logStart <= offset()) {
+            boolean compacted = topic.versions().stream()
+                    .anyMatch(version -> version.settings().isCompacted());
+            List<ArrivedBatch> batches = draft.append(records, compacted, nowMs);
+            if (!batches.isEmpty()) {
+                output.store(timeline.id(), batches);
+            }
+        }
+        if (compactionSeenMs < 0 || records.cleanedEndOffset() > 0) {
+            compactionSeenMs = nowMs;
+        }
+        draft.closeGapSeenAt(compactionSeenMs);
+        timeline = pending.put(draft.toTimeline());
+        timeline.gaps().stream()
+                .filter(gap -> !GapList.isOpen(gap))
+                .forEach(gap -> pending.onEvent(gap.affected().lastMs() + 1));
+        if (lag() == 0 && topic.latest().settings().isCompacted() && TimelineDraft.isBaseOutgrown(timeline, nowMs)) {
+            startTimeline(0, logStartOffset(), nowMs, 0);
+        }
+    }
+
+    /**
+     * If a tombstone expires unread, a value that was copied earlier would return in a restore. That needs the timeline to
+     * be older than {@code delete.retention.ms}, since a tombstone outlives the values it deletes by that long.
+     */
+    private boolean mayHaveMissedTombstones(BackupSource.Records records, long nowMs) {
+        Timeline.Resume resume = timeline.resume();
+        return resume.bytes() > 0
+                && expiredEnd(records) > resume.cleanedOffset()
+                && nowMs - resume.openedMs() >= shortestDeleteRetentionMs();
+    }
+
+    /** Reads to the end without storing, so that tombstones which have already expired do not stop the next copy too. */
+    private void scan(BackupSource.Records records, long nowMs) {
+        expiredEndOffset = Math.max(expiredEndOffset, expiredEnd(records));
+        scanOffset = records.batches().stream()
+                .mapToLong(each -> RecordBatch.endOffset(each.batch()))
+                .max()
+                .orElse(Math.max(offset(), records.logStartOffset()));
+        if (lag() == 0) {
+            output.warn(
+                    "Tombstones of " + name()
+                            + " may have expired before the backup read them. Copying it again. To avoid this, back up more often than delete.retention.ms.");
+            startTimeline(0, logStartOffset(), nowMs, expiredEndOffset);
+        }
+    }
+
+    private void startTimeline(long notBeforeMs, long offset, long nowMs, long cleanedOffset) {
+        long fromMs = Math.max(notBeforeMs, Math.max(timeline.fromMs(), timeline.completeUntilMs() + 1));
+        // The log start is known to apply only from now on, unless it never moved.
+        fromMs = offset > timeline.startOffset() ? Math.max(fromMs, nowMs) : fromMs;
+        timeline = pending.open(
+                topic.id(),
+                timeline.partition(),
+                fromMs,
+                timeline.firstArrivalMs(),
+                offset,
+                Timeline.Resume.opened(nowMs, cleanedOffset));
+        scanOffset = -1;
+        expiredEndOffset = 0;
+    }
+
+    private static long expiredEnd(BackupSource.Records records) {
+        return records.batches().stream()
+                .map(ArrivedBatch::batch)
+                .filter(CompactedBatches::hasExpiredTombstones)
+                .mapToLong(RecordBatch::endOffset)
+                .max()
+                .orElse(0);
+    }
+
+    private long shortestDeleteRetentionMs() {
+        return topic.versions().stream()
+                .mapToLong(version -> version.settings()
+                        .effective("delete.retention.ms")
+                        .map(text -> Durations.parseMillis(text, 1))
+                        .orElse(DEFAULT_DELETE_RETENTION_MS))
+                .min()
+                .orElseThrow();
+    }
+
+    private long logStartOffset() {
+        return Math.max(timeline.startOffset(), timeline.resume().logStartOffset());
+    }
+
+    private long offset() {
+        return scanOffset < 0 ? timeline.endOffset() : scanOffset;
+    }
+
+    private String name() {
+        return topic.name() + "-" + timeline.partition();
+    }
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.capture;
+
+import io.tidemark.backup.catalog.Timeline;
+import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.format.Index;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** The catalog rows and log start changes that the next commit will hold. */
+final class PendingChanges {
+    final SortedMap<UUID, TopicHistory> topics = new TreeMap<>();
+    final SortedMap<Integer, Timeline> timelines = new TreeMap<>();
+    final List<Index.LogStart> logStarts = new ArrayList<>();
+
+    private int nextTimelineId;
+    private long lastEventMs;
+
+    PendingChanges(int nextTimelineId) {
+        this.nextTimelineId = nextTimelineId;
+    }
+
+    Timeline open(UUID topicId, int partition, long fromMs, long firstArrivalMs, long offset, Timeline.Resume resume) {
+        onEvent(Math.max(fromMs, resume.openedMs()));
+        return put(new Timeline(
+                nextTimelineId++,
+                topicId,
+                partition,
+                fromMs,
+                firstArrivalMs,
+                offset,
+                offset,
+                0,
+                -1,
+                List.of(),
+                resume));
+    }
+
+    Timeline put(Timeline timeline) {
+        timelines.put(timeline.id(), timeline);
+        return timeline;
+    }
+
+    /** Notes a change that takes effect in the catalog at the time it was seen. */
+    void onEvent(long seenMs) {
+        lastEventMs = Math.max(lastEventMs, seenMs);
+    }
+
+    long lastEventMs() {
+        return lastEventMs;
+    }
+
+    void clear() {
+        topics.clear();
+        timelines.clear();
+        logStarts.clear();
+    }
+}

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.capture;
+
+import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.Timeline;
+import io.tidemark.backup.catalog.Window;
+import io.tidemark.backup.source.BackupSource;
+import io.tidemark.record.CompactedBatches;
+import io.tidemark.record.RecordBatch;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A timeline that is being extended. */
+final class TimelineDraft {
+    private static final long BASE_AGE_MS = 7 * 86_400_000L;
+    private static final long BASE_GROWTH_BYTES = 1 << 20;
+
+    private final Timeline origin;
+    private final GapList gaps;
+    private long fromMs;
+    private long firstArrivalMs;
+    private long startOffset;
+    private long endOffset;
+    private long approximateEndOffset;
+    private long completeUntilMs;
+    private int leaderEpoch;
+    private long logStartOffset;
+    private long baseBytes;
+    private long bytes;
+
+    TimelineDraft(Timeline timeline) {
+        origin = timeline;
+        gaps = new GapList(timeline.gaps());
+        fromMs = timeline.fromMs();
+        firstArrivalMs = timeline.firstArrivalMs();
+        startOffset = timeline.startOffset();
+        endOffset = timeline.endOffset();
+        approximateEndOffset = timeline.approximateEndOffset();
+        completeUntilMs = timeline.completeUntilMs();
+        leaderEpoch = timeline.resume().leaderEpoch();
+        logStartOffset = Math.max(startOffset, timeline.resume().logStartOffset());
+        baseBytes = timeline.resume().baseBytes();
+        bytes = timeline.resume().bytes();
+    }
+
+    /**
+     * A compacted log never moves its start, so only a new base copy lets a prune drop replaced values. One is due when
+     * the last is a week old and more has been added than it held.
+     */
+    static boolean isBaseOutgrown(Timeline timeline, long nowMs) {
+        Timeline.Resume resume = timeline.resume();
+        return resume.baseBytes() >= 0
+                && nowMs - resume.openedMs() >= BASE_AGE_MS
+                && resume.bytes() - resume.baseBytes() > Math.max(resume.baseBytes(), BASE_GROWTH_BYTES);
+    }
+
+    static boolean isUnread(Timeline timeline) {
+        return timeline.completeUntilMs() < 0 && timeline.resume().bytes() == 0;
+    }
+
+    void raiseLogStart(long offset, long seenMs) {
+        logStartOffset = offset;
+        if (isUnread(origin)) {
+            // The source may have held the earlier records until just now.
+            fromMs = Math.max(fromMs, seenMs);
+            startOffset = offset;
+            endOffset = offset;
+        } else if (offset > endOffset) {
+            gaps.addDeleted(endOffset, offset, new Window(completeUntilMs + 1, seenMs - 1));
+            gaps.onReached(offset, seenMs);
+            endOffset = offset;
+            leaderEpoch = -1;
+        }
+    }
+
+    /** Returns the batches to store. */
+    List<ArrivedBatch> append(BackupSource.Records read, boolean compacted, long nowMs) {
+        List<ArrivedBatch> stored = new ArrayList<>(read.batches().size());
+        for (ArrivedBatch arrived : read.batches()) {
+            ByteBuffer batch = CompactedBatches.clip(arrived.batch(), endOffset);
+            boolean sparse = RecordBatch.count(batch) <= RecordBatch.lastOffsetDelta(batch);
+            // A topic may have been compacted before the backup first saw its configs.
+            if (sparse && (compacted || baseBytes < 0) && read.cleanedEndOffset() > endOffset) {
+                gaps.openCompacted(endOffset, read.cleanedEndOffset(), completeUntilMs + 1);
+            }
+            if (endOffset == 0 && fromMs == 0 && !sparse) {
+                firstArrivalMs = Math.max(firstArrivalMs, arrived.arrivalMs());
+            }
+            endOffset = RecordBatch.endOffset(batch);
+            leaderEpoch = RecordBatch.leaderEpoch(batch);
+            bytes += batch.remaining();
+            // A placeholder has one arrival time for many batches.
+            gaps.onReached(endOffset, CompactedBatches.isPlaceholder(batch) ? nowMs : arrived.arrivalMs());
+            stored.add(new ArrivedBatch(batch, arrived.arrivalMs()));
+        }
+        approximateEndOffset = Math.max(approximateEndOffset, read.approximateEndOffset());
+        if (read.completeUntilMs() > 0) {
+            completeUntilMs = Math.max(completeUntilMs, read.completeUntilMs());
+        }
+        if (endOffset == 0 && fromMs == 0) {
+            firstArrivalMs = Math.max(firstArrivalMs, completeUntilMs + 1);
+        }
+        if (baseBytes < 0 && completeUntilMs >= origin.resume().openedMs()) {
+            baseBytes = bytes;
+        }
+        return stored;
+    }
+
+    /** The reported end of a compaction gap may never be committed. What replaced its records had arrived when it was seen. */
+    void closeGapSeenAt(long seenMs) {
+        if (completeUntilMs >= seenMs) {
+            gaps.onReached(Long.MAX_VALUE, seenMs);
+        }
+    }
+
+    Timeline toTimeline() {
+        Timeline.Resume resume = new Timeline.Resume(
+                leaderEpoch,
+                logStartOffset,
+                origin.resume().cleanedOffset(),
+                origin.resume().openedMs(),
+                baseBytes,
+                bytes);
+        return new Timeline(
+                origin.id(),
+                origin.topicId(),
+                origin.partition(),
+                fromMs,
+                firstArrivalMs,
+                startOffset,
+                endOffset,
+                approximateEndOffset,
+                completeUntilMs,
+                gaps.toList(),
+                resume);
+    }
+}

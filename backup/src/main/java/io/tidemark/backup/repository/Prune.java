@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.repository;
+
+import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.Pack;
+import io.tidemark.backup.format.Author;
+import io.tidemark.backup.format.Change;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Gives up the points in time before a cutoff, and deletes the data that only they need. Records that the cluster still
+ * held at the cutoff are kept, however old they are. A prune may run while a backup does.
+ */
+public final class Prune {
+    private Prune() {}
+
+    /**
+     * What a prune removes.
+     *
+     * @param cutoffMs the requested time, or the last restorable point if that is earlier; 0 if there is none
+     * @param removedTopics topics that were deleted before the cutoff
+     * @param freedBytes how much smaller the packs become
+     */
+    public record Plan(long cutoffMs, List<String> removedTopics, long freedBytes) {}
+
+    /**
+     * What a prune did.
+     *
+     * @param waitingBytes in their grace period; a later prune deletes them
+     * @param refusedObjects protected by an object lock or missing permission; a later prune tries again
+     */
+    public record Result(Plan plan, long deletedObjects, long deletedBytes, long waitingBytes, long refusedObjects) {}
+
+    /** Changes nothing. */
+    public static Plan plan(Repository repository, long beforeMs) {
+        Retention retention = new Retention(repository, beforeMs);
+        long freedBytes = 0;
+        for (Pack pack : repository.packs()) {
+            freedBytes += retention.freeableBytes(pack);
+        }
+        return new Plan(retention.cutoffMs(), retention.removedTopics(), freedBytes);
+    }
+
+    /**
+     * Commits the removal, then deletes what this or an earlier prune removed at least {@code grace} ago.
+     *
+     * @param grace the longest time that a restore or verification may take
+     */
+    public static Result run(Repository repository, long beforeMs, Duration grace) {
+        RepositoryWriter writer = RepositoryWriter.begin(repository, Author.Role.PRUNE, 0);
+        try {
+            return run(writer, beforeMs, grace);
+        } catch (BackupException e) {
+            if (e.kind() == BackupException.Kind.CORRUPT) {
+                // An object may be missing because a later prune deleted it. This commit then reports the takeover.
+                writer.commit(state -> Change.NONE);
+            }
+            throw e;
+        }
+    }
+
+    private static Result run(RepositoryWriter writer, long beforeMs, Duration grace) {
+        writer.seal();
+        Repository snapshot = writer.snapshot();
+        Retention retention = new Retention(snapshot, beforeMs);
+        IndexRewrite.Result rewritten = new IndexRewrite(snapshot, writer, retention).run();
+        long nowMs = System.currentTimeMillis();
+        List<Change.Retired> retired = Stream.concat(
+                        snapshot.state().retired().stream(), Stream.of(new Change.Retired(nowMs, rewritten.replaced())))
+                .filter(group -> !group.indexes().isEmpty() && nowMs - group.sinceMs() < grace.toMillis())
+                .toList();
+        writer.commit(
+                state -> retention.toChange(state, snapshot.state().indexes().size(), rewritten.indexes(), retired));
+        writer.finish();
+        return new Sweep(writer.snapshot())
+                .run(new Plan(retention.cutoffMs(), retention.removedTopics(), rewritten.freedBytes()));
+    }
+}

@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.run;
+
+/** Receives a backup's events on the thread that runs it. */
+public interface BackupListener {
+    /** Called after every read and every commit. */
+    default void onProgress(BackupProgress progress) {}
+
+    /** Something needs the operator's attention. The backup continues. */
+    default void onWarning(String message) {}
+}

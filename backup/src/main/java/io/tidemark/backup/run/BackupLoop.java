@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.run;
+
+import io.tidemark.backup.capture.Capture;
+import io.tidemark.backup.capture.PartitionCapture;
+import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.backup.catalog.Window;
+import io.tidemark.backup.repository.RepositoryWriter;
+import io.tidemark.backup.source.BackupSource;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.metadata.MonotonicClock;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The cycles of one run: read the partitions up to a point in time, list the topics, commit. */
+final class BackupLoop implements AutoCloseable {
+    /** A single run extends its target to include the changes it saw, but a busy cluster must not keep it running. */
+    private static final int EXTENSIONS_MAX = 3;
+
+    private static final long REPORT_EVERY_MS = 300_000;
+    private static final long LISTING_RETRY_MS = 200;
+
+    private final BackupSource source;
+    private final BackupOptions options;
+    private final StopSignal stop;
+    private final Consumer<BackupProgress> progress;
+    private final Recorder recorder;
+    private final Capture capture;
+    private final ReadQueue queue;
+    private long progressedMs = MonotonicClock.nowMs();
+    private @Nullable String listingProblem;
+    private Set<UUID> reported = Set.of();
+    private long nextReportMs = Long.MIN_VALUE;
+
+    BackupLoop(
+            BackupSource source,
+            RepositoryWriter writer,
+            BackupOptions options,
+            StopSignal stop,
+            Consumer<BackupProgress> progress) {
+        this.source = source;
+        this.options = options;
+        this.stop = stop;
+        this.progress = progress;
+        this.recorder = new Recorder(writer, options);
+        this.capture = new Capture(writer.state(), options::selects, recorder);
+        this.queue = new ReadQueue(source, new Throttle(options.bytesPerSecond, progressedMs));
+    }
+
+    void runOnce() {
+        listAndCommit();
+        boolean complete = reach(source.nowMs());
+        for (int i = 0; complete && i < EXTENSIONS_MAX; i++) {
+            complete = reach(capture.lastEventMs());
+        }
+        finish();
+        if (!complete) {
+            throw new BackupException(
+                    BackupException.Kind.INTERRUPTED,
+                    "The backup was stopped before it was complete. The next run continues from here.");
+        }
+    }
+
+    void follow() {
+        listAndCommit();
+        long checkedMs = source.nowMs();
+        long deadlineMs;
+        do {
+            deadlineMs = MonotonicClock.nowMs() + options.intervalMs;
+            cycle(source.nowMs(), deadlineMs);
+            report(false);
+            if (source.nowMs() - checkedMs >= options.timeoutMs) {
+                problem(checkedMs - options.intervalMs)
+                        .ifPresent(problem -> recorder.warn("The backup is behind. " + problem + "."));
+                checkedMs = source.nowMs();
+            }
+        } while (stop.pauseUntil(queue.isEmpty() ? deadlineMs : MonotonicClock.nowMs()));
+        finish();
+    }
+
+    @Override
+    public void close() {
+        recorder.close();
+    }
+
+    /** Returns false if the run was stopped first. */
+    private boolean reach(long targetMs) {
+        while (problem(targetMs).isPresent()) {
+            if (!stop.pauseUntil(MonotonicClock.nowMs()
+                    + (listingProblem == null ? 0 : Math.min(options.intervalMs, LISTING_RETRY_MS)))) {
+                return false;
+            }
+            long before = progressedMs;
+            cycle(targetMs, MonotonicClock.nowMs() + Math.min(options.intervalMs, options.timeoutMs));
+            Optional<String> problem = problem(targetMs);
+            if (problem.isPresent()
+                    && before == progressedMs
+                    && MonotonicClock.nowMs() - progressedMs >= options.timeoutMs) {
+                finish();
+                throw new BackupException(
+                        BackupException.Kind.UNAVAILABLE,
+                        "The backup made no progress for " + options.timeoutMs + " ms. " + problem.get()
+                                + ". Everything read so far is saved. Check 'tidemark cluster health', then run the backup again.");
+            }
+        }
+        return true;
+    }
+
+    private void cycle(long targetMs, long deadlineMs) {
+        List<PartitionCapture> partitions = capture.partitions();
+        queue.fill(partitions, targetMs);
+        while (!queue.isEmpty() && !recorder.isFull()) {
+            long readMs = queue.nextReadMs();
+            if (!stop.pauseUntil(Math.min(readMs, deadlineMs)) || readMs > deadlineMs) {
+                break;
+            }
+            if (queue.read()) {
+                // Waiting for the rate limit is no lack of progress.
+                progressedMs = Math.max(MonotonicClock.nowMs(), queue.throttledUntilMs());
+            }
+            progress.accept(recorder.progress(partitions));
+            if (MonotonicClock.nowMs() >= deadlineMs) {
+                break;
+            }
+        }
+        listAndCommit();
+    }
+
+    /** Commits even if the cluster is down, which shows other processes that this one is alive. */
+    private void listAndCommit() {
+        try {
+            long beforeMs = source.nowMs();
+            Map<UUID, TopicSettings> topics = source.topics();
+            long afterMs = source.nowMs();
+            capture.onListing(topics, new Window(Math.min(beforeMs, afterMs), afterMs));
+            listingProblem = null;
+        } catch (TidemarkException e) {
+            listingProblem = "Cannot list the topics: " + e.getMessage();
+        }
+        recorder.commit(capture);
+        progress.accept(recorder.progress(capture.partitions()));
+    }
+
+    /** Why the catalog is not complete up to a time. */
+    private Optional<String> problem(long timeMs) {
+        if (listingProblem != null) {
+            return Optional.of(listingProblem);
+        }
+        List<PartitionCapture> behind = capture.partitions().stream()
+                .filter(partition -> !partition.isCompleteUntil(timeMs))
+                .toList();
+        if (!behind.isEmpty()) {
+            return Optional.of(
+                    (behind.size() == 1 ? "Partition " : behind.size() + " partitions are incomplete, such as ")
+                            + behind.get(0).describeProblem());
+        }
+        return capture.catalog().listedMs() < timeMs
+                ? Optional.of("The brokers' clocks differ or were set back")
+                : Optional.empty();
+    }
+
+    private void finish() {
+        recorder.finish();
+        report(true);
+    }
+
+    /** Each report is a metadata write, so it is sent only occasionally or when a topic first becomes restorable. */
+    private void report(boolean last) {
+        Catalog catalog = capture.catalog();
+        Map<UUID, Long> restorable = new HashMap<>();
+        catalog.topics().stream().filter(TopicHistory::isActive).forEach(topic -> catalog.lastRestorableMs(topic)
+                .ifPresent(timeMs -> restorable.put(topic.id(), timeMs)));
+        boolean due = last || MonotonicClock.nowMs() >= nextReportMs || !reported.containsAll(restorable.keySet());
+        if (due && listingProblem == null && !restorable.isEmpty()) {
+            reported = restorable.keySet();
+            nextReportMs = MonotonicClock.nowMs() + REPORT_EVERY_MS;
+            try {
+                source.report(restorable);
+            } catch (TidemarkException e) {
+                recorder.warn("Failed to report the backup to the cluster, so 'tidemark doctor' may show an older one: "
+                        + e.getMessage());
+            }
+        }
+    }
+}

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.run;
+
+import io.tidemark.backup.format.ChunkCompression;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The settings of a backup. Each {@code with} method returns a changed copy. */
+public final class BackupOptions {
+    private static final Duration INTERVAL_MAX = Duration.ofHours(1);
+
+    @Nullable
+    Pattern topics;
+
+    @Nullable
+    String passphrase;
+
+    ChunkCompression compression = ChunkCompression.ZSTD;
+    long bytesPerSecond;
+    long intervalMs = 5_000;
+    long timeoutMs = 60_000;
+    boolean takeOver;
+    boolean singleWriter;
+    BackupListener listener = new BackupListener() {};
+
+    private BackupOptions() {}
+
+    /** All topics, zstd, no encryption and no rate limit. */
+    public static BackupOptions defaults() {
+        return new BackupOptions();
+    }
+
+    /** Only topics whose whole name matches; null for all. Group offsets are always included. */
+    public BackupOptions withTopics(@Nullable Pattern pattern) {
+        return copy(copy -> copy.topics = pattern);
+    }
+
+    /** Encrypts a new repository, or opens an encrypted one; null for no encryption. */
+    public BackupOptions withPassphrase(@Nullable String secret) {
+        return copy(copy -> copy.passphrase = secret);
+    }
+
+    public BackupOptions withCompression(ChunkCompression codec) {
+        return copy(copy -> copy.compression = codec);
+    }
+
+    /** Limits the bytes per second that are read from the cluster; 0 for no limit. */
+    public BackupOptions withRateLimit(long limit) {
+        require(limit >= 0, "the rate limit must not be negative");
+        return copy(copy -> copy.bytesPerSecond = limit);
+    }
+
+    /** How often to commit. The default is 5 seconds. */
+    public BackupOptions withInterval(Duration interval) {
+        require(
+                interval.compareTo(INTERVAL_MAX) <= 0 && interval.toMillis() >= 1,
+                "the interval must be between 1ms and 1h");
+        return copy(copy -> copy.intervalMs = interval.toMillis());
+    }
+
+    /** After this long without progress, a single backup fails and a continuous one warns. The default is one minute. */
+    public BackupOptions withTimeout(Duration timeout) {
+        require(timeout.toMillis() >= 1, "the timeout must be at least 1ms");
+        return copy(copy -> copy.timeoutMs = timeout.toMillis());
+    }
+
+    /** Whether to fence a backup that is still running, instead of refusing to start. */
+    public BackupOptions withTakeOver(boolean fence) {
+        return copy(copy -> copy.takeOver = fence);
+    }
+
+    /** Whether to create the repository without testing that the store enforces conditional writes. */
+    public BackupOptions withSingleWriter(boolean trusted) {
+        return copy(copy -> copy.singleWriter = trusted);
+    }
+
+    public BackupOptions withListener(BackupListener receiver) {
+        return copy(copy -> copy.listener = receiver);
+    }
+
+    boolean selects(String topic) {
+        return topics == null || topics.matcher(topic).matches();
+    }
+
+    private BackupOptions copy(Consumer<BackupOptions> change) {
+        BackupOptions copy = new BackupOptions();
+        copy.topics = topics;
+        copy.passphrase = passphrase;
+        copy.compression = compression;
+        copy.bytesPerSecond = bytesPerSecond;
+        copy.intervalMs = intervalMs;
+        copy.timeoutMs = timeoutMs;
+        copy.takeOver = takeOver;
+        copy.singleWriter = singleWriter;
+        copy.listener = listener;
+        change.accept(copy);
+        return copy;
+    }
+
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new IllegalArgumentException(message);
+        }
+    }
+}

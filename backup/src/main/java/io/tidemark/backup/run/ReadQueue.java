@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.run;
+
+import io.tidemark.backup.capture.PartitionCapture;
+import io.tidemark.backup.source.BackupSource;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.metadata.Backoff;
+import io.tidemark.client.metadata.MonotonicClock;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/** Decides which partitions to read next. A partition that was served moves to the back, so that none starves. */
+final class ReadQueue {
+    private static final int PAUSE_FIRST_MS = 20;
+    private static final int PAUSE_MAX_MS = 500;
+
+    private final BackupSource source;
+    private final Throttle throttle;
+    private final Map<PartitionCapture, Backoff> waiting = new LinkedHashMap<>();
+    private long targetMs;
+
+    ReadQueue(BackupSource source, Throttle throttle) {
+        this.throttle = throttle;
+        this.source = source;
+    }
+
+    /** Queues the partitions that are not complete up to a time. Those already waiting keep their turn. */
+    void fill(List<PartitionCapture> partitions, long timeMs) {
+        targetMs = timeMs;
+        waiting.keySet().retainAll(new HashSet<>(partitions));
+        partitions.stream()
+                .filter(partition -> !partition.isCompleteUntil(timeMs))
+                .forEach(partition ->
+                        waiting.computeIfAbsent(partition, unused -> new Backoff(PAUSE_FIRST_MS, PAUSE_MAX_MS)));
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
+    /** When the first partition may be read, on the monotonic clock. */
+    long nextReadMs() {
+        return Math.max(
+                throttledUntilMs(),
+                waiting.values().stream().mapToLong(Backoff::untilMs).min().orElseThrow());
+    }
+
+    long throttledUntilMs() {
+        return throttle.nextReadMs();
+    }
+
+    /** Reads once. Returns whether a partition moved or became complete. */
+    boolean read() {
+        long nowMs = MonotonicClock.nowMs();
+        Map<BackupSource.Position, PartitionCapture> due = new LinkedHashMap<>();
+        waiting.forEach((partition, backoff) -> {
+            if (backoff.isOver(nowMs)) {
+                due.put(partition.position(), partition);
+            }
+        });
+        Map<BackupSource.Position, BackupSource.Read> reads = fetch(List.copyOf(due.keySet()), throttle.readBytes());
+        long bytes = reads.values().stream().mapToLong(ReadQueue::sizeBytes).sum();
+        throttle.onRead(bytes, nowMs);
+        long clusterMs = source.nowMs();
+        boolean progressed = false;
+        for (Map.Entry<BackupSource.Position, PartitionCapture> entry : due.entrySet()) {
+            BackupSource.Read read = reads.get(entry.getKey());
+            if (read != null) {
+                PartitionCapture partition = entry.getValue();
+                partition.accept(read, clusterMs);
+                boolean moved = partition.position().offset() != entry.getKey().offset();
+                boolean behind = partition.lag() > 0 && (moved || (bytes > 0 && read instanceof BackupSource.Records));
+                progressed |= moved || partition.isCompleteUntil(targetMs);
+                requeue(partition, moved, behind, nowMs);
+            }
+        }
+        return progressed;
+    }
+
+    private static long sizeBytes(BackupSource.Read read) {
+        return read instanceof BackupSource.Records records
+                ? records.batches().stream()
+                        .mapToLong(each -> each.batch().remaining())
+                        .sum()
+                : 0;
+    }
+
+    private void requeue(PartitionCapture partition, boolean moved, boolean behind, long nowMs) {
+        Backoff backoff = Objects.requireNonNull(moved ? waiting.remove(partition) : waiting.get(partition));
+        if (partition.isCompleteUntil(targetMs)) {
+            waiting.remove(partition);
+            return;
+        }
+        // At the log end, polling faster would only make smaller chunks.
+        if (behind) {
+            backoff.reset();
+        } else {
+            backoff.onFailure(nowMs);
+        }
+        waiting.put(partition, backoff);
+    }
+
+    private Map<BackupSource.Position, BackupSource.Read> fetch(List<BackupSource.Position> positions, int maxBytes) {
+        try {
+            return source.read(positions, maxBytes);
+        } catch (TidemarkException e) {
+            BackupSource.Read failed = new BackupSource.Unavailable(String.valueOf(e.getMessage()));
+            return positions.stream().collect(Collectors.toMap(position -> position, position -> failed));
+        }
+    }
+}

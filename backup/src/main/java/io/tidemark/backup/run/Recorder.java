@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.run;
+
+import io.tidemark.backup.capture.Capture;
+import io.tidemark.backup.capture.PartitionCapture;
+import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.Pack;
+import io.tidemark.backup.format.Index;
+import io.tidemark.backup.repository.RepositoryWriter;
+import io.tidemark.record.RecordBatch;
+import java.util.List;
+
+/** Passes captured batches to the packs, commits them, and keeps the counters. */
+final class Recorder implements Capture.Output, AutoCloseable {
+    private final RepositoryWriter writer;
+    private final PackPipeline pipeline;
+    private final BackupListener listener;
+    private int uncommittedChunks;
+    private long records;
+    private long readBytes;
+    private long storedBytes;
+    private long commits;
+    private long gaps;
+    private long lastRestorableMs;
+
+    Recorder(RepositoryWriter writer, BackupOptions options) {
+        this.writer = writer;
+        this.pipeline = new PackPipeline(writer, options.compression);
+        this.listener = options.listener;
+        this.lastRestorableMs = writer.state().toCatalog().lastRestorableMs().orElse(-1);
+    }
+
+    @Override
+    public void store(int timelineId, List<ArrivedBatch> batches) {
+        long sizeBytes = 0;
+        for (ArrivedBatch each : batches) {
+            sizeBytes += each.batch().remaining();
+            records += RecordBatch.count(each.batch());
+        }
+        readBytes += sizeBytes;
+        uncommittedChunks++;
+        pipeline.add(timelineId, batches, sizeBytes);
+    }
+
+    @Override
+    public void onGap(String message) {
+        gaps++;
+        warn(message);
+    }
+
+    @Override
+    public void warn(String message) {
+        listener.onWarning(message);
+    }
+
+    /** Whether a commit is needed to bound the index entries in memory. */
+    boolean isFull() {
+        return uncommittedChunks >= Index.ENTRIES_TARGET / 2;
+    }
+
+    /** The commit holds the read positions and follows the packs, so a position is never ahead of its data. */
+    void commit(Capture capture) {
+        List<Pack> packs = pipeline.flush();
+        writer.commit(state -> capture.toChange(state, packs));
+        writer.checkpointIfDue();
+        capture.onCommitted(writer.state());
+        uncommittedChunks = 0;
+        storedBytes += packs.stream().mapToLong(Pack::sizeBytes).sum();
+        commits++;
+        lastRestorableMs = capture.catalog().lastRestorableMs().orElse(-1);
+    }
+
+    void finish() {
+        writer.finish();
+    }
+
+    BackupProgress progress(List<PartitionCapture> partitions) {
+        long lag = partitions.stream().mapToLong(PartitionCapture::lag).sum();
+        return new BackupProgress(
+                partitions.size(), records, readBytes, storedBytes, lag, commits, gaps, lastRestorableMs);
+    }
+
+    @Override
+    public void close() {
+        pipeline.close();
+    }
+}

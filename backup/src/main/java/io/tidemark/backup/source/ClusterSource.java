@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.source;
+
+import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.client.Outcome;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.client.transfer.TransferClient;
+import io.tidemark.v1.BrokerDescription;
+import io.tidemark.v1.ConfigEntry;
+import io.tidemark.v1.ConfigSource;
+import io.tidemark.v1.DescribeClusterResponse;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.PartitionRecord;
+import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicState;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a Tidemark cluster through the client API. */
+public final class ClusterSource implements BackupSource {
+    private static final int ARRIVAL_TIMES_FEATURE_LEVEL = 5;
+    private static final long CLOCK_CHECK_MS = 60_000;
+
+    private final Admin admin;
+    private final LeaderReads reads;
+    private @Nullable String clusterId;
+    private int brokerCount = 1;
+    private long clockOffsetMs;
+    private long nextClockCheckMs = Long.MIN_VALUE;
+    private long metadataIndex = -1;
+    private Set<UUID> listed = Set.of();
+
+    /** Connects on first use. */
+    public ClusterSource(ClientConfig config) {
+        this.admin = Admin.create(config);
+        this.reads = new LeaderReads(TransferClient.create(config));
+    }
+
+    @Override
+    public String clusterId() {
+        if (clusterId == null) {
+            String id = admin.describeCluster().getClusterId();
+            int level = admin.describeQuorum().getFeatureLevel();
+            if (id.isEmpty()) {
+                throw staleMetadata();
+            }
+            if (level < ARRIVAL_TIMES_FEATURE_LEVEL) {
+                throw new BackupException(
+                        BackupException.Kind.REFUSED,
+                        "A backup needs feature level " + ARRIVAL_TIMES_FEATURE_LEVEL + ", but the cluster is at level "
+                                + level + ". Upgrade all nodes, then run 'tidemark features upgrade'.");
+            }
+            clusterId = id;
+        }
+        return clusterId;
+    }
+
+    @Override
+    public long nowMs() {
+        return System.currentTimeMillis() + clockOffsetMs;
+    }
+
+    @Override
+    public Map<UUID, TopicSettings> topics() {
+        DescribeClusterResponse cluster = describeSameCluster();
+        Map<String, String> inherited = admin.describeConfigs("").stream()
+                .filter(entry -> entry.getSource() == ConfigSource.CONFIG_SOURCE_CLUSTER
+                        || entry.getSource() == ConfigSource.CONFIG_SOURCE_NODE)
+                .collect(Collectors.toMap(ConfigEntry::getName, ConfigEntry::getValue));
+        Map<UUID, TopicSettings> topics = new LinkedHashMap<>();
+        for (TopicDescription topic : admin.describeTopics(List.of())) {
+            if (topic.getPartitionsCount() > 0 && topic.getStatus().getState() != TopicState.TOPIC_STATE_RESTORING) {
+                PartitionRecord first = topic.getPartitions(0);
+                topics.put(
+                        TopicIds.of(topic.getTopicId()),
+                        new TopicSettings(
+                                topic.getName(),
+                                topic.getPartitionsCount(),
+                                first.getReplicasCount() - first.getRemovingCount(),
+                                topic.getConfigsMap(),
+                                inherited));
+            }
+        }
+        // A node that is catching up must not make topics look deleted.
+        if (!topics.keySet().containsAll(listed) && admin.describeCluster().getMetadataIndex() <= metadataIndex) {
+            throw staleMetadata();
+        }
+        metadataIndex = cluster.getMetadataIndex();
+        listed = topics.keySet();
+        return topics;
+    }
+
+    @Override
+    public Map<Position, Read> read(List<Position> positions, int maxBytes) {
+        return reads.read(positions, maxBytes, brokerCount);
+    }
+
+    @Override
+    public void close() {
+        reads.close();
+        admin.close();
+    }
+
+    private DescribeClusterResponse describeSameCluster() {
+        DescribeClusterResponse cluster = admin.describeCluster();
+        if (cluster.getClusterId().isEmpty()) {
+            throw staleMetadata();
+        }
+        if (!cluster.getClusterId().equals(clusterId())) {
+            throw new BackupException(
+                    BackupException.Kind.WRONG_CLUSTER,
+                    "The backup began on cluster " + clusterId + ", but its servers now belong to cluster "
+                            + cluster.getClusterId() + ". Use a separate location for each cluster.");
+        }
+        brokerCount = Math.max(1, cluster.getBrokersCount());
+        if (MonotonicClock.nowMs() >= nextClockCheckMs
+                && cluster.getBrokersList().stream()
+                        .filter(broker -> !broker.getFenced())
+                        .anyMatch(this::adoptClock)) {
+            nextClockCheckMs = MonotonicClock.nowMs() + CLOCK_CHECK_MS;
+        }
+        return cluster;
+    }
+
+    /** Corrects the local clock by as much as it provably differs. Returns false if the broker does not respond. */
+    private boolean adoptClock(BrokerDescription broker) {
+        try {
+            long sentMs = System.currentTimeMillis();
+            long brokerMs = admin.describeReplicas(broker, List.of(TopicSettings.GROUP_OFFSETS))
+                    .getWallTimeMs();
+            if (brokerMs <= 0) {
+                return false;
+            }
+            clockOffsetMs = brokerMs - Math.max(sentMs, Math.min(brokerMs, System.currentTimeMillis()));
+            return true;
+        } catch (TidemarkException e) {
+            return false;
+        }
+    }
+
+    private static TidemarkException staleMetadata() {
+        return new TidemarkException(
+                ErrorCode.ERROR_CODE_LEADER_NOT_AVAILABLE,
+                "the contacted node has outdated cluster metadata",
+                Outcome.NOT_WRITTEN);
+    }
+}
