@@ -3,6 +3,7 @@ package io.tidemark.cli;
 
 import io.tidemark.cli.archive.ArchiveClasses;
 import io.tidemark.cli.archive.Rehearse;
+import io.tidemark.cli.backup.BackupCommand;
 import io.tidemark.cli.broker.BrokerCommand;
 import io.tidemark.cli.cluster.ClusterCommand;
 import io.tidemark.cli.demo.DemoCommand;
@@ -79,6 +80,7 @@ final class TidemarkCommand {
                 .addSubcommand(FeaturesCommand.commandLine(session))
                 .addSubcommand(new Produce(session))
                 .addSubcommand(new Consume(session))
+                .addSubcommand(BackupCommand.commandLine(session))
                 .addSubcommand(PerfCommand.commandLine(session))
                 .addSubcommand(LogCommand.commandLine(session))
                 .addSubcommand(new ServerCommand(session))

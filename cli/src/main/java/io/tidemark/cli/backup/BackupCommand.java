@@ -21,7 +21,10 @@ public final class BackupCommand {
     /** The command with its subcommands. */
     public static CommandLine commandLine(Session session) {
         CommandLine backup = new CommandLine(new BackupCommand());
+        backup.addSubcommand(new BackupRun(session));
         backup.addSubcommand(new BackupList(session));
+        backup.addSubcommand(new BackupVerify(session));
+        backup.addSubcommand(new BackupPrune(session));
         return backup;
     }
 }

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.backup;
+
+import io.tidemark.backup.repository.Prune;
+import io.tidemark.backup.repository.Repository;
+import io.tidemark.backup.store.ObjectStore;
+import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.ConsentOptions;
+import io.tidemark.cli.terminal.ExitCode;
+import io.tidemark.cli.terminal.OutputOptions;
+import io.tidemark.cli.terminal.Session;
+import io.tidemark.cli.terminal.Terminal;
+import io.tidemark.text.Durations;
+import io.tidemark.text.Times;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "prune",
+        description =
+                "Give up old points in time and delete the data that only they need. Keeps the last restorable point."
+                        + " Needs no cluster, and may run while a backup does. Exits with 3 if the store refuses a deletion.",
+        footer = {"", "Example:", "  tidemark backup prune --repo /mnt/backup --keep 30d --yes"})
+final class BackupPrune implements Callable<Integer> {
+    private final Session session;
+
+    @Mixin
+    private RepositoryOptions repository = new RepositoryOptions();
+
+    @ArgGroup(multiplicity = "1")
+    private Cutoff cutoff = new Cutoff();
+
+    @Option(
+            names = "--grace",
+            paramLabel = "DURATION",
+            description =
+                    "Delete only objects that were pruned at least this long ago, so that running restores can finish. Default: 12h.")
+    private String grace = "12h";
+
+    @Mixin
+    private ConsentOptions consent = new ConsentOptions();
+
+    @Mixin
+    private OutputOptions output = new OutputOptions();
+
+    static final class Cutoff {
+        @Option(
+                names = "--keep",
+                paramLabel = "DURATION",
+                description = "Keep this much history restorable, such as 30d.")
+        private @Nullable String keep;
+
+        @Option(names = "--before", paramLabel = "TIME", description = "Give up the points in time before this one.")
+        private String before = "";
+    }
+
+    BackupPrune(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+        long beforeMs = beforeMs();
+        Duration gracePeriod = Duration.ofMillis(durationMs("--grace", grace));
+        try (ObjectStore store = repository.openStore()) {
+            Repository opened = Repository.open(store, repository.passphrase());
+            if (!consent.isConfirmed()) {
+                Prune.Plan plan = Prune.plan(opened, beforeMs);
+                if (!consent.isGiven(session.terminal(), "prune " + describe(plan)) && output.isJson()) {
+                    session.terminal().json(Map.of("plan", plan));
+                }
+                return ExitCode.OK;
+            }
+            Prune.Result result = Prune.run(opened, beforeMs, gracePeriod);
+            print(result, session.terminal());
+            return result.refusedObjects() == 0 ? ExitCode.OK : ExitCode.UNHEALTHY;
+        }
+    }
+
+    private long beforeMs() {
+        try {
+            return cutoff.keep == null
+                    ? Times.parseEpochMillis(cutoff.before)
+                    : System.currentTimeMillis() - durationMs("--keep", cutoff.keep);
+        } catch (IllegalArgumentException e) {
+            throw CommandException.usage("--before: " + e.getMessage());
+        }
+    }
+
+    /** Guessing the unit of "30", or reading "6M" as minutes, would delete backups. */
+    private static long durationMs(String option, String text) {
+        String duration = text.strip();
+        if (!duration.equals("0") && duration.matches("-.*|.*[\\d.]|[\\d.\\s]+M")) {
+            throw CommandException.usage(
+                    option + " " + text + " is negative or has no clear unit; write it as 30d, 12h or 90m");
+        }
+        try {
+            return Durations.parseMillis(duration, 1);
+        } catch (IllegalArgumentException e) {
+            throw CommandException.usage(option + ": " + e.getMessage());
+        }
+    }
+
+    private static String describe(Prune.Plan plan) {
+        if (plan.cutoffMs() == 0) {
+            return "no history, since nothing before the cutoff is restorable for all topics";
+        }
+        return "the history before " + BackupText.time(plan.cutoffMs()) + " (" + BackupText.size(plan.freedBytes())
+                + ")"
+                + (plan.removedTopics().isEmpty()
+                        ? ""
+                        : ", including all data of the deleted topics " + String.join(", ", plan.removedTopics()));
+    }
+
+    private void print(Prune.Result result, Terminal terminal) {
+        if (result.refusedObjects() > 0) {
+            terminal.warn("The store refused to delete " + BackupText.count(result.refusedObjects(), "object")
+                    + " because of an object lock or a missing permission. The next prune tries again.");
+        }
+        if (output.isJson()) {
+            terminal.json(result);
+            return;
+        }
+        terminal.line("Pruned " + describe(result.plan()) + ".");
+        terminal.line("Deleted " + BackupText.count(result.deletedObjects(), "object") + " ("
+                + BackupText.size(result.deletedBytes()) + ").");
+        if (result.waitingBytes() > 0) {
+            terminal.line(BackupText.size(result.waitingBytes())
+                    + " are kept for running restores; a prune after the grace period of " + grace + " deletes them.");
+        }
+    }
+}

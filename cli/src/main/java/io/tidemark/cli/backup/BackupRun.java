@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.backup;
+
+import io.tidemark.backup.format.ChunkCompression;
+import io.tidemark.backup.run.Backup;
+import io.tidemark.backup.run.BackupListener;
+import io.tidemark.backup.run.BackupOptions;
+import io.tidemark.backup.run.BackupProgress;
+import io.tidemark.backup.store.ObjectStore;
+import io.tidemark.cli.terminal.ClusterOptions;
+import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.ExitCode;
+import io.tidemark.cli.terminal.OutputOptions;
+import io.tidemark.cli.terminal.Session;
+import io.tidemark.cli.terminal.Units;
+import io.tidemark.engine.observe.HttpEndpoint;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "run",
+        description =
+                "Back up records, topic configs and group offsets, continuing from the previous run. Creates the repository on first use,"
+                        + " encrypted if a passphrase is given. Exits with 3 if records were deleted before it could read them.",
+        footer = {
+            "",
+            "Examples:",
+            "  tidemark backup run --repo /mnt/backup",
+            "  tidemark backup run --repo s3://bucket/prod --topic 'orders.*' --follow"
+        })
+final class BackupRun implements Callable<Integer> {
+    private final Session session;
+
+    @Mixin
+    private RepositoryOptions repository = new RepositoryOptions();
+
+    @Option(
+            names = "--topic",
+            paramLabel = "REGEX",
+            description = "Only topics whose whole name matches. Default: all.")
+    private @Nullable Pattern topics;
+
+    @Option(names = "--follow", description = "Keep backing up until stopped.")
+    private boolean follow;
+
+    @Option(names = "--compression", paramLabel = "CODEC", description = "zstd, lz4 or none. Default: zstd.")
+    private ChunkCompression compression = ChunkCompression.ZSTD;
+
+    @Option(
+            names = "--rate-limit",
+            paramLabel = "RATE",
+            converter = Units.ByteRate.class,
+            description = "Limit on reading from the cluster, such as 50MB/s. Default: none.")
+    private long bytesPerSecond;
+
+    @Option(
+            names = "--interval",
+            paramLabel = "DURATION",
+            converter = Units.SecondsAsMillis.class,
+            description = "Time between commits to the repository. Default: 5s.")
+    private long intervalMs = 5_000;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            converter = Units.SecondsAsMillis.class,
+            description = "Fail after this long without progress; with --follow, only warn. Default: 60s.")
+    private long timeoutMs = 60_000;
+
+    @Option(
+            names = "--metrics",
+            paramLabel = "HOST:PORT",
+            description = "Serve Prometheus metrics at /metrics on this address.")
+    private @Nullable String metricsAddress;
+
+    @Option(names = "--take-over", description = "Replace a backup that is running on this repository.")
+    private boolean takeOver;
+
+    @Option(
+            names = "--single-writer",
+            description = "Accept a store without conditional writes. Only one backup or prune may then run at a time.")
+    private boolean singleWriter;
+
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Mixin
+    private OutputOptions output = new OutputOptions();
+
+    BackupRun(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    @SuppressWarnings("try") // The hook and the endpoint work by being open.
+    public Integer call() {
+        try (ProgressBar bar = new ProgressBar(session.terminal());
+                ObjectStore store = repository.openStore();
+                Backup backup = Backup.create(cluster.clientConfig(Map.of()), store, options(bar));
+                HttpEndpoint metrics =
+                        metricsAddress == null ? null : BackupMetrics.serve(metricsAddress, backup::status);
+                GracefulStop hook = new GracefulStop(backup::stop)) {
+            BackupProgress result = follow ? backup.follow() : backup.runOnce();
+            session.terminal().clearProgress();
+            print(result);
+            return result.gaps() == 0 ? ExitCode.OK : ExitCode.UNHEALTHY;
+        }
+    }
+
+    private BackupOptions options(ProgressBar bar) {
+        try {
+            return BackupOptions.defaults()
+                    .withTopics(topics)
+                    .withPassphrase(repository.passphrase())
+                    .withCompression(compression)
+                    .withRateLimit(bytesPerSecond)
+                    .withInterval(Duration.ofMillis(intervalMs))
+                    .withTimeout(Duration.ofMillis(timeoutMs))
+                    .withTakeOver(takeOver)
+                    .withSingleWriter(singleWriter)
+                    .withListener(new Display(bar));
+        } catch (IllegalArgumentException e) {
+            throw CommandException.usage(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void print(BackupProgress result) {
+        if (output.isJson()) {
+            session.terminal().json(result);
+            return;
+        }
+        session.terminal()
+                .line("Backed up " + BackupText.count(result.records(), "new record") + " from "
+                        + BackupText.count(result.partitions(), "partition") + ": "
+                        + BackupText.size(result.readBytes()) + " read, " + BackupText.size(result.storedBytes())
+                        + " stored.");
+        session.terminal().line(restorable(result));
+    }
+
+    private static String restorable(BackupProgress progress) {
+        return progress.lastRestorableMs() < 0
+                ? "There is no restorable point yet."
+                : "Restorable up to " + BackupText.time(progress.lastRestorableMs()) + ".";
+    }
+
+    private final class Display implements BackupListener {
+        private final ProgressBar bar;
+        private boolean announced;
+
+        Display(ProgressBar bar) {
+            this.bar = bar;
+        }
+
+        @Override
+        public void onProgress(BackupProgress progress) {
+            if (follow && !announced) {
+                announced = true;
+                session.terminal()
+                        .news("Backing up " + BackupText.count(progress.partitions(), "partition")
+                                + " continuously. Press Ctrl-C to stop.");
+            }
+            if (follow && progress.lagOffsets() == 0) {
+                session.terminal()
+                        .progress(restorable(progress) + " " + BackupText.size(progress.storedBytes()) + " stored.");
+            } else {
+                bar.show(progress.records(), progress.records() + progress.lagOffsets(), progress.readBytes());
+            }
+        }
+
+        @Override
+        public void onWarning(String message) {
+            session.terminal().warn(message);
+        }
+    }
+}
