@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.model;
+
+import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.backup.run.Backup;
+import io.tidemark.backup.run.BackupOptions;
+import io.tidemark.backup.run.BackupProgress;
+import io.tidemark.backup.source.BackupSource;
+import io.tidemark.backup.store.ObjectStore;
+import io.tidemark.client.Outcome;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.v1.ErrorCode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/** A cluster in memory. Every change advances its clock by one millisecond. Not thread-safe. */
+public final class ModelSource implements BackupSource {
+    /** Options under which a backup neither probes the store nor waits for a predecessor. */
+    public static final BackupOptions QUICK =
+            BackupOptions.defaults().withSingleWriter(true).withTakeOver(true);
+
+    private final String clusterId;
+    private final Map<UUID, TopicSettings> topics = new LinkedHashMap<>();
+    private final Map<UUID, List<ModelLog>> logs = new HashMap<>();
+    private long nowMs = 1_700_000_000_000L;
+    private boolean unreachable;
+
+    public ModelSource(String clusterId) {
+        this.clusterId = clusterId;
+    }
+
+    /** Creates a topic, or changes the one of this name. Returns its partition 0. */
+    public ModelLog define(String name, int partitions, Map<String, String> configs) {
+        advance(1);
+        UUID id = find(name).orElse(new UUID(1, nowMs));
+        topics.put(id, new TopicSettings(name, partitions, 3, configs, Map.of()));
+        List<ModelLog> all = logs.computeIfAbsent(id, unused -> new ArrayList<>());
+        while (all.size() < partitions) {
+            all.add(new ModelLog(this));
+        }
+        return all.get(0);
+    }
+
+    public void delete(String name) {
+        advance(1);
+        topics.remove(find(name).orElseThrow());
+    }
+
+    public List<ModelLog> logs(String name) {
+        return Objects.requireNonNull(logs.get(find(name).orElseThrow()));
+    }
+
+    public long advance(long durationMs) {
+        nowMs += durationMs;
+        return nowMs;
+    }
+
+    public void setUnreachable(boolean down) {
+        unreachable = down;
+    }
+
+    public BackupProgress backUp(ObjectStore store) {
+        return backUp(store, QUICK);
+    }
+
+    public BackupProgress backUp(ObjectStore store, BackupOptions options) {
+        try (Backup backup = Backup.create(this, store, options)) {
+            return backup.runOnce();
+        }
+    }
+
+    @Override
+    public String clusterId() {
+        return clusterId;
+    }
+
+    @Override
+    public long nowMs() {
+        return nowMs;
+    }
+
+    @Override
+    public Map<UUID, TopicSettings> topics() {
+        requireReachable();
+        return new LinkedHashMap<>(topics);
+    }
+
+    @Override
+    public Map<BackupSource.Position, Read> read(List<BackupSource.Position> positions, int maxBytes) {
+        requireReachable();
+        return positions.stream()
+                .collect(Collectors.toMap(
+                        position -> position,
+                        position -> topics.containsKey(position.topicId())
+                                ? logs(position.topic())
+                                        .get(position.partition())
+                                        .read(position)
+                                : new Unavailable("the topic does not exist")));
+    }
+
+    private Optional<UUID> find(String name) {
+        return topics.entrySet().stream()
+                .filter(topic -> topic.getValue().name().equals(name))
+                .map(Map.Entry::getKey)
+                .findAny();
+    }
+
+    private void requireReachable() {
+        if (unreachable) {
+            throw new TidemarkException(
+                    ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT, "connection reset", Outcome.NOT_WRITTEN);
+        }
+    }
+}
