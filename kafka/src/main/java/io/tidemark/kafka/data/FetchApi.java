@@ -44,7 +44,9 @@ final class FetchApi {
     private static final int RESPONSE_MAX_BYTES = 8 << 20;
 
     private static final long OVERLOAD_PAUSE_MS = 100;
-    private static final long LEASE_POLL_MS = 20;
+    private static final long LEASE_POLL_MS = 50;
+    private static final long LEASE_WAIT_MAX_MS = 20_000;
+    private static final int SKIPS_MAX = 256;
 
     private final DataPath path;
     private final FetchRequests fetches;
@@ -70,30 +72,84 @@ final class FetchApi {
             return CompletableFuture.completedFuture(
                     new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code()));
         }
-        long arrivalMs = clock.monotonicMs();
-        FetchRequest wanted = toEngine(request);
-        Read first = read(call, wanted);
-        return first.response()
-                .thenCompose(response -> {
-                    if (response.getPartitionsList().stream().anyMatch(this::isBeyondLogEnd)) {
-                        return Calls.after(call, 0)
-                                .thenCompose(resumed -> readWithFreshLease(call, wanted, arrivalMs, first.fetch()));
-                    }
-                    return isOverloaded(response)
-                            ? Calls.after(call, OVERLOAD_PAUSE_MS).thenApply(paused -> response)
-                            : CompletableFuture.completedFuture(response);
-                })
+        return new Reads(call)
+                .start(toEngine(request))
                 .thenApply(response -> toKafka(call.version(), request, response));
     }
 
-    private record Read(FetchRequests.Fetch fetch, CompletableFuture<FetchResponse> response) {}
+    /** The engine fetches behind one request, usually one. Each replaces the one before, on the connection's thread. */
+    private final class Reads {
+        private final KafkaCall call;
+        private final long arrivalMs = clock.monotonicMs();
+        private FetchRequests.Fetch current = () -> {};
 
-    private Read read(KafkaCall call, FetchRequest request) {
-        CompletableFuture<FetchResponse> response = new CompletableFuture<>();
-        FetchRequests.Fetch fetch = fetches.fetch(
-                call.context(), request, Calls.completing(response, refusal -> refuseAll(call, request, refusal)));
-        call.onEnd(fetch::close);
-        return new Read(fetch, response);
+        Reads(KafkaCall call) {
+            this.call = call;
+        }
+
+        CompletableFuture<FetchResponse> start(FetchRequest request) {
+            CompletableFuture<FetchResponse> first = read(request);
+            call.onEnd(() -> current.close());
+            return first.thenCompose(response -> {
+                if (response.getPartitionsList().stream().anyMatch(FetchApi.this::isBeyondLogEnd)) {
+                    return readWithFreshLease(request);
+                }
+                if (isOverloaded(response)) {
+                    return Calls.after(call, OVERLOAD_PAUSE_MS).thenApply(paused -> response);
+                }
+                return skipEmptyBatches(request, response, call.version() < 12 ? SKIPS_MAX : 0);
+            });
+        }
+
+        private CompletableFuture<FetchResponse> read(FetchRequest request) {
+            CompletableFuture<FetchResponse> response = new CompletableFuture<>();
+            current.close();
+            current = fetches.fetch(
+                    call.context(), request, Calls.completing(response, refusal -> refuseAll(call, request, refusal)));
+            return response;
+        }
+
+        private CompletableFuture<FetchResponse> skipEmptyBatches(
+                FetchRequest request, FetchResponse response, int skipsLeft) {
+            FetchRequest next = skipsLeft == 0 ? null : EmptyBatches.skip(request, response);
+            if (next == null) {
+                return CompletableFuture.completedFuture(response);
+            }
+            return Calls.after(call, 0)
+                    .thenCompose(resumed -> read(next))
+                    .thenCompose(later -> skipEmptyBatches(next, later, skipsLeft - 1));
+        }
+
+        /**
+         * A client that sends no leader epoch may have its offset from a newer leader, and must not reset it then. A lease that
+         * was requested after the fetch arrived proves that the image knows every such leader, so its epochs can stand in (R60).
+         */
+        private CompletableFuture<FetchResponse> readWithFreshLease(FetchRequest request) {
+            return Calls.after(call, LEASE_POLL_MS).thenCompose(later -> {
+                current.close();
+                current = () -> {};
+                if (path.directory().leaseEndMs() > arrivalMs + leaseMs) {
+                    return read(withLeaderEpochs(request));
+                }
+                return clock.monotonicMs() < arrivalMs + Math.min(leaseMs, LEASE_WAIT_MAX_MS)
+                        ? readWithFreshLease(request)
+                        : read(request);
+            });
+        }
+
+        private FetchRequest withLeaderEpochs(FetchRequest request) {
+            FetchRequest.Builder again = request.toBuilder().setMaxWaitMs(0);
+            for (FetchPartition.Builder partition : again.getPartitionsBuilderList()) {
+                PartitionRef wanted =
+                        new PartitionRef(partition.getTopic(), partition.getTopicId(), partition.getPartition());
+                PartitionKey key = topics.resolve(call.context(), Permission.TOPIC_READ, wanted)
+                        .key();
+                if (key != null && !partition.hasCurrentLeaderEpoch()) {
+                    partition.setCurrentLeaderEpoch(topics.leaderOf(key).getLeaderEpoch());
+                }
+            }
+            return again.build();
+        }
     }
 
     private FetchResponse refuseAll(KafkaCall call, FetchRequest request, Refusal refusal) {
@@ -122,32 +178,6 @@ final class FetchApi {
     private boolean isBeyondLogEnd(FetchedPartition partition) {
         return partition.getError() == ErrorCode.ERROR_CODE_OFFSET_NOT_AVAILABLE
                 && partition.getCurrentLeader().getLeaderId() == brokerId;
-    }
-
-    /**
-     * A client that sends no leader epoch may have its offset from a newer leader, and must not reset it then. A lease that was
-     * requested after the fetch arrived proves that the image knows every such leader, so its epochs can stand in (R60).
-     */
-    private CompletableFuture<FetchResponse> readWithFreshLease(
-            KafkaCall call, FetchRequest request, long arrivalMs, FetchRequests.Fetch earlier) {
-        boolean fresh = path.directory().leaseEndMs() > arrivalMs + leaseMs;
-        if (!fresh && clock.monotonicMs() < arrivalMs + leaseMs) {
-            return Calls.after(call, LEASE_POLL_MS)
-                    .thenCompose(later -> readWithFreshLease(call, request, arrivalMs, earlier));
-        }
-        earlier.close();
-        FetchRequest.Builder again = request.toBuilder().setMaxWaitMs(0);
-        for (FetchPartition.Builder partition : again.getPartitionsBuilderList()) {
-            PartitionKey key = topics.resolve(
-                            call.context(),
-                            Permission.TOPIC_READ,
-                            new PartitionRef(partition.getTopic(), partition.getTopicId(), partition.getPartition()))
-                    .key();
-            if (fresh && key != null && !partition.hasCurrentLeaderEpoch()) {
-                partition.setCurrentLeaderEpoch(topics.leaderOf(key).getLeaderEpoch());
-            }
-        }
-        return read(call, again.build()).response();
     }
 
     private FetchRequest toEngine(FetchRequestData request) {
