@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos;
 
+import io.tidemark.chaos.process.ClusterSetup;
 import io.tidemark.chaos.process.NamespaceNetwork;
 import io.tidemark.chaos.process.Storage;
 import java.io.IOException;
@@ -73,6 +74,9 @@ public final class Campaign implements Callable<Integer> {
     @Option(names = "--jvm-option", description = "one more option for every node's JVM, such as -javaagent:...")
     private List<String> jvmOptions = new ArrayList<>();
 
+    @Option(names = "--kafka-clients", description = "writers and readers use kafka-clients and the Kafka listener")
+    private boolean usesKafkaClients;
+
     @Option(names = "--stop-at-anomaly", description = "end the campaign with the first run that is not good")
     private boolean stopsAtAnomaly;
 
@@ -129,15 +133,15 @@ public final class Campaign implements Callable<Integer> {
 
     private boolean runOne(Planned planned, ResultsFile results, String commit)
             throws IOException, InterruptedException {
+        String row = planned.row().name() + (usesKafkaClients ? "-kafka" : "");
         for (RunResult before : results.read()) {
-            boolean isSame = before.isOf(commit, planned.row().name(), planned.seed(), load().toSeconds());
+            boolean isSame = before.isOf(commit, row, planned.seed(), load().toSeconds());
             if (isSame && before.isConclusive()) {
                 return before.isGood();
             }
         }
         return Attempts.of(() -> {
-                    RunFolder folder =
-                            new RunFolder(plan(planned), planned.row().name(), replay(planned));
+                    RunFolder folder = new RunFolder(plan(planned), row, replay(planned));
                     RunResult result = folder.run();
                     results.add(result);
                     out.println(CampaignSummary.line(result));
@@ -197,6 +201,9 @@ public final class Campaign implements Callable<Integer> {
         new TreeMap<>(topicConfig)
                 .forEach((name, value) -> words.addAll(List.of("--topic-config", name + "=" + value)));
         jvmOptions.forEach(option -> words.addAll(List.of("--jvm-option", option)));
+        if (usesKafkaClients) {
+            words.add("--kafka-clients");
+        }
         words.addAll(List.of("--dir", "NEW-FOLDER"));
         return String.join(" ", words.stream().map(Campaign::quoted).toList());
     }
@@ -213,9 +220,10 @@ public final class Campaign implements Callable<Integer> {
         Mix row = run.row();
         Map<String, String> configs = new TreeMap<>(row.topicConfig());
         configs.putAll(topicConfig);
+        ClusterSetup setup = RunFolder.setup(home, directory, run.seed(), row).with(jvmOptions);
         return new RunPlan(
                 run.seed(),
-                RunFolder.setup(home, directory, run.seed(), row).with(jvmOptions),
+                usesKafkaClients ? setup.withKafka() : setup,
                 row.isNamespaced(),
                 row.faults(),
                 load(),

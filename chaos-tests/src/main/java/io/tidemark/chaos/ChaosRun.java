@@ -195,7 +195,12 @@ public final class ChaosRun implements ObservedRun {
 
     private WorkloadPlan workload(ProcessCluster cluster) {
         List<String> addresses = cluster.nodes().stream().map(NodePlan::address).toList();
-        return new WorkloadPlan(TOPIC, Battlefield.PARTITIONS, cluster.config(), addresses, plan.seed());
+        String kafka = plan.setup().hasKafka()
+                ? String.join(
+                        ",",
+                        cluster.nodes().stream().map(NodePlan::kafkaAddress).toList())
+                : "";
+        return new WorkloadPlan(TOPIC, Battlefield.PARTITIONS, cluster.config(), addresses, plan.seed(), kafka);
     }
 
     /** Before the first writes are through there is nothing to harm. */

@@ -63,6 +63,16 @@ public record ClusterSetup(
         return new ClusterSetup(home, directory, nodeCount, storage, jvmOptions, hasSeams, more);
     }
 
+    /** With a Kafka listener on every node; the harness fills in its addresses. */
+    public ClusterSetup withKafka() {
+        return withDefault("kafka.listener", "");
+    }
+
+    /** Whether the nodes have Kafka listeners. */
+    public boolean hasKafka() {
+        return config.containsKey("kafka.listener");
+    }
+
     /** With other options for the JVMs. */
     public ClusterSetup with(List<String> options) {
         return new ClusterSetup(home, directory, nodeCount, storage, options, hasSeams, config);

@@ -16,7 +16,7 @@ import java.util.Map;
  */
 public final class NamespaceNetwork implements Network {
     private static final String NET = "10.231.";
-    private static final Ports PORTS = new Ports(9092, 9093, 9094);
+    private static final Ports PORTS = new Ports(9092, 9093, 9094, 9095);
     private static final String PROBE = "exec 3<>/dev/tcp/";
 
     private final String name;
@@ -136,9 +136,9 @@ public final class NamespaceNetwork implements Network {
 
     private static List<Integer> ports(Lane lane) {
         return switch (lane) {
-            case BROKER, BROKER_ANSWERS, BROKER_REQUESTS -> List.of(PORTS.broker());
+            case BROKER, BROKER_ANSWERS, BROKER_REQUESTS -> List.of(PORTS.broker(), PORTS.kafka());
             case QUORUM -> List.of(PORTS.quorum());
-            case ALL -> List.of(PORTS.broker(), PORTS.quorum());
+            case ALL -> List.of(PORTS.broker(), PORTS.quorum(), PORTS.kafka());
         };
     }
 

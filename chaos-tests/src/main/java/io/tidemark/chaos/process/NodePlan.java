@@ -4,6 +4,8 @@ package io.tidemark.chaos.process;
 import io.tidemark.cli.cluster.PortPlan;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
@@ -23,13 +25,20 @@ public record NodePlan(int nodeId, Path directory, String host, Ports ports, Str
      * @param broker gRPC listener
      * @param quorum listener of the metadata quorum
      * @param metrics HTTP listener of metrics and state
+     * @param kafka Kafka listener, if the cluster has one
      */
-    public record Ports(int broker, int quorum, int metrics) {
+    public record Ports(int broker, int quorum, int metrics, int kafka) {
+        /** Without a Kafka listener. */
+        public Ports(int broker, int quorum, int metrics) {
+            this(broker, quorum, metrics, 0);
+        }
+
         /** Free ones of loopback for each of some nodes, no two alike. */
         static List<Ports> free(int nodeCount) {
-            PortPlan plan = PortPlan.anyFree(nodeCount);
+            PortPlan plan = PortPlan.anyFree(nodeCount).withKafka(0);
             return IntStream.rangeClosed(1, nodeCount)
-                    .mapToObj(id -> new Ports(plan.clientPort(id), plan.quorumPort(id), plan.metricsPort(id)))
+                    .mapToObj(id -> new Ports(
+                            plan.clientPort(id), plan.quorumPort(id), plan.metricsPort(id), plan.kafkaPort(id)))
                     .toList();
         }
     }
@@ -58,7 +67,27 @@ public record NodePlan(int nodeId, Path directory, String host, Ports ports, Str
         return reachedHost + ":" + reachedPorts.broker();
     }
 
+    /** Where Kafka clients reach it. */
+    public String kafkaAddress() {
+        return reachedHost + ":" + reachedPorts.kafka();
+    }
+
     String voter() {
         return nodeId + "@" + reachedHost + ":" + reachedPorts.quorum() + ":" + reachedPorts.broker();
+    }
+
+    /** The settings of its client and quorum listeners. */
+    Map<String, String> listeners(ClusterSetup setup) {
+        Map<String, String> values = new TreeMap<>();
+        values.put("listeners", host + ":" + ports.broker());
+        values.put("advertised.listeners", address());
+        if (setup.hasKafka()) {
+            values.put("kafka.listener", host + ":" + ports.kafka());
+            values.put("kafka.advertised.listener", kafkaAddress());
+        }
+        if (setup.isVoter(nodeId)) {
+            values.put("controller.listener", host + ":" + ports.quorum());
+        }
+        return values;
     }
 }

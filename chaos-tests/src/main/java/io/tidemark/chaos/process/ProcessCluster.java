@@ -101,11 +101,7 @@ public final class ProcessCluster implements AutoCloseable {
         values.put("node.id", String.valueOf(node.nodeId()));
         values.put("cluster.id", clusterId);
         values.put("process.roles", setup.isVoter(node.nodeId()) ? "broker,quorum" : "broker");
-        values.put("listeners", node.host() + ":" + node.ports().broker());
-        values.put("advertised.listeners", node.address());
-        if (setup.isVoter(node.nodeId())) {
-            values.put("controller.listener", node.host() + ":" + node.ports().quorum());
-        }
+        values.putAll(node.listeners(setup));
         values.put(
                 "controller.quorum.voters",
                 plans.values().stream()

@@ -3,7 +3,6 @@ package io.tidemark.chaos.workload;
 
 import io.tidemark.chaos.workload.HistoryRecorder.Invocation;
 import io.tidemark.chaos.workload.Operation.Function;
-import io.tidemark.client.consumer.Consumer;
 import java.time.Duration;
 import java.util.List;
 
@@ -18,13 +17,13 @@ final class ReadingClient implements Runnable {
     private final ClientContext context;
     private final Generator generator;
     private int process;
-    private Consumer consumer;
+    private RecordClients.Reader consumer;
 
     ReadingClient(ClientContext context, Generator generator) {
         this.context = context;
         this.generator = generator;
         this.process = context.nextProcess().getAndIncrement();
-        this.consumer = Consumer.create(context.plan().config());
+        this.consumer = RecordClients.of(context.plan()).reader();
     }
 
     @Override
@@ -47,16 +46,13 @@ final class ReadingClient implements Runnable {
     private void assign(List<Integer> partitions, boolean fromBeginning) {
         List<Step> steps = List.of(new Step.Assigned(partitions, fromBeginning));
         Invocation invocation = context.recorder().invoke(process, Function.ASSIGN, steps);
-        consumer.assign(context.plan().named(partitions));
-        if (fromBeginning) {
-            consumer.seekToBeginning(context.plan().named(partitions));
-        }
+        consumer.assign(partitions, fromBeginning);
         context.recorder().complete(invocation, Outcome.OK, steps, "");
     }
 
     private void poll() {
         Invocation invocation = context.recorder().invoke(process, Function.POLL, List.of());
-        List<Step> steps = PolledRecords.steps(consumer.poll(POLL));
+        List<Step> steps = consumer.poll(POLL);
         context.recorder().complete(invocation, Outcome.OK, steps, "");
         for (Step step : steps) {
             if (step instanceof Step.Polled polled) {
@@ -68,7 +64,7 @@ final class ReadingClient implements Runnable {
     private void comeBackAsAnother() {
         context.abandoned().add(consumer);
         process = context.nextProcess().getAndIncrement();
-        consumer = Consumer.create(context.plan().config());
+        consumer = RecordClients.of(context.plan()).reader();
         assign(context.plan().partitions(), true);
     }
 }

@@ -15,8 +15,10 @@ import java.util.List;
  * @param config how clients find the cluster
  * @param nodes addresses of the nodes, host:port
  * @param seed where the generators begin
+ * @param kafkaBootstrap unless empty, the writers and readers use kafka-clients with these addresses
  */
-public record WorkloadPlan(String topic, int partitionCount, ClientConfig config, List<String> nodes, long seed) {
+public record WorkloadPlan(
+        String topic, int partitionCount, ClientConfig config, List<String> nodes, long seed, String kafkaBootstrap) {
     /** The topic whose configs are registers. */
     public String registerTopic() {
         return registerTopic(topic);

@@ -3,18 +3,11 @@ package io.tidemark.chaos.workload;
 
 import io.tidemark.chaos.workload.HistoryRecorder.Invocation;
 import io.tidemark.chaos.workload.Operation.Function;
-import io.tidemark.client.TidemarkException;
-import io.tidemark.client.producer.Producer;
-import io.tidemark.client.producer.ProducerRecord;
-import io.tidemark.client.producer.RecordMetadata;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A client that writes a few values at a time and waits for their outcomes. After an outcome that it does not know, and
@@ -28,14 +21,14 @@ final class WritingClient implements Runnable {
     private final Generator generator;
     private final long pauseMeanMs;
     private int process;
-    private Producer producer;
+    private RecordClients.Writer producer;
 
     WritingClient(ClientContext context, Generator generator, long pauseMeanMs) {
         this.context = context;
         this.generator = generator;
         this.pauseMeanMs = pauseMeanMs;
         this.process = context.nextProcess().getAndIncrement();
-        this.producer = Producer.create(context.plan().config());
+        this.producer = RecordClients.of(context.plan()).writer();
     }
 
     @Override
@@ -56,9 +49,11 @@ final class WritingClient implements Runnable {
     private Outcome send(boolean dies) {
         List<Step.Sent> asked = generator.sends();
         Invocation invocation = context.recorder().invoke(process, Function.SEND, List.copyOf(asked));
-        List<CompletableFuture<RecordMetadata>> futures = new ArrayList<>();
+        List<CompletableFuture<Long>> futures = new ArrayList<>();
         for (Step.Sent send : asked) {
-            futures.add(producer.send(record(send)));
+            futures.add(producer.send(
+                    send.partition(),
+                    ByteBuffer.allocate(Long.BYTES).putLong(send.value()).array()));
         }
         if (dies) {
             context.recorder().complete(invocation, Outcome.INFO, List.copyOf(asked), "client died");
@@ -73,34 +68,17 @@ final class WritingClient implements Runnable {
         return outcome;
     }
 
-    private ProducerRecord record(Step.Sent send) {
-        byte[] bytes = ByteBuffer.allocate(Long.BYTES).putLong(send.value()).array();
-        return new ProducerRecord(
-                context.plan().topic(), OptionalInt.of(send.partition()), OptionalLong.empty(), null, bytes, List.of());
-    }
-
-    private Step.Sent outcome(Step.Sent asked, CompletableFuture<RecordMetadata> future) {
+    private Step.Sent outcome(Step.Sent asked, CompletableFuture<Long> future) {
         try {
-            RecordMetadata metadata = future.get();
-            context.progress().onAcknowledged(asked.partition(), metadata.offset());
-            return new Step.Sent(asked.partition(), asked.value(), metadata.offset(), Outcome.OK);
+            long offset = future.get();
+            context.progress().onAcknowledged(asked.partition(), offset);
+            return new Step.Sent(asked.partition(), asked.value(), offset, Outcome.OK);
         } catch (ExecutionException e) {
-            return new Step.Sent(asked.partition(), asked.value(), -1, outcomeOf(e.getCause()));
+            return new Step.Sent(asked.partition(), asked.value(), -1, producer.outcomeOf(e.getCause()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
         }
-    }
-
-    private static Outcome outcomeOf(@Nullable Throwable failure) {
-        if (failure instanceof TidemarkException told) {
-            return switch (told.outcome()) {
-                case NOT_WRITTEN -> Outcome.FAIL;
-                case UNKNOWN -> Outcome.INFO;
-                case WRITTEN -> Outcome.OK;
-            };
-        }
-        throw new IllegalStateException("a write failed without a truthful outcome", failure);
     }
 
     /** An operation is known to be done, or without effect, only if each of its values is. */
@@ -113,6 +91,6 @@ final class WritingClient implements Runnable {
     private void comeBackAsAnother() {
         context.abandoned().add(producer);
         process = context.nextProcess().getAndIncrement();
-        producer = Producer.create(context.plan().config());
+        producer = RecordClients.of(context.plan()).writer();
     }
 }
