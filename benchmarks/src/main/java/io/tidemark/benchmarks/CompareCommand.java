@@ -172,6 +172,7 @@ final class CompareCommand implements Callable<Integer> {
 
     private List<String> words() {
         List<String> words = new ArrayList<>(options.arguments(usual()));
+        words.addAll(List.of("--systems", String.join(",", systems)));
         if (!seldom.isEmpty()) {
             words.addAll(List.of("--seldom", String.join(",", seldom), "--seldom-pairs", String.valueOf(seldomPairs)));
         }

@@ -8,7 +8,7 @@ import java.util.List;
 /** The systems by name. */
 public final class Systems {
     /** Names that {@link #open} knows. */
-    public static final List<String> NAMES = List.of("tidemark", "kafka", "kafka-tuned");
+    public static final List<String> NAMES = List.of("tidemark", "tidemark-kafka", "kafka", "kafka-tuned");
 
     private Systems() {}
 
@@ -19,7 +19,8 @@ public final class Systems {
      */
     public static LogSystem open(String name, SystemOptions options) throws IOException, InterruptedException {
         return switch (name) {
-            case "tidemark" -> TidemarkSystem.open(options);
+            case "tidemark" -> TidemarkSystem.open(options, false);
+            case "tidemark-kafka" -> TidemarkSystem.open(options, true);
             case "kafka" -> KafkaSystem.open(name, options, KafkaTimeouts.DEFAULT);
             case "kafka-tuned" -> KafkaSystem.open(name, options, KafkaTimeouts.LOWEST);
             default -> throw new IllegalArgumentException("there is no system " + name + ", only " + NAMES);

@@ -31,25 +31,30 @@ import org.jspecify.annotations.Nullable;
 /** Tidemark as its distribution runs it: {@code tidemark server} with the options of a server. */
 final class TidemarkSystem implements LogSystem {
     private static final int NODE_COUNT = 3;
-    private static final int PORTS_PER_NODE = 3;
+    private static final int PORTS_PER_NODE = 4;
+    private static final int KAFKA_PORT = 3;
     private static final String ADMIN_TIMEOUT_MS = "2000";
 
     private final Path home;
     private final SystemOptions options;
     private final NodeProcesses processes;
+    private final boolean kafkaClients;
     private final List<Integer> ports = FreePorts.take(NODE_COUNT * PORTS_PER_NODE);
     private final String clusterId = UUID.randomUUID().toString();
     private @Nullable Admin admin;
 
-    private TidemarkSystem(Path home, SystemOptions options, NodeProcesses processes) {
+    private TidemarkSystem(Path home, SystemOptions options, NodeProcesses processes, boolean kafkaClients) {
+        this.kafkaClients = kafkaClients;
         this.home = home;
         this.options = options;
         this.processes = processes;
     }
 
-    static TidemarkSystem open(SystemOptions options) throws IOException {
+    /** @param kafkaClients whether the load comes from the same clients as Kafka's, through the Kafka listener */
+    static TidemarkSystem open(SystemOptions options, boolean kafkaClients) throws IOException {
         Path directory = Files.createTempDirectory(Files.createDirectories(options.workDirectory()), "tidemark-");
-        TidemarkSystem system = new TidemarkSystem(TidemarkHome.installed(), options, new NodeProcesses(directory));
+        TidemarkSystem system =
+                new TidemarkSystem(TidemarkHome.installed(), options, new NodeProcesses(directory), kafkaClients);
         for (int nodeId = 1; nodeId <= NODE_COUNT; nodeId++) {
             Files.writeString(system.configFile(nodeId), system.properties(nodeId));
             DirectoryFormat.format(system.processes.directory(nodeId).resolve("data"), system.clusterId, nodeId);
@@ -59,7 +64,7 @@ final class TidemarkSystem implements LogSystem {
 
     @Override
     public String name() {
-        return "tidemark";
+        return kafkaClients ? "tidemark-kafka" : "tidemark";
     }
 
     @Override
@@ -128,6 +133,9 @@ final class TidemarkSystem implements LogSystem {
 
     @Override
     public LoadProducer producer(ProducerSettings settings) {
+        if (kafkaClients) {
+            return new KafkaLoadProducer(kafkaConfig(settings.values()));
+        }
         ClientConfig config = ClientConfig.of(bootstrap());
         for (Map.Entry<String, String> each : settings.values().entrySet()) {
             config = config.with(each.getKey(), each.getValue());
@@ -137,6 +145,9 @@ final class TidemarkSystem implements LogSystem {
 
     @Override
     public LoadConsumer consumer(TopicSpec topic, StartAt startAt) {
+        if (kafkaClients) {
+            return new KafkaLoadConsumer(kafkaConfig(Map.of()), topic, startAt);
+        }
         return new TidemarkConsumer(Consumer.create(ClientConfig.of(bootstrap())), topic, startAt);
     }
 
@@ -182,9 +193,19 @@ final class TidemarkSystem implements LogSystem {
         return admin;
     }
 
+    private Map<String, Object> kafkaConfig(Map<String, String> more) {
+        Map<String, Object> config = new TreeMap<>(more);
+        config.put("bootstrap.servers", addresses(KAFKA_PORT));
+        return config;
+    }
+
     private String bootstrap() {
+        return addresses(0);
+    }
+
+    private String addresses(int kind) {
         return IntStream.rangeClosed(1, NODE_COUNT)
-                .mapToObj(nodeId -> address(nodeId, 0))
+                .mapToObj(nodeId -> address(nodeId, kind))
                 .collect(Collectors.joining(","));
     }
 
@@ -213,6 +234,6 @@ final class TidemarkSystem implements LogSystem {
                 "controller.quorum.voters=" + voters,
                 "metrics.listener=" + address(nodeId, 2),
                 "log.dirs=" + processes.directory(nodeId).resolve("data"),
-                "");
+                kafkaClients ? "kafka.listener=" + address(nodeId, KAFKA_PORT) + "\n" : "");
     }
 }

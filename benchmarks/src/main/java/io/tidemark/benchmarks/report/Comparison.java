@@ -14,11 +14,16 @@ public final class Comparison {
     /** The system whose numbers are compared with the others'. */
     public static final String OWN = "tidemark";
 
+    /** Tidemark under Kafka's clients. It takes the place of {@link #OWN} in results without that, and has no goals. */
+    private static final String OWN_KAFKA = "tidemark-kafka";
+
     private final List<RunResult> results;
+    private final String subject;
 
     /** Of these results. */
     public Comparison(List<RunResult> results) {
         this.results = List.copyOf(results);
+        subject = results.stream().anyMatch(result -> result.system().equals(OWN)) ? OWN : OWN_KAFKA;
     }
 
     /**
@@ -50,7 +55,7 @@ public final class Comparison {
     public SortedSet<String> peers() {
         SortedSet<String> peers = new TreeSet<>();
         results.forEach(result -> peers.add(result.system()));
-        peers.remove(OWN);
+        peers.remove(subject);
         return peers;
     }
 
@@ -95,7 +100,7 @@ public final class Comparison {
     }
 
     private Optional<Row> row(String scenario, String metric, String peer) {
-        SortedMap<Integer, Double> own = values(OWN, scenario, metric);
+        SortedMap<Integer, Double> own = values(subject, scenario, metric);
         SortedMap<Integer, Double> other = values(peer, scenario, metric);
         List<Double> numerators = new ArrayList<>();
         List<Double> denominators = new ArrayList<>();
@@ -116,6 +121,6 @@ public final class Comparison {
                 MedianInterval.of(List.copyOf(own.values())),
                 MedianInterval.of(List.copyOf(other.values())),
                 MedianInterval.ofRatios(numerators, denominators),
-                Goal.of(scenario, metric, peer)));
+                subject.equals(OWN) ? Goal.of(scenario, metric, peer) : Optional.empty()));
     }
 }
