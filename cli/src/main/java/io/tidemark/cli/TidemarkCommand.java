@@ -12,6 +12,7 @@ import io.tidemark.cli.features.FeaturesCommand;
 import io.tidemark.cli.group.GroupCommand;
 import io.tidemark.cli.health.DoctorCommand;
 import io.tidemark.cli.log.LogCommand;
+import io.tidemark.cli.mirror.MirrorCommand;
 import io.tidemark.cli.partition.PartitionCommand;
 import io.tidemark.cli.perf.PerfCommand;
 import io.tidemark.cli.quorum.QuorumCommand;
@@ -87,6 +88,7 @@ final class TidemarkCommand {
                 .addSubcommand(new FormatCommand(session))
                 .addSubcommand(ConfigCommand.commandLine(session))
                 .addSubcommand(new DoctorCommand(session))
+                .addSubcommand(MirrorCommand.commandLine(session))
                 .addSubcommand(DrillCommand.commandLine(session))
                 .addSubcommand(new CompletionCommand(session))
                 .addSubcommand(new ReferenceCommand(session))

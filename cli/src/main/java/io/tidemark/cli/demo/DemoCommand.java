@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  tidemark demo",
+            "  tidemark demo --scenario mirror      lose a whole cluster and fail over",
             "  tidemark demo --input /var/log/syslog --records 100000",
             "  tidemark demo --victim controller -o json",
             "  tidemark demo --failovers 10 --median-below 1000"
@@ -112,6 +113,7 @@ public final class DemoCommand implements Callable<Integer> {
             try {
                 return switch (scenario) {
                     case replication -> run(plan, narrator, cluster);
+                    case mirror -> new MirrorDemo(plan, session, narrator).run(cluster, output.isJson());
                 };
             } catch (CommandException | TidemarkException e) {
                 if (cluster.isInterrupted()) {

@@ -4,5 +4,7 @@ package io.tidemark.cli.demo;
 /** The demos that {@code --scenario} selects. */
 enum Scenario {
     /** A leader is killed under load. */
-    replication
+    replication,
+    /** A whole cluster is killed under load, and its mirror takes over. */
+    mirror
 }

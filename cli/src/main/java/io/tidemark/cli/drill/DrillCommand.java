@@ -12,6 +12,6 @@ public final class DrillCommand {
 
     /** The command with its subcommands. */
     public static CommandLine commandLine(Session session) {
-        return new CommandLine(new DrillCommand());
+        return new CommandLine(new DrillCommand()).addSubcommand(new DrillFailover(session));
     }
 }

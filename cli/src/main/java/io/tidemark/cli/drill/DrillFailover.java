@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.drill;
+
+import io.tidemark.cli.terminal.ClusterOptions;
+import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.ExitCode;
+import io.tidemark.cli.terminal.Json;
+import io.tidemark.cli.terminal.OutputOptions;
+import io.tidemark.cli.terminal.Session;
+import io.tidemark.cli.terminal.Units;
+import io.tidemark.cli.trial.FailoverTrial;
+import io.tidemark.cli.trial.TrialPlan;
+import io.tidemark.cli.trial.TrialResult;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.MirrorAdmin;
+import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.diagnostics.MirrorProgress;
+import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorPhase;
+import io.tidemark.v1.MirrorSpec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "failover",
+        description =
+                "Mirror a scratch topic with the settings of a link, fail it over under load, and measure the recovery time and recovery point. Run it against the target. The link itself is not changed. Exits with 3 if the link is unhealthy or a limit is exceeded.",
+        footer = {
+            "",
+            "Examples:",
+            "  tidemark drill failover dr",
+            "  tidemark drill failover --partitions 100 --max-recovery-time 5s -o json"
+        })
+final class DrillFailover implements Callable<Integer> {
+    private static final int VALUE_BYTES = 100;
+
+    private final Session session;
+
+    @Parameters(paramLabel = "NAME", arity = "0..1", description = "Link name. Default: the only active link.")
+    private @Nullable String name;
+
+    @Option(
+            names = "--source",
+            paramLabel = "HOST:PORT[,...]",
+            description = "Source nodes, as this command reaches them. Default: the link's addresses.")
+    private @Nullable String sourceAddresses;
+
+    @Option(names = "--partitions", paramLabel = "N", description = "Partitions of the scratch topic. Default: 6.")
+    private int partitions = 6;
+
+    @Option(
+            names = "--records",
+            paramLabel = "N",
+            description = "Records of 100 bytes to write before the failover. Default: 5000.")
+    private int records = 5_000;
+
+    @Option(names = "--pace", paramLabel = "N", description = "Records per second. Default: 1000.")
+    private int pace = 1_000;
+
+    @Option(
+            names = "--max-recovery-time",
+            paramLabel = "DURATION",
+            converter = Units.SecondsAsMillis.class,
+            description = "Limit for the recovery time. Default: none.")
+    private long recoveryTimeMaxMs = Long.MAX_VALUE;
+
+    @Option(
+            names = "--max-recovery-point",
+            paramLabel = "DURATION",
+            converter = Units.SecondsAsMillis.class,
+            description = "Limit for the recovery points of the scratch topic and the link. Default: none.")
+    private long recoveryPointMaxMs = Long.MAX_VALUE;
+
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Mixin
+    private OutputOptions output = new OutputOptions();
+
+    DrillFailover(Session session) {
+        this.session = session;
+    }
+
+    record Report(
+            String mirror,
+            @Json.Inline TrialResult trial,
+            @Nullable Long linkRecoveryPointMs,
+            List<String> problems) {}
+
+    @Override
+    public Integer call() {
+        requireRange("--partitions", partitions, 1_000);
+        requireRange("--records", records, TrialPlan.RECORDS_MAX);
+        requireRange("--pace", pace, 1_000_000);
+        ClientConfig target = cluster.clientConfig(Map.of());
+        try (Admin admin = session.clients().admin(target)) {
+            MirrorAdmin mirrors = admin.mirrors();
+            MirrorDescription link = chooseLink(mirrors);
+            MirrorSpec spec = link.getLink().getSpec();
+            ClientConfig source = sourceConfig(spec);
+            try (ScratchMirror scratch = new ScratchMirror(session, source, target)) {
+                scratch.create(link.getLink(), partitions);
+                Duration timeout = Duration.ofMinutes(1).plusMillis(2L * spec.getSyncIntervalMs());
+                TrialPlan plan = new TrialPlan(
+                        scratch.name(), partitions, records, partitions, pace, timeout, DrillFailover::value);
+                FailoverTrial trial = new FailoverTrial(
+                        plan, session.clients(), mirrors, source, target, (step, text) -> session.terminal()
+                                .news(step + ": " + text));
+                TrialResult result = trial.run(() -> mirrors.pause(scratch.name()));
+                return report(spec.getName(), result, new MirrorProgress(mirrors.describe(spec.getName())));
+            }
+        }
+    }
+
+    private MirrorDescription chooseLink(MirrorAdmin mirrors) {
+        List<MirrorDescription> active = (name == null ? mirrors.list() : List.of(mirrors.describe(name)))
+                .stream()
+                        .filter(mirror -> mirror.getLink().getPhase() == MirrorPhase.MIRROR_PHASE_MIRRORING)
+                        .filter(mirror -> !mirror.getLink().getSpec().getName().startsWith(ScratchMirror.PREFIX))
+                        .toList();
+        if (active.isEmpty()) {
+            throw CommandException.failed(
+                    (name == null ? "this cluster has no active mirror" : "mirror " + name + " is not active")
+                            + ": run the drill against the current target; see 'tidemark mirror list'");
+        }
+        if (active.size() > 1) {
+            throw CommandException.usage("this cluster has several mirrors: name one from 'tidemark mirror list'");
+        }
+        return active.get(0);
+    }
+
+    private ClientConfig sourceConfig(MirrorSpec spec) {
+        if (spec.getSource().startsWith("kafka://")) {
+            throw CommandException.failed(
+                    "cannot drill mirror " + spec.getName()
+                            + ": the drill writes to the source, which is Apache Kafka. Create a second link with --prefix and fail that over instead");
+        }
+        try {
+            Map<String, String> settings = new HashMap<>(spec.getClientConfigsMap());
+            settings.put("bootstrap.servers", sourceAddresses == null ? spec.getSource() : sourceAddresses);
+            settings.putIfAbsent("default.api.timeout.ms", "15000");
+            return new ClientConfig(settings);
+        } catch (IllegalArgumentException e) {
+            throw CommandException.usage("invalid --source: " + e.getMessage());
+        }
+    }
+
+    /** A scratch topic has no backlog, so the real link's state is part of the verdict. */
+    private int report(String linkName, TrialResult result, MirrorProgress link) {
+        List<String> problems = new ArrayList<>();
+        link.problem().ifPresent(problem -> problems.add("mirror " + linkName + " is unhealthy: " + problem));
+        long linkMs = link.recoveryPointMs();
+        if (result.recoveryTimeMs() > recoveryTimeMaxMs) {
+            problems.add("the recovery time exceeds " + recoveryTimeMaxMs + " ms");
+        }
+        if (Math.max(result.recoveryPointMs(), linkMs) > recoveryPointMaxMs) {
+            problems.add("the recovery point exceeds " + recoveryPointMaxMs + " ms");
+        }
+        if (linkMs < 0 && link.mirror().getPartitionsCount() > 0) {
+            problems.add("mirror " + linkName + " has no recovery point yet");
+        }
+        if (output.isJson()) {
+            session.terminal().json(new Report(linkName, result, linkMs < 0 ? null : linkMs, problems));
+        } else {
+            session.terminal()
+                    .line("Mirror:          " + linkName
+                            + (linkMs < 0 ? "" : ", whose own recovery point is " + linkMs + " ms"));
+            result.lines().forEach(session.terminal()::line);
+            problems.forEach(session.terminal()::warn);
+        }
+        if (!result.passed()) {
+            return ExitCode.ERROR;
+        }
+        return problems.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
+    }
+
+    private static byte[] value() {
+        byte[] value = new byte[VALUE_BYTES];
+        new Random().nextBytes(value);
+        return value;
+    }
+
+    private static void requireRange(String option, int value, int max) {
+        if (value < 1 || value > max) {
+            throw CommandException.usage(option + " must be 1 to " + max + ", not " + value);
+        }
+    }
+}

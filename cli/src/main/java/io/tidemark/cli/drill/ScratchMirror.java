@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.drill;
+
+import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.Session;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.GroupAdmin;
+import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.v1.DescribeClusterResponse;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.MirrorLink;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** The topic, group and link of a failover drill, which share a unique name. They are also deleted on Ctrl-C. */
+final class ScratchMirror implements AutoCloseable {
+    /** Other links do not copy topics with this prefix. */
+    static final String PREFIX = "tidemark-drill-";
+
+    private final String name = PREFIX + UUID.randomUUID().toString().substring(24);
+    private final Session session;
+    private final ClientConfig source;
+    private final ClientConfig target;
+    private final CompletableFuture<Boolean> deleted = new CompletableFuture<>();
+    private final Thread hook;
+    private boolean mayExist;
+
+    ScratchMirror(Session session, ClientConfig source, ClientConfig target) {
+        this.session = session;
+        this.source = source;
+        this.target = target;
+        Thread owner = Thread.currentThread();
+        // The owner cleans up, because its consumers must leave the group first.
+        this.hook = new Thread(
+                () -> {
+                    owner.interrupt();
+                    deleted.completeOnTimeout(false, 30, TimeUnit.SECONDS).join();
+                },
+                "drill-clean-up");
+        Runtime.getRuntime().addShutdownHook(hook);
+    }
+
+    String name() {
+        return name;
+    }
+
+    /** Creates the topic on the source, and a link for it with the settings of {@code model}. */
+    void create(MirrorLink model, int partitions) {
+        try (Admin from = session.clients().admin(source);
+                Admin to = session.clients().admin(target)) {
+            DescribeClusterResponse cluster = from.describeCluster();
+            if (!cluster.getClusterId().equals(model.getSourceClusterId())) {
+                throw CommandException.failed("the source addresses lead to cluster " + cluster.getClusterId()
+                        + ", not " + model.getSourceClusterId() + ": check --source");
+            }
+            session.terminal().news("setup: the scratch topic, group and link are named " + name);
+            mayExist = true;
+            from.createTopic(name, partitions, 0, Map.of());
+            to.mirrors()
+                    .create(model.getSpec().toBuilder()
+                            .setName(name)
+                            .clearPrefix()
+                            .clearTopics()
+                            .addTopics(name)
+                            .clearGroups()
+                            .addGroups(name)
+                            .setSkipGroups(false)
+                            .build());
+        }
+    }
+
+    @Override
+    public void close() {
+        boolean interrupted = Thread.interrupted();
+        try {
+            if (mayExist) {
+                deleteFrom("target", target);
+                deleteFrom("source", source);
+            }
+        } finally {
+            deleted.complete(true);
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException exiting) {
+            // The hook is running and returns now.
+        }
+    }
+
+    private void deleteFrom(String side, ClientConfig cluster) {
+        try (Admin admin = session.clients().admin(cluster);
+                GroupAdmin groups = session.clients().groups(cluster)) {
+            delete("mirror", side, () -> {
+                if (admin.mirrors().list().stream()
+                        .anyMatch(mirror -> mirror.getLink().getSpec().getName().equals(name))) {
+                    admin.mirrors().delete(name);
+                }
+            });
+            delete("group", side, () -> groups.deleteGroup(name));
+            delete("topic", side, () -> admin.deleteTopic(name));
+        }
+    }
+
+    private void delete(String kind, String side, Runnable deletion) {
+        try {
+            deletion.run();
+        } catch (TidemarkException e) {
+            if (e.code() != ErrorCode.ERROR_CODE_GROUP_NOT_FOUND
+                    && e.code() != ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION) {
+                session.terminal()
+                        .warn(e.getMessage() + "; run 'tidemark " + kind + " delete " + name + "' on the " + side);
+            }
+        }
+    }
+}

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.mirror;
+
+import io.tidemark.cli.terminal.Json;
+import io.tidemark.diagnostics.MirrorProgress;
+import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorPartitionStatus;
+import io.tidemark.v1.MirrorTail;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A link and its progress, as JSON. A number that is unknown or does not apply is null. */
+record LinkStatus(
+        @Json.Inline LinkSettings settings,
+        boolean healthy,
+        @Nullable Long recoveryPointMs,
+        @Nullable Long lagRecords,
+        @Nullable Long coordinator,
+        String error,
+        String waitingFor,
+        List<Problem> problems,
+        List<String> topics,
+        List<Partition> partitions,
+        List<Tail> tails) {
+
+    record Problem(String kind, String subject, String message) {}
+
+    record Gap(long startOffset, long endOffset) {}
+
+    record Partition(
+            String topic,
+            int partition,
+            String sourceTopic,
+            String state,
+            String message,
+            @Nullable Long endOffset,
+            @Nullable Long sourceEndOffset,
+            @Nullable Long lagRecords,
+            @Nullable Long recoveryPointMs,
+            @Nullable Long forkOffset,
+            List<Gap> gaps) {
+        static Partition of(MirrorPartitionStatus status) {
+            return new Partition(
+                    status.getTopic(),
+                    status.getPartition(),
+                    status.getSourceTopic(),
+                    MirrorText.label(status.getState(), "MIRROR_PARTITION_STATE_"),
+                    status.getMessage(),
+                    known(status.getEndOffset()),
+                    known(status.getSourceEndOffset()),
+                    known(status.getLagRecords()),
+                    known(status.getRecoveryPointMs()),
+                    status.hasForkOffset() ? known(status.getForkOffset()) : null,
+                    status.getGapsList().stream()
+                            .map(gap -> new Gap(gap.getStartOffset(), gap.getEndOffset()))
+                            .toList());
+        }
+
+        String label() {
+            return topic + "-" + partition;
+        }
+    }
+
+    record Tail(String topic, int partition, long forkOffset, long endOffset, String keptAs) {
+        static List<Tail> of(List<MirrorTail> tails) {
+            return tails.stream()
+                    .map(tail -> new Tail(
+                            tail.getTopic(),
+                            tail.getPartition(),
+                            tail.getForkOffset(),
+                            tail.getEndOffset(),
+                            tail.getKeptAs()))
+                    .toList();
+        }
+    }
+
+    static LinkStatus of(MirrorDescription mirror) {
+        MirrorProgress progress = new MirrorProgress(mirror);
+        return new LinkStatus(
+                LinkSettings.of(mirror),
+                progress.isHealthy(),
+                known(progress.recoveryPointMs()),
+                known(progress.lagRecords()),
+                known(mirror.getCoordinatorId()),
+                mirror.getReport().getError(),
+                mirror.getReport().getWaitingFor(),
+                mirror.getReport().getProblemsList().stream()
+                        .map(problem -> new Problem(
+                                MirrorText.label(problem.getKind(), "MIRROR_PROBLEM_KIND_"),
+                                problem.getSubject(),
+                                problem.getMessage()))
+                        .toList(),
+                List.copyOf(mirror.getTopicsList()),
+                mirror.getPartitionsList().stream().map(Partition::of).toList(),
+                Tail.of(mirror.getLink().getTailsList()));
+    }
+
+    private static @Nullable Long known(long value) {
+        return value < 0 ? null : value;
+    }
+}

@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.mirror;
+
+import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.Session;
+import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorSwitch;
+import io.tidemark.v1.MirrorSwitchOptions;
+import io.tidemark.v1.SwitchMirrorRequest;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The commands that change which cluster's log is authoritative. */
+final class Switches {
+    private static final String PLAN = " Prints the plan; pass --yes to execute it.";
+    private static final String REVERSE_SOURCE =
+            "This cluster's nodes, as the other cluster reaches them. Default: their advertised addresses.";
+
+    private Switches() {}
+
+    @Command(
+            name = "switchover",
+            description = "Move writes to this cluster without loss, and reverse the link. Needs both clusters." + PLAN)
+    static final class Switchover extends SwitchCommand {
+        @Option(names = "--no-reverse", description = "Do not mirror back to the source. Implied for a Kafka source.")
+        private boolean noReverse;
+
+        @Option(names = "--reverse-source", paramLabel = "HOST:PORT[,...]", description = REVERSE_SOURCE)
+        private String reverseSource = "";
+
+        Switchover(Session session) {
+            super(session);
+        }
+
+        @Override
+        SwitchMirrorRequest.Builder request() {
+            if (noReverse && !reverseSource.isEmpty()) {
+                throw CommandException.usage("--no-reverse cannot be combined with --reverse-source");
+            }
+            return SwitchMirrorRequest.newBuilder()
+                    .setKind(MirrorSwitch.MIRROR_SWITCH_SWITCHOVER)
+                    .setOptions(MirrorSwitchOptions.newBuilder()
+                            .setNoReverse(noReverse)
+                            .setReverseSource(reverseSource));
+        }
+
+        @Override
+        String nextStep(MirrorDescription after) {
+            return "Restart producers and consumers with this cluster's addresses.";
+        }
+    }
+
+    @Command(
+            name = "failover",
+            description =
+                    "Make the mirror topics writable without the source. Records that were not copied yet remain only on the source."
+                            + PLAN)
+    static final class Failover extends SwitchCommand {
+        @Option(
+                names = "--no-fence",
+                description =
+                        "Leave the source writable. By default its topics become read-only as soon as it is reachable.")
+        private boolean noFence;
+
+        Failover(Session session) {
+            super(session);
+        }
+
+        @Override
+        SwitchMirrorRequest.Builder request() {
+            return SwitchMirrorRequest.newBuilder()
+                    .setKind(MirrorSwitch.MIRROR_SWITCH_FAILOVER)
+                    .setOptions(MirrorSwitchOptions.newBuilder().setNoFence(noFence));
+        }
+
+        @Override
+        String nextStep(MirrorDescription after) {
+            return "Restart producers and consumers with this cluster's addresses."
+                    + (after.getLink().getSourceFenced()
+                            ? ""
+                            : "\nThe old source is not fenced: keep producers away from it.");
+        }
+    }
+
+    @Command(
+            name = "failback",
+            description =
+                    "After a failover, make the old source a mirror of this cluster. Its unmirrored records stay readable in renamed topics."
+                            + PLAN)
+    static final class Failback extends SwitchCommand {
+        @Option(names = "--reverse-source", paramLabel = "HOST:PORT[,...]", description = REVERSE_SOURCE)
+        private String reverseSource = "";
+
+        Failback(Session session) {
+            super(session);
+        }
+
+        @Override
+        SwitchMirrorRequest.Builder request() {
+            return SwitchMirrorRequest.newBuilder()
+                    .setKind(MirrorSwitch.MIRROR_SWITCH_FAILBACK)
+                    .setOptions(MirrorSwitchOptions.newBuilder().setReverseSource(reverseSource));
+        }
+
+        @Override
+        String nextStep(MirrorDescription after) {
+            return "Writes stay on this cluster. To move them back once the old source has caught up, run:\n  tidemark mirror switchover "
+                    + name + " --bootstrap-server " + after.getLink().getSpec().getSource();
+        }
+    }
+
+    @Command(
+            name = "resync",
+            description = "Keep stopped mirror topics under new names, and copy them again from the start." + PLAN)
+    static final class Resync extends SwitchCommand {
+        @Option(
+                names = "--topic",
+                paramLabel = "NAME",
+                description = "A mirror topic; may be repeated. Default: all that have stopped.")
+        private List<String> topics = new ArrayList<>();
+
+        Resync(Session session) {
+            super(session);
+        }
+
+        @Override
+        SwitchMirrorRequest.Builder request() {
+            return SwitchMirrorRequest.newBuilder()
+                    .setKind(MirrorSwitch.MIRROR_SWITCH_RESYNC)
+                    .addAllTopics(topics);
+        }
+
+        @Override
+        String nextStep(MirrorDescription after) {
+            return "Copying continues in the background. Check it with 'tidemark mirror describe " + name + "'.";
+        }
+    }
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.trial;
+
+import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.client.consumer.Consumer;
+import io.tidemark.client.consumer.ConsumerRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Reads the trial's topic and checks that the records are contiguous and equal to those that were sent. */
+final class TrialReader {
+    private static final Duration POLL = Duration.ofMillis(2);
+
+    private final Consumer consumer;
+    private final List<WriteLedger> ledgers;
+    private final long[] first;
+    private final long[] next;
+    private long count;
+
+    TrialReader(Consumer consumer, List<WriteLedger> ledgers) {
+        this.consumer = consumer;
+        this.ledgers = ledgers;
+        this.first = new long[ledgers.size()];
+        this.next = new long[ledgers.size()];
+    }
+
+    void poll() {
+        for (ConsumerRecord record : consumer.poll(POLL)) {
+            int partition = record.partition();
+            if (next[partition] == 0) {
+                first[partition] = record.offset();
+            } else if (record.offset() != next[partition]) {
+                throw mismatch(record, "follows offset " + (next[partition] - 1));
+            }
+            if (!ledgers.get(partition).matches(record.offset(), record.value())) {
+                throw mismatch(record, "differs from the record that was sent");
+            }
+            next[partition] = record.offset() + 1;
+            count++;
+        }
+    }
+
+    long first(int partition) {
+        return first[partition];
+    }
+
+    /** The offset after the last record that was read; 0 if none was. */
+    long next(int partition) {
+        return next[partition];
+    }
+
+    long count() {
+        return count;
+    }
+
+    boolean isAtEnd() {
+        return IntStream.range(0, next.length)
+                .allMatch(partition -> next[partition] == ledgers.get(partition).end());
+    }
+
+    /** The age of the oldest acknowledged record that was not read yet. */
+    int delayMs(int nowMs) {
+        return IntStream.range(0, next.length)
+                .map(partition -> ledgers.get(partition).ageMs(next[partition], nowMs))
+                .max()
+                .orElse(0);
+    }
+
+    private static CommandException mismatch(ConsumerRecord record, String problem) {
+        return CommandException.failed("verification failed: offset " + record.offset() + " of " + record.topic() + "-"
+                + record.partition() + " " + problem);
+    }
+}
