@@ -5,6 +5,7 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.TopicDescription;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,9 @@ import java.util.stream.Collectors;
  * cannot be described. Thread-safe.
  */
 public final class Diagnostics {
+    /** The default age above which a backup is not recent: a daily backup, plus time to run it. */
+    public static final Duration BACKUP_MAX_AGE = Duration.ofHours(26);
+
     private final Admin admin;
 
     /** Uses the given client, which the caller closes. */
@@ -35,6 +39,11 @@ public final class Diagnostics {
      * @param topics the topics to check; all if empty
      */
     public List<Finding> doctor(List<String> topics) {
+        return doctor(topics, BACKUP_MAX_AGE);
+    }
+
+    /** Like {@link #doctor(List)}, with the age above which a backup is not recent. */
+    public List<Finding> doctor(List<String> topics, Duration backupMaxAge) {
         QuorumHealth quorum = QuorumHealth.check(admin);
         DescribeClusterResponse cluster = admin.describeCluster();
         List<Finding> findings =
@@ -42,8 +51,10 @@ public final class Diagnostics {
         findings.addAll(ClusterHealth.problems(quorum, cluster, List.of()));
         findings.addAll(BrokerCheckup.run(admin, cluster, topics));
         Map<Integer, String> racks = racks(cluster);
+        BackupCheckup backups = new BackupCheckup(admin.describeBackups(), backupMaxAge);
         for (TopicDescription topic : admin.describeTopics(topics)) {
             findings.addAll(new TopicCheckup(topic, configs(topic.getName()), racks).run());
+            findings.addAll(backups.run(topic));
         }
         return findings;
     }

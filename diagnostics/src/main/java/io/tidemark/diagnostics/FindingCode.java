@@ -47,6 +47,14 @@ public enum FindingCode {
     TOPIC_WRITTEN_WITHOUT_ACKS_ALL(Severity.WARNING),
     /** Which failures a topic tolerates. */
     TOPIC_FAULT_TOLERANCE(Severity.INFO),
+    /** No backup of a topic is recorded, or the last one is too old. */
+    TOPIC_NO_RECENT_BACKUP(Severity.WARNING),
+    /** The time up to which a topic is backed up. */
+    TOPIC_BACKED_UP(Severity.INFO),
+    /** The last restore drill of a topic failed. */
+    TOPIC_RESTORE_DRILL_FAILED(Severity.WARNING),
+    /** When the last restore drill of a topic passed, and how long it took. */
+    TOPIC_RESTORE_DRILL_PASSED(Severity.INFO),
     /** The broker to stop holds a replica of an offline partition. */
     STOP_BLOCKS_RECOVERY(Severity.ERROR),
     /** The broker to stop is a partition's only in-sync replica. */

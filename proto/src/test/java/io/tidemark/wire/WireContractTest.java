@@ -13,6 +13,7 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.tidemark.record.GoldenFile;
 import io.tidemark.v1.Admin;
+import io.tidemark.v1.BackupStatusOuterClass;
 import io.tidemark.v1.Controller;
 import io.tidemark.v1.Errors;
 import io.tidemark.v1.Fetch;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 /** Everything of the wire contract that other programs depend on: names, numbers and types. */
 class WireContractTest {
     private static final List<FileDescriptor> FILES = List.of(
+            BackupStatusOuterClass.getDescriptor(),
             Admin.getDescriptor(),
             Controller.getDescriptor(),
             Errors.getDescriptor(),

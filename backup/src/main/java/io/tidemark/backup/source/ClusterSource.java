@@ -9,6 +9,7 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.client.transfer.TransferClient;
+import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.ConfigSource;
@@ -102,6 +103,16 @@ public final class ClusterSource implements BackupSource {
     @Override
     public Map<Position, Read> read(List<Position> positions, int maxBytes) {
         return reads.read(positions, maxBytes, brokerCount);
+    }
+
+    @Override
+    public void report(Map<UUID, Long> restorableUntilMs) {
+        admin.recordBackups(restorableUntilMs.entrySet().stream()
+                .map(topic -> BackupStatus.newBuilder()
+                        .setTopicId(TopicIds.bytes(topic.getKey()))
+                        .setRestorableUntilMs(topic.getValue())
+                        .build())
+                .toList());
     }
 
     @Override

@@ -6,15 +6,15 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /** Converts topic ids between the catalog's and the API's form. */
-final class TopicIds {
+public final class TopicIds {
     private TopicIds() {}
 
-    static UUID of(ByteString bytes) {
+    public static UUID of(ByteString bytes) {
         ByteBuffer id = bytes.asReadOnlyByteBuffer();
         return new UUID(id.getLong(), id.getLong());
     }
 
-    static ByteString bytes(UUID id) {
+    public static ByteString bytes(UUID id) {
         return ByteString.copyFrom(ByteBuffer.allocate(2 * Long.BYTES)
                 .putLong(id.getMostSignificantBits())
                 .putLong(id.getLeastSignificantBits())

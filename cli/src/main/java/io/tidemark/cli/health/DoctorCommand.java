@@ -5,23 +5,26 @@ import io.tidemark.cli.terminal.ClusterOptions;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
+import io.tidemark.cli.terminal.Units;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.diagnostics.Diagnostics;
 import io.tidemark.diagnostics.Finding;
 import io.tidemark.diagnostics.Severity;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code tidemark doctor}: what failures each topic survives, and what would make it safer. */
 @Command(
         name = "doctor",
         description =
-                "Check topics, producers, the quorum, and the brokers' clocks and disks, and report which failures they"
+                "Check topics, backups, producers, the quorum, and the brokers' clocks and disks, and report which failures they"
                         + " tolerate. Exits with 3 if there is an error; warnings alone exit with 0.",
         footer = {"", "Examples:", "  tidemark doctor", "  tidemark doctor orders -o json"})
 public final class DoctorCommand implements Callable<Integer> {
@@ -29,6 +32,13 @@ public final class DoctorCommand implements Callable<Integer> {
 
     @Parameters(paramLabel = "NAME", arity = "0..*", description = "Topics. Default: all.")
     private List<String> names = new ArrayList<>();
+
+    @Option(
+            names = "--backup-max-age",
+            paramLabel = "DURATION",
+            converter = Units.Millis.class,
+            description = "Warn about topics whose last recorded backup is older than this. Default: 26h.")
+    private long backupMaxAgeMs = Diagnostics.BACKUP_MAX_AGE.toMillis();
 
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
@@ -45,7 +55,7 @@ public final class DoctorCommand implements Callable<Integer> {
     public Integer call() {
         List<Finding> findings;
         try (Admin admin = session.clients().admin(cluster.clientConfig(Map.of()))) {
-            findings = new Diagnostics(admin).doctor(names);
+            findings = new Diagnostics(admin).doctor(names, Duration.ofMillis(backupMaxAgeMs));
         }
         List<Findings.Entry> entries = Findings.entries(findings);
         if (output.isJson()) {

@@ -4,10 +4,12 @@ package io.tidemark.client.admin;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.NodeAddress;
+import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.ChangeQuorumRequest;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeQuorumResponse;
 import io.tidemark.v1.DescribeReplicasResponse;
@@ -142,6 +144,19 @@ public interface Admin extends AutoCloseable {
 
     /** Permanently removes a fenced broker. */
     void unregisterBroker(int brokerId);
+
+    /**
+     * Records results of a backup run or a restore drill for {@link #describeBackups}. Each call writes to the metadata
+     * log, so call it at most every few minutes. Requires feature level 5.
+     */
+    default void recordBackups(List<BackupStatus> statuses) {
+        throw new UnsupportedOperationException("this Admin implementation does not record backups");
+    }
+
+    /** The last recorded backup and restore drill of each topic. Marked as not supported by older clusters. */
+    default DescribeBackupsResponse describeBackups() {
+        return DescribeBackupsResponse.getDefaultInstance();
+    }
 
     /** The metadata quorum as one of its nodes sees it. */
     DescribeQuorumResponse describeQuorum();

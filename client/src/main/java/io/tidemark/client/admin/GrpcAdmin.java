@@ -23,6 +23,7 @@ import io.tidemark.v1.AlterReassignmentsRequest;
 import io.tidemark.v1.AlterReassignmentsResponse;
 import io.tidemark.v1.AlterTopicsRequest;
 import io.tidemark.v1.AlterTopicsResponse;
+import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.ChangeQuorumRequest;
 import io.tidemark.v1.ChangeQuorumResponse;
@@ -35,6 +36,7 @@ import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.CreateTopicResponse;
 import io.tidemark.v1.DeleteTopicRequest;
 import io.tidemark.v1.DeleteTopicResponse;
+import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.DescribeClusterRequest;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeConfigsRequest;
@@ -394,6 +396,16 @@ final class GrpcAdmin implements Admin {
         if (!doneBefore) {
             AdminErrors.check(what, answer.value().getError(), answer.value().getErrorMessage());
         }
+    }
+
+    @Override
+    public void recordBackups(List<BackupStatus> statuses) {
+        new BackupStatusCalls(calls, timeoutMs).record(statuses);
+    }
+
+    @Override
+    public DescribeBackupsResponse describeBackups() {
+        return new BackupStatusCalls(calls, timeoutMs).describe();
     }
 
     @Override

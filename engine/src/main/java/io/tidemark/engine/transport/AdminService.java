@@ -14,6 +14,8 @@ import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.CreateTopicResponse;
 import io.tidemark.v1.DeleteTopicRequest;
 import io.tidemark.v1.DeleteTopicResponse;
+import io.tidemark.v1.DescribeBackupsRequest;
+import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.DescribeClusterRequest;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeConfigsRequest;
@@ -30,6 +32,8 @@ import io.tidemark.v1.ListTopicsRequest;
 import io.tidemark.v1.ListTopicsResponse;
 import io.tidemark.v1.PlanReassignmentsRequest;
 import io.tidemark.v1.PlanReassignmentsResponse;
+import io.tidemark.v1.RecordBackupsRequest;
+import io.tidemark.v1.RecordBackupsResponse;
 import io.tidemark.v1.UndeleteTopicRequest;
 import io.tidemark.v1.UndeleteTopicResponse;
 import io.tidemark.v1.UnregisterBrokerRequest;
@@ -72,6 +76,16 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     @Override
     public void describeCluster(DescribeClusterRequest request, StreamObserver<DescribeClusterResponse> observer) {
         UnaryCalls.now(request, observer, requests.cluster()::describeCluster);
+    }
+
+    @Override
+    public void recordBackups(RecordBackupsRequest request, StreamObserver<RecordBackupsResponse> observer) {
+        UnaryCalls.later(request, observer, requests.backups()::recordBackups);
+    }
+
+    @Override
+    public void describeBackups(DescribeBackupsRequest request, StreamObserver<DescribeBackupsResponse> observer) {
+        UnaryCalls.now(request, observer, requests.backups()::describeBackups);
     }
 
     @Override

@@ -64,6 +64,8 @@ final class RpcPermissions {
         declare(admin, Permission.TOPIC_DESCRIBE, "ListTopics", "DescribeTopics");
         declare(admin, Permission.TOPIC_ALTER_CONFIGS, "AlterConfigs");
         declare(admin, Permission.TOPIC_DESCRIBE_CONFIGS, "DescribeConfigs");
+        declare(admin, Permission.CLUSTER_ALTER, "RecordBackups");
+        declare(admin, Permission.CLUSTER_DESCRIBE, "DescribeBackups");
         declare(admin, Permission.CLUSTER_DESCRIBE, "DescribeCluster", "DescribeReplicas", "PlanReassignments");
         declare(
                 admin,

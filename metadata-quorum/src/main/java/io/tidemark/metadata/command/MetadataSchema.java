@@ -10,6 +10,7 @@ final class MetadataSchema {
     private static final List<CommandFamily> FAMILIES = List.of(
             ClusterWideCommands.FAMILY,
             BrokerCommands.FAMILY,
+            BackupCommands.FAMILY,
             DemotionCommands.FAMILY,
             ListenerCommands.FAMILY,
             TopicCommands.FAMILY,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
+import io.tidemark.metadata.command.BackupCommands.RecordBackups;
 import io.tidemark.metadata.command.Caller;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.AddPartitions;
@@ -71,6 +72,7 @@ public final class ClusterController {
             on(AlterPartitions.class, IsrRules::decide),
             on(ElectLeaders.class, RequestedElections::decide),
             on(AlterConfigs.class, ConfigDecider::decide),
+            on(RecordBackups.class, BackupRecording::decide),
             on(AllocateProducerIds.class, ProducerIdBlocks::decide),
             on(ReportRecoveredLogs.class, ClusterController::rejectReport),
             on(NoOp.class, (draft, command) -> draft.done()));

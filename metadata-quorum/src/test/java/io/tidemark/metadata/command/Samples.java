@@ -110,6 +110,10 @@ final class Samples {
                 "reassign-partitions-throttled",
                 new ClusterCommand.ReassignPartitions(
                         List.of(new ClusterCommand.ReplicaChange(key, List.of(4, 2), 10_000_000L))));
+        commands.put(
+                "record-backups",
+                new BackupCommands.RecordBackups(
+                        List.of(new BackupCommands.Result(key.topicId(), 1_000, new BackupCommands.Drill(true, 20)))));
         commands.put("drain-broker", new ClusterCommand.DrainBroker(LIFE, true));
         commands.put("set-demotion", new SetDemotion(LIFE, new Demotion(Demotion.State.STALLED, 2)));
         commands.put("lift-demotion", new SetDemotion(LIFE, null));

@@ -6,9 +6,14 @@ package io.tidemark.engine.request.admin;
  * that is malformed or not permitted throws {@link io.tidemark.engine.request.RejectedRequestException}; every other
  * error is returned in the response.
  */
-public record AdminRequests(TopicRequests topics, ConfigRequests configs, ClusterRequests cluster) {
+public record AdminRequests(
+        TopicRequests topics, ConfigRequests configs, ClusterRequests cluster, BackupRequests backups) {
     /** Creates the operations of one broker. */
     public AdminRequests(AdminBackend backend) {
-        this(new TopicRequests(backend), new ConfigRequests(backend), new ClusterRequests(backend));
+        this(
+                new TopicRequests(backend),
+                new ConfigRequests(backend),
+                new ClusterRequests(backend),
+                new BackupRequests(backend));
     }
 }

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.client.admin;
+
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.metadata.AnyNodeCalls;
+import io.tidemark.client.metadata.AnyNodeCalls.Question;
+import io.tidemark.v1.AdminServiceGrpc;
+import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.DescribeBackupsRequest;
+import io.tidemark.v1.DescribeBackupsResponse;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.RecordBackupsRequest;
+import io.tidemark.v1.RecordBackupsResponse;
+import java.util.List;
+
+/** The admin calls that record and describe backup results. */
+record BackupStatusCalls(AnyNodeCalls calls, int timeoutMs) {
+    private static final int STATUSES_PER_REQUEST = 1_000;
+
+    void record(List<BackupStatus> statuses) {
+        String what = "record backup results";
+        for (int from = 0; from < statuses.size(); from += STATUSES_PER_REQUEST) {
+            RecordBackupsRequest request = RecordBackupsRequest.newBuilder()
+                    .addAllStatuses(statuses.subList(from, Math.min(statuses.size(), from + STATUSES_PER_REQUEST)))
+                    .build();
+            Question<RecordBackupsRequest, RecordBackupsResponse> question = new Question<>(
+                    what, AdminServiceGrpc.getRecordBackupsMethod(), request, RecordBackupsResponse::getError);
+            RecordBackupsResponse response = calls.ask(question, timeoutMs).value();
+            AdminErrors.check(what, response.getError(), response.getErrorMessage());
+        }
+    }
+
+    DescribeBackupsResponse describe() {
+        Question<DescribeBackupsRequest, DescribeBackupsResponse> question = new Question<>(
+                "describe backups",
+                AdminServiceGrpc.getDescribeBackupsMethod(),
+                DescribeBackupsRequest.getDefaultInstance(),
+                response -> ErrorCode.ERROR_CODE_UNSPECIFIED);
+        try {
+            return calls.ask(question, timeoutMs).value();
+        } catch (TidemarkException e) {
+            // The request has no fields, so only a node that predates the RPC finds it invalid.
+            if (e.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST) {
+                return DescribeBackupsResponse.getDefaultInstance();
+            }
+            throw e;
+        }
+    }
+}

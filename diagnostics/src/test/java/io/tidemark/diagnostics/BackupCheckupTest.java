@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.diagnostics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.DescribeBackupsResponse;
+import io.tidemark.v1.RestoreDrillResult;
+import io.tidemark.v1.TopicDescription;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class BackupCheckupTest {
+    private static final TopicDescription ORDERS = TopicDescription.newBuilder()
+            .setName("orders")
+            .setTopicId(ByteString.copyFromUtf8("id"))
+            .build();
+
+    private static BackupStatus.Builder until(long timeMs) {
+        return BackupStatus.newBuilder().setTopicId(ORDERS.getTopicId()).setRestorableUntilMs(timeMs);
+    }
+
+    private static Stream<FindingCode> codes(BackupStatus.Builder status) {
+        DescribeBackupsResponse backups = DescribeBackupsResponse.newBuilder()
+                .setSupported(true)
+                .setWallTimeMs(10_000)
+                .addStatuses(status)
+                .build();
+        return new BackupCheckup(backups, Duration.ofSeconds(1))
+                .run(ORDERS).stream().map(Finding::code);
+    }
+
+    @Test
+    void aBackupIsRecentUpToTheMaximumAge() {
+        assertThat(codes(until(9_000))).containsExactly(FindingCode.TOPIC_BACKED_UP);
+        assertThat(codes(until(8_999))).containsExactly(FindingCode.TOPIC_NO_RECENT_BACKUP);
+    }
+
+    @Test
+    void theBackupOfAnotherTopicIdDoesNotCount() {
+        assertThat(codes(until(9_000).setTopicId(ByteString.copyFromUtf8("old"))))
+                .containsExactly(FindingCode.TOPIC_NO_RECENT_BACKUP);
+    }
+
+    @Test
+    void problemsAreWarningsSoTheExitCodeStaysZero() {
+        assertThat(codes(until(0).setDrill(RestoreDrillResult.getDefaultInstance())))
+                .containsExactly(FindingCode.TOPIC_NO_RECENT_BACKUP, FindingCode.TOPIC_RESTORE_DRILL_FAILED)
+                .allMatch(code -> code.severity() == Severity.WARNING);
+    }
+
+    @Test
+    void aClusterThatCannotRecordBackupsHasNoFindings() {
+        assertThat(new BackupCheckup(DescribeBackupsResponse.getDefaultInstance(), Duration.ZERO).run(ORDERS))
+                .isEmpty();
+    }
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.request.admin;
+
+import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.ControlLimits;
+import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.metadata.command.BackupCommands;
+import io.tidemark.metadata.command.CommandAnswer;
+import io.tidemark.metadata.command.MetadataFormatException;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.v1.DescribeBackupsRequest;
+import io.tidemark.v1.DescribeBackupsResponse;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.RecordBackupsRequest;
+import io.tidemark.v1.RecordBackupsResponse;
+import java.util.concurrent.CompletionStage;
+
+/** Records and describes the last backup and restore drill of each topic. See {@link AdminRequests}. */
+public final class BackupRequests {
+    private static final int STATUSES_MAX = 1_000;
+
+    private final AdminBackend backend;
+
+    BackupRequests(AdminBackend backend) {
+        this.backend = backend;
+    }
+
+    /** Writes results to the metadata log. */
+    public CompletionStage<RecordBackupsResponse> recordBackups(RequestContext context, RecordBackupsRequest request) {
+        backend.authorizer().require(context, Permission.CLUSTER_ALTER, Authorizer.CLUSTER);
+        ControlLimits.check(request.getStatusesCount(), STATUSES_MAX, "topics");
+        CompletionStage<CommandAnswer> done;
+        try {
+            done = backend.submit(BackupCommands.read(request));
+        } catch (MetadataFormatException e) {
+            done = AdminBackend.refuse(ErrorCode.ERROR_CODE_INVALID_REQUEST, String.valueOf(e.getMessage()));
+        }
+        return done.thenApply(answer -> RecordBackupsResponse.newBuilder()
+                .setError(answer.error())
+                .setErrorMessage(answer.message())
+                .build());
+    }
+
+    /** Returns the recorded results. */
+    public DescribeBackupsResponse describeBackups(RequestContext context, DescribeBackupsRequest request) {
+        backend.authorizer().require(context, Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER);
+        ClusterImage image = backend.metadata().image();
+        return DescribeBackupsResponse.newBuilder()
+                .setSupported(image.featureLevel() >= FeatureLevel.TOPIC_STATES)
+                .addAllStatuses(image.rows(BackupCommands.TABLE).values())
+                .setWallTimeMs(backend.snapshot().get().wallMs())
+                .build();
+    }
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.metadata.command;
+
+import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.Table;
+import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.CommandRecord.CommandCase;
+import io.tidemark.v1.RecordBackupsRequest;
+import io.tidemark.v1.RestoreDrillResult;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The table of each topic's last backup and restore drill, and the command that updates it. */
+public final class BackupCommands {
+    /** At most one fixed-size row per topic. */
+    public static final Table<UUID, BackupStatus> TABLE =
+            Table.of("backups", BackupStatus.parser(), BackupCommands::topicId).ownedByTopic(BackupCommands::topicId);
+
+    static final CommandFamily FAMILY = CommandFamily.of(new CommandType<>(
+                    RecordBackups.class,
+                    Caller.ADMIN,
+                    FeatureLevel.TOPIC_STATES,
+                    CommandCase.RECORD_BACKUPS,
+                    (command, entry) -> entry.setRecordBackups(RecordBackupsRequest.newBuilder()
+                            .addAllStatuses(command.results().stream()
+                                    .map(Result::toRow)
+                                    .toList())),
+                    entry -> read(entry.getRecordBackups())))
+            .withTables(TABLE);
+
+    private BackupCommands() {}
+
+    /** Records results of a backup run or a restore drill. */
+    public record RecordBackups(List<Result> results) implements ClusterCommand.Extension {}
+
+    /**
+     * A result for one topic.
+     *
+     * @param restorableUntilMs 0 to keep the recorded time
+     * @param drill null to keep the recorded drill
+     */
+    public record Result(
+            UUID topicId, long restorableUntilMs, @Nullable Drill drill) {
+        /** A row with only the reported fields. */
+        public BackupStatus toRow() {
+            BackupStatus.Builder row = BackupStatus.newBuilder()
+                    .setTopicId(IdCodec.write(topicId))
+                    .setRestorableUntilMs(restorableUntilMs);
+            if (drill != null) {
+                row.setDrill(RestoreDrillResult.newBuilder()
+                        .setPassed(drill.passed())
+                        .setRecoveryTimeMs(drill.recoveryTimeMs()));
+            }
+            return row.build();
+        }
+    }
+
+    /** The outcome of a restore drill. */
+    public record Drill(boolean passed, long recoveryTimeMs) {}
+
+    /** Decodes the command. Unknown fields are dropped, so a client cannot grow a row. */
+    public static RecordBackups read(RecordBackupsRequest request) throws MetadataFormatException {
+        List<Result> results = new ArrayList<>();
+        for (BackupStatus status : request.getStatusesList()) {
+            RestoreDrillResult drill = status.getDrill();
+            results.add(new Result(
+                    IdCodec.read(status.getTopicId(), "topic id"),
+                    status.getRestorableUntilMs(),
+                    status.hasDrill() ? new Drill(drill.getPassed(), drill.getRecoveryTimeMs()) : null));
+        }
+        return new RecordBackups(List.copyOf(results));
+    }
+
+    private static UUID topicId(BackupStatus row) {
+        ByteBuffer id = ByteBuffer.wrap(Arrays.copyOf(row.getTopicId().toByteArray(), 2 * Long.BYTES));
+        return new UUID(id.getLong(), id.getLong());
+    }
+}

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.metadata.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.metadata.command.BackupCommands;
+import io.tidemark.metadata.command.BackupCommands.Drill;
+import io.tidemark.metadata.command.BackupCommands.Result;
+import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.metadata.command.CommandContext;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.ClusterImages;
+import io.tidemark.v1.BackupStatus;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class BackupRecordingTest {
+    private static final long NOW_MS = 5_000;
+
+    private ClusterImage image = DemotingTest.partition(1, 0).image;
+    private final UUID topicId = image.topics().firstKey();
+
+    private Decision apply(ClusterCommand command) {
+        Decision decision =
+                ClusterController.decide(image, command, new CommandContext(image.index() + 1, 0, NOW_MS, 0));
+        assertThat(decision.answer().isOk()).isTrue();
+        if (decision.delta() != null) {
+            image = ClusterImages.apply(image, decision.delta());
+        }
+        return decision;
+    }
+
+    private Decision record(UUID id, long untilMs, @Nullable Drill drill) {
+        return apply(new BackupCommands.RecordBackups(List.of(new Result(id, untilMs, drill))));
+    }
+
+    private BackupStatus row() {
+        return Objects.requireNonNull(image.rows(BackupCommands.TABLE).get(topicId));
+    }
+
+    @Test
+    void backupsAndDrillsKeepEachOthersResults() {
+        record(topicId, 100, new Drill(true, 7));
+        record(topicId, 0, new Drill(false, 0));
+        assertThat(row().getRestorableUntilMs()).isEqualTo(100);
+        record(topicId, 200, null);
+        assertThat(row().getDrill().getTimeMs()).isEqualTo(NOW_MS);
+        assertThat(row().getDrill().getPassed()).isFalse();
+    }
+
+    @Test
+    void theRestorablePointNeitherGoesBackNorPassesTheClock() {
+        record(topicId, 200, null);
+        assertThat(record(topicId, 100, null).delta()).isNull();
+        record(topicId, Long.MAX_VALUE, null);
+        assertThat(row().getRestorableUntilMs()).isEqualTo(NOW_MS);
+    }
+
+    @Test
+    void onlyExistingTopicsHaveRows() {
+        record(new UUID(404, 404), 100, null);
+        record(topicId, 100, null);
+        apply(new ClusterCommand.DeleteTopic(topicId, 0L));
+        assertThat(image.rows(BackupCommands.TABLE)).isEmpty();
+    }
+}
