@@ -32,6 +32,7 @@ class ArchitectureTest {
     private static final String GENERATED = "io.tidemark.v1..";
     private static final DescribedPredicate<JavaClass> PURE = resideInAnyPackage(
             "io.tidemark.config..",
+            "io.tidemark.backup.restore.plan..",
             "io.tidemark.record..",
             "io.tidemark.engine.replication..",
             "io.tidemark.engine.group..",

@@ -100,4 +100,17 @@ public final class ImportedBatches {
         RecordBatch.setProducer(clipped, RecordBatch.NO_PRODUCER_ID, (short) -1, -1);
         return clipped;
     }
+
+    /** The records of a valid batch below {@code endOffset}, which must lie above its base, and up to a timestamp. */
+    public static ByteBuffer truncate(ByteBuffer batch, long endOffset, long maxTimestampMs) {
+        ByteBuffer header =
+                ByteBuffer.allocate(RecordBatch.HEADER_BYTES).put(0, batch, batch.position(), RecordBatch.HEADER_BYTES);
+        RecordBatch.setOffsets(
+                header, RecordBatch.baseOffset(batch), Math.min(endOffset, RecordBatch.endOffset(batch)));
+        Iterable<RecordView> kept =
+                () -> StreamSupport.stream(BatchRecords.of(batch).spliterator(), false)
+                        .filter(record -> record.offset() < endOffset && record.timestampMs() <= maxTimestampMs)
+                        .iterator();
+        return BatchSubset.rebuild(header, kept, BatchSubset.deleteHorizonMs(batch));
+    }
 }

@@ -7,13 +7,18 @@ import java.time.ZoneOffset;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses points in time in the usual ISO 8601 and RFC 3339 forms. */
+/** Parses and formats points in time in the usual ISO 8601 and RFC 3339 forms. */
 public final class Times {
     private static final Pattern FORM = Pattern.compile(
             "(\\d{4}-\\d\\d-\\d\\d)(?:[T ]([\\d:.,]+) ?(?:Z|UTC|GMT|([+-][\\d:]+))?)?", Pattern.CASE_INSENSITIVE);
     private static final Pattern BASIC = Pattern.compile("^(\\d{4})(\\d\\d)(\\d\\d)[Tt](\\d\\d)(\\d\\d)(\\d\\d)");
 
     private Times() {}
+
+    /** Formats milliseconds since the epoch in ISO 8601, in UTC. */
+    public static String format(long epochMs) {
+        return Instant.ofEpochMilli(epochMs).toString();
+    }
 
     /**
      * Returns milliseconds since the epoch. A time without an offset is UTC, and a date alone is midnight UTC.

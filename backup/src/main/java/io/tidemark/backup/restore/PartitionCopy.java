@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore;
+
+import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.Chunk;
+import io.tidemark.backup.format.ContentHash;
+import io.tidemark.backup.restore.plan.LogRange;
+import io.tidemark.client.transfer.ImportChunk;
+import io.tidemark.client.transfer.RawBatches;
+import io.tidemark.client.transfer.TransferPartition;
+import io.tidemark.record.RecordBatch;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** One partition's batches on their way to the target, and the hashes of both sides. Not thread-safe. */
+final class PartitionCopy {
+    /** The heap that a waiting batch takes beside its bytes. */
+    private static final int BATCH_OVERHEAD_BYTES = 128;
+
+    final TransferPartition partition;
+    final LogRange range;
+
+    private final long approximateEndOffset;
+    private final ContentHash expected = new ContentHash();
+    private final ContentHash actual = new ContentHash();
+    private List<ArrivedBatch> waiting = new ArrayList<>();
+    private long waitingBytes;
+    private long sentEndOffset;
+    private long records;
+    private long bytes;
+
+    PartitionCopy(TransferPartition partition, LogRange range, long approximateEndOffset) {
+        this.partition = partition;
+        this.range = range;
+        this.approximateEndOffset = approximateEndOffset;
+    }
+
+    void resumeAt(long logEndOffset) {
+        if (logEndOffset > range.endOffset()) {
+            throw mismatch("it ends at offset " + logEndOffset + " instead of " + range.endOffset());
+        }
+        sentEndOffset = logEndOffset;
+    }
+
+    /** Batches that an earlier attempt imported are only hashed. */
+    void add(Chunk chunk, List<ArrivedBatch> batches) {
+        int before = waiting.size();
+        for (ArrivedBatch arrived : batches) {
+            ByteBuffer batch = range.select(arrived.batch());
+            if (batch != null) {
+                expected.add(batch);
+                records += RecordBatch.count(batch);
+                bytes += batch.remaining();
+                if (RecordBatch.endOffset(batch) > sentEndOffset) {
+                    waiting.add(new ArrivedBatch(batch, arrived.arrivalMs()));
+                }
+            }
+        }
+        if (waiting.size() > before) {
+            // A single batch keeps its whole chunk in memory.
+            waitingBytes += chunk.plainBytes() + (long) BATCH_OVERHEAD_BYTES * (waiting.size() - before);
+        }
+    }
+
+    long waitingBytes() {
+        return waitingBytes;
+    }
+
+    /** Whether an import is still needed after the last chunk. An earlier attempt may have stopped before the trim. */
+    boolean needsLastImport() {
+        return sentEndOffset < range.endOffset() || range.startOffset() > 0;
+    }
+
+    /** Takes the waiting batches. The last import also gives the log its planned start and end. */
+    ImportChunk take(boolean last) {
+        ByteBuffer joined = ByteBuffer.allocate(
+                waiting.stream().mapToInt(each -> each.batch().remaining()).sum());
+        long[] arrivals = waiting.stream().mapToLong(ArrivedBatch::arrivalMs).toArray();
+        long expectedEndOffset = sentEndOffset;
+        for (ArrivedBatch each : waiting) {
+            joined.put(each.batch().duplicate());
+            sentEndOffset = RecordBatch.endOffset(each.batch());
+        }
+        waiting = new ArrayList<>();
+        waitingBytes = 0;
+        return new ImportChunk(
+                expectedEndOffset,
+                RawBatches.wrap(joined.flip(), arrivals, approximateEndOffset),
+                last ? range.endOffset() : 0,
+                last ? range.startOffset() : 0);
+    }
+
+    void addReadBack(ByteBuffer batch) {
+        actual.add(batch);
+    }
+
+    RestoreTarget.Bounds bounds() {
+        return new RestoreTarget.Bounds(range.startOffset(), range.endOffset());
+    }
+
+    RestoreResult.Partition verify(RestoreTarget.Bounds found) {
+        if (!found.equals(bounds())) {
+            throw mismatch("it has offsets [" + found.startOffset() + ", " + found.endOffset() + ") instead of ["
+                    + range.startOffset() + ", " + range.endOffset() + ")");
+        }
+        String expectedHash = expected.finish();
+        String actualHash = actual.finish();
+        if (!actualHash.equals(expectedHash)) {
+            throw mismatch("its SHA-256 is " + actualHash + " instead of " + expectedHash);
+        }
+        return new RestoreResult.Partition(
+                partition.partition(), range.startOffset(), range.endOffset(), records, bytes, actualHash);
+    }
+
+    private BackupException mismatch(String difference) {
+        return new BackupException(
+                BackupException.Kind.CORRUPT,
+                "The restored partition " + partition + " differs from the backup: " + difference + ". Delete topic "
+                        + partition.topic() + " and restore again.");
+    }
+}

@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.Timeline;
+import io.tidemark.backup.repository.Repository;
+import io.tidemark.backup.restore.plan.BackupContents;
+import io.tidemark.backup.restore.plan.Destination;
+import io.tidemark.backup.restore.plan.LogRange;
+import io.tidemark.backup.restore.plan.RestoreOptions;
+import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
+import io.tidemark.backup.restore.plan.RestorePlan;
+import io.tidemark.backup.restore.plan.RestorePlanner;
+import io.tidemark.backup.restore.plan.TopicPlan;
+import io.tidemark.backup.source.TopicIds;
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.consumer.OffsetAndMetadata;
+import io.tidemark.client.transfer.TransferPartition;
+import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.TopicAlteration;
+import io.tidemark.v1.TopicOrigin;
+import io.tidemark.v1.TopicState;
+import io.tidemark.v1.TopicStatus;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Restores topics at their original offsets, with their groups' offsets.
+ *
+ * <pre>{@code
+ * try (RestoreTarget target = RestoreTarget.connect(config)) {
+ *     RestoreResult result = Restore.prepare(repository, target, RestoreOptions.defaults()).run();
+ * }
+ * }</pre>
+ *
+ * <p>Clients cannot use the new topics, and no existing topic changes, until everything is verified. After a failure,
+ * prepare and run again with the same options to resume. Failures are {@link BackupException}, {@code StoreException} or
+ * {@code TidemarkException}. Not thread-safe; interrupt the thread to stop it.
+ */
+public final class Restore {
+    /** A replacement takes two of a request's 1,000 alterations. */
+    private static final int TOPICS_PER_REQUEST = 500;
+    /** With the longest metadata, a commit stays below the default batch limit. */
+    private static final int OFFSETS_PER_COMMIT = 64;
+
+    private final String sourceClusterId;
+    private final BackupContents backup;
+    private final RestoreTarget target;
+    private final RestoreOptions options;
+    private final RestorePlan plan;
+    private final Map<UUID, ByteString> targetIds = new HashMap<>();
+    private boolean started;
+
+    private Restore(Repository repository, RestoreTarget target, RestoreOptions options) {
+        this.sourceClusterId = repository.clusterId();
+        this.backup = new RepositoryContents(repository);
+        this.target = target;
+        this.options = options;
+        this.plan = RestorePlanner.plan(backup, target.describe(!options.has(Flag.SKIP_GROUPS)), options);
+    }
+
+    /** Plans a restore without changing anything. */
+    public static Restore prepare(Repository repository, RestoreTarget target, RestoreOptions options) {
+        return new Restore(repository, target, options);
+    }
+
+    /** What {@link #run()} will do, or the problems for which it will refuse. */
+    public RestorePlan plan() {
+        return plan;
+    }
+
+    /** Carries out the plan. It can be called once. */
+    public RestoreResult run() {
+        return run(RestoreProgress.NONE);
+    }
+
+    /** Like {@link #run()}, and reports progress. */
+    public RestoreResult run(RestoreProgress progress) {
+        RestoreResult result = stage(progress);
+        for (List<TopicPlan> topics : slices(plan.pending(), TOPICS_PER_REQUEST)) {
+            target.alterTopics(topics.stream().flatMap(this::publication).toList());
+        }
+        return result;
+    }
+
+    /** Does everything except opening the topics to clients. */
+    RestoreResult stage(RestoreProgress progress) {
+        if (!plan.problems().isEmpty()) {
+            throw new BackupException(BackupException.Kind.REFUSED, String.join(" ", plan.problems()));
+        }
+        if (started) {
+            throw new IllegalStateException("this restore has already run; prepare a new one to resume");
+        }
+        started = true;
+        List<PartitionCopy> copies = new ArrayList<>();
+        plan.pending().forEach(topic -> copies.addAll(open(topic)));
+        LogTransfer transfer = new LogTransfer(target, copies, progress);
+        transfer.importAll(backup);
+        Map<Integer, RestoreResult.Partition> verified = transfer.verifyAll();
+
+        SortedMap<String, List<RestoreResult.Partition>> topics = new TreeMap<>();
+        Map<String, String> workingNames = new HashMap<>();
+        for (TopicPlan topic : plan.pending()) {
+            workingNames.put(topic.destination().name(), topic.destination().workingName());
+            topics.put(
+                    topic.destination().name(),
+                    topic.partitions().stream()
+                            .map(range -> Objects.requireNonNull(verified.get(range.timelineId())))
+                            .toList());
+        }
+        plan.groups().forEach((group, offsets) -> commit(group, offsets, workingNames));
+        return new RestoreResult(plan, Collections.unmodifiableSortedMap(topics));
+    }
+
+    private List<PartitionCopy> open(TopicPlan topic) {
+        Destination destination = topic.destination();
+        UUID existing = destination.topicId();
+        ByteString id = existing == null ? create(topic) : TopicIds.bytes(existing);
+        targetIds.put(topic.sourceId(), id);
+        List<PartitionCopy> copies = new ArrayList<>();
+        for (LogRange range : topic.partitions()) {
+            Timeline timeline = backup.catalog().timeline(range.timelineId()).orElseThrow();
+            TransferPartition partition =
+                    new TransferPartition(destination.workingName(), id, timeline.partition(), destination.owner());
+            copies.add(new PartitionCopy(partition, range, timeline.approximateEndOffset()));
+        }
+        return copies;
+    }
+
+    private ByteString create(TopicPlan topic) {
+        return target.createTopic(
+                CreateTopicRequest.newBuilder()
+                        .setName(topic.destination().workingName())
+                        .setPartitionCount(topic.partitions().size())
+                        .setReplicationFactor(topic.replicationFactor())
+                        .putAllConfigs(topic.configs())
+                        .build(),
+                TopicStatus.newBuilder()
+                        .setState(TopicState.TOPIC_STATE_RESTORING)
+                        .setOwner(topic.destination().owner())
+                        .setCleanupHeld(true)
+                        .addOrigins(TopicOrigin.newBuilder()
+                                .setClusterId(sourceClusterId)
+                                .setTopicId(TopicIds.bytes(topic.sourceId()))
+                                .setTopic(topic.sourceName()))
+                        .build());
+    }
+
+    /** Offsets belong to the topic id, so they follow the topic to its final name. */
+    private void commit(
+            String group, Map<TopicPartition, OffsetAndMetadata> planned, Map<String, String> workingNames) {
+        List<Map.Entry<TopicPartition, OffsetAndMetadata>> offsets = new ArrayList<>();
+        planned.forEach((partition, offset) -> offsets.add(Map.entry(
+                new TopicPartition(Objects.requireNonNull(workingNames.get(partition.topic())), partition.partition()),
+                offset)));
+        for (List<Map.Entry<TopicPartition, OffsetAndMetadata>> slice : slices(offsets, OFFSETS_PER_COMMIT)) {
+            target.commit(group, slice.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+        }
+        if (!target.committed(group).entrySet().containsAll(offsets)) {
+            throw new BackupException(
+                    BackupException.Kind.FENCED,
+                    "The offsets of group " + group
+                            + " differ from those just restored. Stop whatever changes this group, then resume the restore.");
+        }
+    }
+
+    private Stream<TopicAlteration> publication(TopicPlan topic) {
+        Destination destination = topic.destination();
+        TopicAlteration opened = TopicAlteration.newBuilder()
+                .setTopicId(Objects.requireNonNull(targetIds.get(topic.sourceId())))
+                .setExpectedOwner(destination.owner())
+                .setNewName(destination.name())
+                .setState(TopicState.TOPIC_STATE_WRITABLE)
+                .setCleanupHeld(!options.has(Flag.RELEASE_HOLD))
+                .build();
+        Destination.Replaced old = destination.replaced();
+        if (old == null) {
+            return Stream.of(opened);
+        }
+        TopicAlteration aside = TopicAlteration.newBuilder()
+                .setTopicId(TopicIds.bytes(old.topicId()))
+                .setExpectedOwner(old.owner())
+                .setNewName(old.newName())
+                .setState(TopicState.TOPIC_STATE_READ_ONLY)
+                .setCleanupHeld(true)
+                .build();
+        return Stream.of(aside, opened);
+    }
+
+    private static <T> List<List<T>> slices(List<T> all, int size) {
+        return IntStream.iterate(0, from -> from < all.size(), from -> from + size)
+                .mapToObj(from -> all.subList(from, Math.min(all.size(), from + size)))
+                .toList();
+    }
+}

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore;
+
+import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.repository.Repository;
+import io.tidemark.backup.restore.plan.RestoreOptions;
+import io.tidemark.backup.restore.plan.RestoreOwner;
+import io.tidemark.backup.restore.plan.RestorePlan;
+import io.tidemark.backup.restore.plan.TopicPlan;
+import io.tidemark.backup.source.TopicIds;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.RestoreDrillResult;
+import io.tidemark.v1.TopicDescription;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * Restores into scratch topics and groups, verifies them, deletes them, and records the result in the cluster. The scratch
+ * topics never open to clients. Run one drill at a time per cluster: a drill first deletes what earlier ones left.
+ */
+public final class RestoreDrill {
+    /** The prefix of scratch topics and groups. */
+    public static final String PREFIX = "restore-drill.";
+
+    private final Repository repository;
+    private final RestoreTarget target;
+    private final List<String> warnings = new ArrayList<>();
+
+    /**
+     * A passed drill.
+     *
+     * @param recoveryTimeMs from the start of planning until records and group offsets were verified
+     * @param recoveryPointAgeMs how old the restored point was at the start, by this machine's clock
+     */
+    public record Report(RestoreResult result, long recoveryTimeMs, long recoveryPointAgeMs) {}
+
+    /** A drill of this repository. The target can be any cluster, but only the source cluster keeps the result. */
+    public RestoreDrill(Repository repository, RestoreTarget target) {
+        this.repository = repository;
+        this.target = target;
+    }
+
+    /** Runs the drill. It fails as {@link Restore} does, and cleans up in either case. */
+    public Report run(RestoreOptions options, RestoreProgress progress) {
+        long startedAtMs = System.currentTimeMillis();
+        warnings.clear();
+        deleteScratchTopics();
+        long startMs = MonotonicClock.nowMs();
+        RestoreDrillResult.Builder outcome = RestoreDrillResult.newBuilder();
+        List<UUID> topics = repository.catalog().topics().stream()
+                .filter(topic -> topic.isActive() && options.selects(topic.name()))
+                .map(TopicHistory::id)
+                .toList();
+        Set<String> groups = Set.of();
+        try {
+            Restore restore = Restore.prepare(repository, target, options.withScratchPrefix(PREFIX));
+            RestorePlan plan = restore.plan();
+            warnings.addAll(plan.warnings());
+            topics = plan.pending().stream().map(TopicPlan::sourceId).toList();
+            groups = plan.groups().keySet();
+            RestoreResult result = restore.stage(progress);
+            outcome.setPassed(true).setRecoveryTimeMs(MonotonicClock.nowMs() - startMs);
+            return new Report(result, outcome.getRecoveryTimeMs(), Math.max(0, startedAtMs - plan.timeMs()));
+        } finally {
+            finish(topics, groups, outcome.build());
+        }
+    }
+
+    /** The last run's warnings, including scratch data that could not be deleted. */
+    public List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    private void finish(List<UUID> topics, Set<String> groups, RestoreDrillResult outcome) {
+        boolean interrupted = Thread.interrupted();
+        attempt("delete the topics that begin with " + PREFIX, this::deleteScratchTopics);
+        attempt("delete the groups that begin with " + PREFIX, () -> groups.forEach(target::deleteGroup));
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        } else {
+            attempt(
+                    "record the result",
+                    () -> target.report(topics.stream()
+                            .map(id -> BackupStatus.newBuilder()
+                                    .setTopicId(TopicIds.bytes(id))
+                                    .setDrill(outcome)
+                                    .build())
+                            .toList()));
+        }
+    }
+
+    private void deleteScratchTopics() {
+        for (TopicDescription topic : target.describe(false).topics()) {
+            if (topic.getName().startsWith(PREFIX)
+                    && RestoreOwner.ofUnfinished(topic).isPresent()) {
+                target.deleteTopic(topic.getName());
+            }
+        }
+    }
+
+    private void attempt(String what, Runnable action) {
+        try {
+            action.run();
+        } catch (TidemarkException e) {
+            warnings.add("Failed to " + what + ": " + e.getMessage());
+        }
+    }
+}

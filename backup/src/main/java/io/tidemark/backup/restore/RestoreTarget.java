@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.backup.restore.plan.TargetState;
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.consumer.OffsetAndMetadata;
+import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.transfer.ImportChunk;
+import io.tidemark.client.transfer.TransferPartition;
+import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.TopicAlteration;
+import io.tidemark.v1.TopicStatus;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+
+/**
+ * The cluster as a restore sees it. One thread calls it. Every call retries until a deadline, and then fails with {@code
+ * TidemarkException}; it may have taken effect all the same.
+ */
+public interface RestoreTarget extends AutoCloseable {
+    /** The offsets {@code [startOffset, endOffset)} of a log. */
+    record Bounds(long startOffset, long endOffset) {}
+
+    /** A running cluster. It connects on first use, and the caller closes it. */
+    static RestoreTarget connect(ClientConfig config) {
+        return new ClusterTarget(config);
+    }
+
+    /** Describes the cluster. Listing its groups requires every live broker to respond. */
+    TargetState describe(boolean withGroups);
+
+    /** Creates a topic and returns its id. */
+    ByteString createTopic(CreateTopicRequest topic, TopicStatus status);
+
+    /** The committed log end. */
+    CompletableFuture<Long> importedEnd(TransferPartition partition);
+
+    /** Appends in the order of the calls. Blocks while too much is in flight. */
+    CompletableFuture<Long> importChunk(TransferPartition partition, ImportChunk chunk);
+
+    /** Passes each partition's batches within the bounds in offset order, and returns the actual bounds of the logs. */
+    Map<TransferPartition, Bounds> read(
+            Map<TransferPartition, Bounds> logs, BiConsumer<TransferPartition, ByteBuffer> action);
+
+    /** Sets offsets of a group that has no members. */
+    void commit(String group, Map<TopicPartition, OffsetAndMetadata> offsets);
+
+    /** A group's committed offsets, without leader epochs. */
+    Map<TopicPartition, OffsetAndMetadata> committed(String group);
+
+    /** Changes topics, all or none. */
+    void alterTopics(List<TopicAlteration> alterations);
+
+    /** Deletes a drill's scratch topic. */
+    void deleteTopic(String name);
+
+    /** Deletes a drill's scratch group, if it exists. */
+    void deleteGroup(String group);
+
+    /** Records a drill's results for the cluster's health checks. */
+    void report(List<BackupStatus> statuses);
+
+    @Override
+    default void close() {}
+}

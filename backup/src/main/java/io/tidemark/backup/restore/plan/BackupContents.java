@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore.plan;
+
+import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.catalog.Chunk;
+import io.tidemark.backup.catalog.Pack;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/** An unchanging snapshot of a repository. */
+public interface BackupContents {
+    /** The repository's id. */
+    UUID id();
+
+    /** Its topics and timelines. */
+    Catalog catalog();
+
+    /** All packs, with each timeline's chunks in offset order. */
+    Iterable<Pack> packs();
+
+    /** Whether the store had the pack when the snapshot was taken. */
+    boolean isPresent(Pack pack);
+
+    /** The log start offsets at a time, by timeline id. */
+    Map<Integer, Long> logStartsAt(long timeMs);
+
+    /** Passes the verified batches of each chunk of the present packs that the filter accepts, in order. */
+    void read(Iterable<Pack> packs, Predicate<Chunk> filter, BiConsumer<Chunk, List<ArrivedBatch>> action);
+}

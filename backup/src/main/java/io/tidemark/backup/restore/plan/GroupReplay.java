@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore.plan;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.backup.source.TopicIds;
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.consumer.OffsetAndMetadata;
+import io.tidemark.record.BatchRecords;
+import io.tidemark.record.RecordView;
+import io.tidemark.v1.GroupOffsetKey;
+import io.tidemark.v1.GroupOffsetValue;
+import io.tidemark.v1.GroupRecordKey;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Replays the log of group offsets, and maps the result to the restored topics. Members and leader epochs are dropped. */
+final class GroupReplay {
+    /** About half a million offsets without metadata. */
+    private static final long BYTES_MAX = 64 << 20;
+
+    private static final int ENTRY_BYTES = 128;
+
+    private final Map<ByteString, TopicPlan> topics = new HashMap<>();
+    private final SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = new TreeMap<>();
+    private final String groupPrefix;
+    private long bytes;
+
+    GroupReplay(List<TopicPlan> restored, String groupPrefix) {
+        restored.forEach(topic -> topics.put(TopicIds.bytes(topic.sourceId()), topic));
+        this.groupPrefix = groupPrefix;
+    }
+
+    SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> run(BackupContents backup, List<LogRange> log) {
+        if (topics.isEmpty() || log.isEmpty()) {
+            return groups;
+        }
+        Map<Integer, LogRange> ranges = new TreeMap<>();
+        log.forEach(range -> ranges.put(range.timelineId(), range));
+        backup.read(
+                backup.packs(),
+                chunk -> ranges.containsKey(chunk.timelineId())
+                        && ranges.get(chunk.timelineId()).overlaps(chunk),
+                (chunk, batches) -> replay(Objects.requireNonNull(ranges.get(chunk.timelineId())), batches));
+        return groups;
+    }
+
+    private void replay(LogRange range, List<ArrivedBatch> batches) {
+        for (ArrivedBatch arrived : batches) {
+            ByteBuffer batch = range.select(arrived.batch());
+            if (batch != null) {
+                BatchRecords.of(batch).forEach(this::replay);
+            }
+        }
+    }
+
+    private void replay(RecordView record) {
+        ByteBuffer keyBytes = record.key();
+        ByteBuffer value = record.value();
+        if (keyBytes == null) {
+            return;
+        }
+        try {
+            // Other kinds of record yield the default key, which names no topic.
+            GroupOffsetKey key = GroupRecordKey.parseFrom(keyBytes).getOffset();
+            TopicPlan topic = topics.get(key.getTopicId());
+            if (topic != null
+                    && key.getPartition() >= 0
+                    && key.getPartition() < topic.partitions().size()) {
+                apply(topic, key, value == null ? null : GroupOffsetValue.parseFrom(value));
+            }
+        } catch (InvalidProtocolBufferException e) {
+            throw new BackupException(
+                    BackupException.Kind.CORRUPT,
+                    "Cannot decode the record at offset " + record.offset() + " of " + TopicSettings.GROUP_OFFSETS
+                            + ". Pass --skip-groups to restore only the topics.",
+                    e);
+        }
+    }
+
+    private void apply(TopicPlan topic, GroupOffsetKey key, @Nullable GroupOffsetValue value) {
+        String group = TopicNames.prefixed(groupPrefix, key.getGroupId());
+        TopicPartition partition = new TopicPartition(topic.destination().name(), key.getPartition());
+        SortedMap<TopicPartition, OffsetAndMetadata> offsets = groups.computeIfAbsent(group, id -> new TreeMap<>());
+        OffsetAndMetadata previous = offsets.remove(partition);
+        if (previous != null) {
+            bytes -= ENTRY_BYTES + previous.metadata().length();
+        }
+        if (value != null) {
+            long offset = Math.min(
+                    value.getOffset(),
+                    topic.partitions().get(key.getPartition()).endOffset());
+            offsets.put(partition, new OffsetAndMetadata(offset, OptionalInt.empty(), value.getMetadata()));
+            bytes += ENTRY_BYTES + value.getMetadata().length();
+        } else if (offsets.isEmpty()) {
+            groups.remove(group);
+        }
+        if (bytes + 2L * ENTRY_BYTES * groups.size() > BYTES_MAX) {
+            throw new BackupException(
+                    BackupException.Kind.REFUSED,
+                    "The group offsets of these topics exceed the limit of " + (BYTES_MAX >> 20)
+                            + " MiB. Restore fewer topics at a time, or pass --skip-groups.");
+        }
+    }
+}

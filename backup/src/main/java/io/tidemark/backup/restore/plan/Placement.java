@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore.plan;
+
+import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.backup.restore.plan.Destination.Action;
+import io.tidemark.backup.restore.plan.SourceSelection.Source;
+import io.tidemark.backup.source.TopicIds;
+import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicState;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Fits topics into the target cluster: their names, earlier attempts, replication factors and configs. */
+final class Placement {
+    private static final String MIN_ISR = "min.insync.replicas";
+
+    private final TargetState target;
+    private final RestoreOptions options;
+    private final PlanFindings findings;
+    private final Map<String, TopicDescription> byName = new TreeMap<>();
+    private final Map<UUID, TopicDescription> unfinished = new TreeMap<>();
+    private final Map<String, String> claimedBy = new TreeMap<>();
+
+    Placement(TargetState target, RestoreOptions options, PlanFindings findings) {
+        this.target = target;
+        this.options = options;
+        this.findings = findings;
+        for (TopicDescription topic : target.topics()) {
+            byName.put(TopicNames.collisionKey(topic.getName()), topic);
+            RestoreOwner.ofUnfinished(topic).ifPresent(owner -> unfinished.put(owner.content(), topic));
+        }
+    }
+
+    TopicPlan place(Source source, String name, RestoreOwner owner, List<LogRange> ranges) {
+        String sourceName = source.settings().name();
+        String rival = claimedBy.put(TopicNames.collisionKey(name), sourceName);
+        if (rival != null) {
+            findings.problem("Topics " + rival + " and " + sourceName + " would both be restored as " + name
+                    + ". Change --rename or --topic.");
+        }
+        TopicDescription resumed = unfinished.remove(owner.content());
+        int factor = resumed == null
+                ? replicationFactor(source.settings())
+                : resumed.getPartitions(0).getReplicasCount();
+        return new TopicPlan(
+                source.id(),
+                sourceName,
+                destination(sourceName, name, owner, resumed),
+                factor,
+                resumed == null ? configs(source.settings(), factor) : resumed.getConfigsMap(),
+                ranges);
+    }
+
+    /** Checks what concerns all topics together. */
+    void finish(List<TopicPlan> topics) {
+        unfinished
+                .values()
+                .forEach(topic -> findings.warning("Topic " + topic.getName()
+                        + " belongs to another unfinished restore. Delete it if that restore was abandoned."));
+        if (options.replicationFactor() > target.brokerCount()) {
+            findings.problem("The replication factor " + options.replicationFactor()
+                    + " exceeds the number of brokers, " + target.brokerCount() + ". Choose a lower one.");
+        }
+        long needed = topics.stream()
+                .filter(topic -> topic.destination().action() == Action.CREATE)
+                .mapToLong(topic -> topic.bytes() * topic.replicationFactor())
+                .sum();
+        long usable = target.usableBytes().orElse(Long.MAX_VALUE);
+        if (needed > usable) {
+            String text = "The restore needs up to " + (needed >> 20) + " MiB for all replicas, but the brokers have "
+                    + (usable >> 20) + " MiB free.";
+            if (options.byRecordTime()) {
+                findings.warning(text);
+            } else {
+                findings.problem(text + " Add space, select fewer topics or lower --replication-factor.");
+            }
+        }
+    }
+
+    private Destination destination(
+            String sourceName, String name, RestoreOwner owner, @Nullable TopicDescription resumed) {
+        TopicDescription holder = byName.get(TopicNames.collisionKey(name));
+        Destination.Replaced replaced = null;
+        if (holder != null && !holder.equals(resumed)) {
+            boolean isOurs = RestoreOwner.of(holder)
+                    .filter(found -> found.content().equals(owner.content()))
+                    .isPresent();
+            if (isOurs && resumed == null && !options.has(RestoreOptions.Flag.REPLACE)) {
+                findings.warning(
+                        "Topic " + name
+                                + " was already restored to this point and may have changed since. Pass --replace to restore it again.");
+                return continued(Action.DONE, name, holder, null);
+            }
+            replaced = replace(sourceName, name, holder);
+        }
+        if (resumed != null) {
+            return continued(Action.RESUME, name, resumed, replaced);
+        }
+        String workingName = replaced == null ? name : TopicNames.tagged(name, "restoring", owner.content());
+        return new Destination(Action.CREATE, name, workingName, owner.text(), null, replaced);
+    }
+
+    private static Destination continued(
+            Action action, String name, TopicDescription topic, Destination.@Nullable Replaced replaced) {
+        return new Destination(
+                action, name, topic.getName(), topic.getStatus().getOwner(), TopicIds.of(topic.getTopicId()), replaced);
+    }
+
+    private Destination.@Nullable Replaced replace(String sourceName, String name, TopicDescription holder) {
+        TopicState state = holder.getStatus().getState();
+        String rename = "--rename " + sourceName + "=NEW";
+        if (!holder.getName().equals(name)) {
+            findings.problem("Topic " + name + " collides with " + holder.getName()
+                    + ": names must differ in more than '.' and '_'. Pass " + rename + ".");
+        } else if (state == TopicState.TOPIC_STATE_RESTORING) {
+            RestoreOwner.of(holder).ifPresent(other -> unfinished.remove(other.content()));
+            findings.problem(
+                    "Topic " + name
+                            + " belongs to an unfinished restore with other contents. Repeat that command to resume it, or delete the topic.");
+        } else if (state == TopicState.TOPIC_STATE_MIRROR || state == TopicState.TOPIC_STATE_PROMOTING) {
+            findings.problem("Topic " + name + " is a mirror. Promote it first, or pass " + rename + ".");
+        } else if (!options.has(RestoreOptions.Flag.REPLACE)) {
+            findings.problem("Topic " + name + " already exists. Pass " + rename
+                    + " to restore beside it, or --replace to rename it aside.");
+        } else {
+            UUID id = TopicIds.of(holder.getTopicId());
+            return new Destination.Replaced(id, holder.getStatus().getOwner(), TopicNames.tagged(name, "replaced", id));
+        }
+        return null;
+    }
+
+    private int replicationFactor(TopicSettings source) {
+        if (options.replicationFactor() > 0) {
+            return options.replicationFactor();
+        }
+        int factor = Math.max(1, Math.min(source.replicationFactor(), target.brokerCount()));
+        if (factor < source.replicationFactor()) {
+            findings.warning("Topic " + source.name() + " gets replication factor " + factor + " instead of "
+                    + source.replicationFactor() + ", because the cluster has too few brokers.");
+        }
+        return factor;
+    }
+
+    /** A value that the source inherited is set on the topic, unless this cluster has the same default. */
+    private Map<String, String> configs(TopicSettings source, int factor) {
+        SortedMap<String, String> configs = new TreeMap<>(source.inheritedConfigs());
+        configs.entrySet().removeAll(target.defaults().entrySet());
+        configs.putAll(source.configs());
+        if (!options.scratchPrefix().isEmpty()) {
+            configs.put("delete.grace.ms", "0");
+        }
+        int minIsr = Integer.parseInt(configs.getOrDefault(MIN_ISR, "1").strip());
+        if (minIsr > factor) {
+            configs.put(MIN_ISR, String.valueOf(factor));
+            findings.warning(
+                    "Topic " + source.name() + " gets " + MIN_ISR + "=" + factor + " instead of " + minIsr + ".");
+        }
+        SortedMap<String, String> adopted = new TreeMap<>(target.defaults());
+        adopted.keySet().removeIf(config -> source.effective(config).isPresent());
+        if (!adopted.isEmpty()) {
+            findings.warning(
+                    "Topic " + source.name() + " had built-in defaults where it now inherits " + adopted + ".");
+        }
+        return Collections.unmodifiableSortedMap(configs);
+    }
+}

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore.plan;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Collects the problems and warnings of a plan. Each list keeps its first entries and counts the rest. */
+final class PlanFindings {
+    private static final int LINES_MAX = 50;
+
+    private final boolean allowsGaps;
+    private final Lines problems = new Lines();
+    private final Lines warnings = new Lines();
+
+    PlanFindings(RestoreOptions options) {
+        this.allowsGaps = options.has(RestoreOptions.Flag.ALLOW_GAPS);
+    }
+
+    void problem(String text) {
+        problems.add(text);
+    }
+
+    void warning(String text) {
+        warnings.add(text);
+    }
+
+    /** Something that the backup lacks: a problem, unless the operator accepts it. */
+    void loss(String text, String remedy) {
+        if (allowsGaps) {
+            warning(text + ".");
+        } else {
+            problem(text + ". " + remedy + ", or pass --allow-gaps to restore what the backup has.");
+        }
+    }
+
+    List<String> problems() {
+        return problems.toList();
+    }
+
+    List<String> warnings() {
+        return warnings.toList();
+    }
+
+    private static final class Lines {
+        private final List<String> kept = new ArrayList<>();
+        private long omitted;
+
+        void add(String text) {
+            if (kept.size() < LINES_MAX) {
+                kept.add(text);
+            } else {
+                omitted++;
+            }
+        }
+
+        List<String> toList() {
+            return omitted == 0
+                    ? List.copyOf(kept)
+                    : Stream.concat(kept.stream(), Stream.of(omitted + " more are not shown."))
+                            .toList();
+        }
+    }
+}

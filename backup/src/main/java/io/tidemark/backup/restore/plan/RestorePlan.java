@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore.plan;
+
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.consumer.OffsetAndMetadata;
+import java.util.List;
+import java.util.SortedMap;
+
+/**
+ * What a restore would do.
+ *
+ * @param timeMs the point in time, in epoch milliseconds
+ * @param groups the offsets to commit, by group id and by the topics' final names
+ * @param problems why the plan cannot run, each with a remedy
+ * @param warnings accepted losses, and differences from the source
+ */
+public record RestorePlan(
+        long timeMs,
+        List<TopicPlan> topics,
+        SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups,
+        List<String> problems,
+        List<String> warnings) {
+    /** The topics that are not restored yet. */
+    public List<TopicPlan> pending() {
+        return topics.stream()
+                .filter(topic -> topic.destination().action() != Destination.Action.DONE)
+                .toList();
+    }
+
+    /** The approximate size of one replica of the pending topics. */
+    public long bytes() {
+        return pending().stream().mapToLong(TopicPlan::bytes).sum();
+    }
+}

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore.plan;
+
+import io.tidemark.backup.restore.plan.SourceSelection.Source;
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.consumer.OffsetAndMetadata;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Plans a restore. It reports every problem that it finds instead of stopping at the first. */
+public final class RestorePlanner {
+    private final BackupContents backup;
+    private final TargetState target;
+    private final RestoreOptions options;
+    private final PlanFindings findings;
+    private final SourceSelection selection;
+
+    private RestorePlanner(BackupContents backup, TargetState target, RestoreOptions options) {
+        this.backup = backup;
+        this.target = target;
+        this.options = options;
+        this.findings = new PlanFindings(options);
+        this.selection = new SourceSelection(backup.catalog(), options, findings);
+    }
+
+    /** Returns the plan. An interrupted restore to the last restorable point keeps that point while the backup grows. */
+    public static RestorePlan plan(BackupContents backup, TargetState target, RestoreOptions options) {
+        RestorePlanner planner = new RestorePlanner(backup, target, options);
+        if (!options.usesLatestPoint()) {
+            return planner.planAt(OptionalLong.empty());
+        }
+        List<OptionalLong> earlierPoints = target.topics().stream()
+                .flatMap(topic -> RestoreOwner.ofUnfinished(topic).stream())
+                .map(RestoreOwner::latestPointMs)
+                .filter(OptionalLong::isPresent)
+                .distinct()
+                .toList();
+        for (OptionalLong point : earlierPoints) {
+            RestorePlan earlier = new RestorePlanner(backup, target, options).planAt(point);
+            if (earlier.topics().stream()
+                    .anyMatch(topic -> topic.destination().action() == Destination.Action.RESUME)) {
+                return earlier;
+            }
+        }
+        return planner.planAt(OptionalLong.of(planner.selection.latestPointMs()));
+    }
+
+    private RestorePlan planAt(OptionalLong latestPointMs) {
+        long timeMs = options.timeMs().orElseGet(latestPointMs::getAsLong);
+        List<Source> sources = selection.topics(timeMs, latestPointMs.orElse(timeMs));
+        Optional<Source> groupLog = sources.isEmpty() ? Optional.empty() : selection.groupOffsets(timeMs);
+        checkNamesInOptions(sources);
+        Map<Integer, LogRange> ranges = new RangeScan(backup, options, findings, timeMs)
+                .run(Stream.concat(sources.stream(), groupLog.stream()).toList());
+
+        Placement placement = new Placement(target, options, findings);
+        List<TopicPlan> topics = new ArrayList<>();
+        for (Source source : sources) {
+            String sourceName = source.settings().name();
+            String name = TopicNames.prefixed(
+                    options.scratchPrefix(), options.renames().getOrDefault(sourceName, sourceName));
+            List<LogRange> partitions = rangesOf(source, ranges);
+            RestoreOwner owner =
+                    new RestoreOwner(RestoreOwner.content(backup.id(), name, timeMs, partitions), latestPointMs);
+            topics.add(placement.place(source, name, owner, partitions));
+        }
+        placement.finish(topics);
+
+        List<TopicPlan> pending = topics.stream()
+                .filter(topic -> topic.destination().action() != Destination.Action.DONE)
+                .toList();
+        SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = new GroupReplay(
+                        pending, options.scratchPrefix())
+                .run(backup, groupLog.map(log -> rangesOf(log, ranges)).orElse(List.of()));
+        groups.keySet().stream()
+                .filter(target.activeGroups()::contains)
+                .forEach(group -> findings.problem("Group " + group
+                        + " has members, so its offsets cannot be set. Stop its consumers, or pass --skip-groups."));
+        return new RestorePlan(
+                timeMs,
+                List.copyOf(topics),
+                Collections.unmodifiableSortedMap(groups),
+                findings.problems(),
+                findings.warnings());
+    }
+
+    private static List<LogRange> rangesOf(Source source, Map<Integer, LogRange> ranges) {
+        return source.timelines().stream()
+                .map(timeline -> Objects.requireNonNull(ranges.get(timeline.id())))
+                .toList();
+    }
+
+    /** Ignoring a misspelled name would restore the records that the operator meant to leave out. */
+    private void checkNamesInOptions(List<Source> sources) {
+        Map<String, Integer> partitionCounts = new TreeMap<>();
+        sources.forEach(source ->
+                partitionCounts.put(source.settings().name(), source.timelines().size()));
+        for (String name : options.renames().keySet()) {
+            if (!partitionCounts.containsKey(name)) {
+                findings.problem("--rename names " + name + ", which is not among the topics to restore.");
+            }
+        }
+        for (TopicPartition partition : options.endOffsets().keySet()) {
+            if (partition.partition() < 0
+                    || partition.partition() >= partitionCounts.getOrDefault(partition.topic(), 0)) {
+                findings.problem("--to-offset names " + partition + ", which is not among the partitions to restore.");
+            }
+        }
+    }
+}

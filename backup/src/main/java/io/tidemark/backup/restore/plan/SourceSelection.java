@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore.plan;
+
+import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.catalog.Gap;
+import io.tidemark.backup.catalog.Timeline;
+import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.backup.catalog.Window;
+import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
+import io.tidemark.text.Times;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/** Chooses the topics and timelines of a point in time, and checks that the backup covers it. */
+final class SourceSelection {
+    private static final int WINDOWS_SHOWN = 3;
+
+    private final Catalog catalog;
+    private final RestoreOptions options;
+    private final PlanFindings findings;
+
+    /** A topic of the backup, of which the records that arrived by {@code untilMs} are read. */
+    record Source(UUID id, TopicSettings settings, List<Timeline> timelines, long untilMs) {}
+
+    SourceSelection(Catalog catalog, RestoreOptions options, PlanFindings findings) {
+        this.catalog = catalog;
+        this.options = options;
+        this.findings = findings;
+    }
+
+    /** The last time at which the selected topics and the group offsets are all restorable. */
+    long latestPointMs() {
+        List<TopicHistory> wanted = new ArrayList<>(candidates());
+        if (options.topics().isEmpty()) {
+            wanted.removeIf(topic -> !topic.selected());
+        }
+        long lastSeenMs = wanted.stream()
+                .mapToLong(topic -> topic.latest().deleted() ? topic.latest().seenMs() - 1 : catalog.listedMs())
+                .max()
+                .orElse(0);
+        if (options.has(Flag.ALLOW_GAPS)) {
+            return lastSeenMs;
+        }
+        List<Window> records = catalog.windows(wanted);
+        if (!options.has(Flag.SKIP_GROUPS)) {
+            catalog.topics().stream()
+                    .filter(topic -> topic.name().equals(TopicSettings.GROUP_OFFSETS))
+                    .forEach(wanted::add);
+        }
+        List<Window> withGroups = catalog.windows(wanted);
+        return records.stream()
+                .flatMapToLong(
+                        window -> lastUpTo(withGroups, window.lastMs()).stream().filter(window::contains))
+                .max()
+                .orElse(lastUpTo(records, Long.MAX_VALUE).orElse(lastSeenMs));
+    }
+
+    /**
+     * The topics to restore, by name.
+     *
+     * @param horizonMs how far a filter by record time looks for records that arrived after {@code timeMs}
+     */
+    List<Source> topics(long timeMs, long horizonMs) {
+        SortedMap<String, Source> sources = new TreeMap<>();
+        Set<UUID> taken = new TreeSet<>();
+        for (long atMs : options.byRecordTime() ? List.of(timeMs, horizonMs) : List.of(timeMs)) {
+            catalog.topicsAt(atMs).forEach((name, topic) -> {
+                if (options.selects(name)
+                        && !isAbandoned(topic, atMs)
+                        && !sources.containsKey(name)
+                        && taken.add(topic.id())) {
+                    sources.put(name, source(topic, topic.versionAt(atMs).settings(), timeMs, horizonMs));
+                }
+            });
+        }
+        reportOmitted(sources.keySet(), taken, timeMs);
+        return List.copyOf(sources.values());
+    }
+
+    /** The log of group offsets; empty if no group had committed yet, or groups are skipped. */
+    Optional<Source> groupOffsets(long timeMs) {
+        TopicHistory topic = catalog.topicsAt(timeMs).get(TopicSettings.GROUP_OFFSETS);
+        if (topic == null || options.has(Flag.SKIP_GROUPS)) {
+            return Optional.empty();
+        }
+        if (!isExact(topic, timeMs)) {
+            findings.loss(
+                    "The group offsets are incomplete at " + Times.format(timeMs) + "; " + coverage(topic, timeMs),
+                    "Choose another time, pass --skip-groups");
+        }
+        return Optional.of(
+                new Source(topic.id(), topic.versionAt(timeMs).settings(), catalog.timelinesAt(topic, timeMs), timeMs));
+    }
+
+    private Source source(TopicHistory topic, TopicSettings settings, long timeMs, long horizonMs) {
+        long untilMs = timeMs;
+        if (options.byRecordTime()) {
+            untilMs =
+                    Math.max(timeMs, lastUpTo(catalog.windows(topic), horizonMs).orElse(horizonMs));
+            if (topic.versions().stream().anyMatch(version -> version.settings().isCompacted())
+                    && !options.has(Flag.FILTER_COMPACTED)) {
+                findings.problem(
+                        "Topic " + settings.name()
+                                + " is compacted, so a filter by record time can lose keys or revive deleted ones. Restore by arrival time, or pass --force.");
+            }
+        }
+        long checkedMs = timeMs < topic.prunedBeforeMs() ? timeMs : untilMs;
+        if (!isExact(topic, checkedMs)) {
+            findings.loss(
+                    "Topic " + settings.name() + " is incomplete at " + Times.format(checkedMs) + ": "
+                            + cause(topic, checkedMs) + "; " + coverage(topic, checkedMs),
+                    "Choose another time");
+        }
+        return new Source(topic.id(), settings, catalog.timelinesAt(topic, untilMs), untilMs);
+    }
+
+    /** A topic that the backup no longer includes does not block a restore of everything else. */
+    private boolean isAbandoned(TopicHistory topic, long timeMs) {
+        return options.topics().isEmpty()
+                && !topic.selected()
+                && catalog.lastRestorableMs(topic).orElse(-1) < timeMs;
+    }
+
+    private void reportOmitted(Set<String> names, Set<UUID> ids, long timeMs) {
+        List<TopicHistory> candidates = candidates();
+        if (candidates.isEmpty()) {
+            findings.problem("The backup has no topic"
+                    + options.topics()
+                            .map(pattern -> " whose whole name matches " + pattern)
+                            .orElse("") + ". Run 'tidemark backup list' to see its contents.");
+        }
+        for (TopicHistory topic : candidates) {
+            if (ids.contains(topic.id()) || names.contains(topic.name())) {
+                continue;
+            }
+            String name = topic.versionAt(timeMs).settings().name();
+            String text = options.selects(name)
+                    ? "Topic " + name + " is not in the backup at " + Times.format(timeMs) + "; "
+                            + coverage(topic, timeMs) + "."
+                    : "A matching topic was named " + name + " at " + Times.format(timeMs) + " and is not selected.";
+            if (ids.isEmpty()) {
+                findings.problem(text + " Choose another time.");
+            } else {
+                findings.warning(text);
+            }
+        }
+    }
+
+    private List<TopicHistory> candidates() {
+        return catalog.topics().stream()
+                .filter(topic -> topic.versions().stream()
+                        .anyMatch(version -> options.selects(version.settings().name())))
+                .toList();
+    }
+
+    private boolean isExact(TopicHistory topic, long timeMs) {
+        return catalog.windows(topic).stream().anyMatch(window -> window.contains(timeMs));
+    }
+
+    private String cause(TopicHistory topic, long timeMs) {
+        if (timeMs < topic.prunedBeforeMs()) {
+            return "that time was pruned";
+        }
+        for (Timeline timeline : catalog.timelinesAt(topic, timeMs)) {
+            if (timeMs < timeline.fromMs()) {
+                return "the backup of partition " + timeline.partition() + " begins later";
+            }
+            for (Gap gap : timeline.gaps()) {
+                if (gap.affected().contains(timeMs)) {
+                    return describe(gap, "partition " + timeline.partition());
+                }
+            }
+        }
+        return "the backup ends earlier";
+    }
+
+    static String describe(Gap gap, String partition) {
+        return "offsets " + gap.startOffset() + " to " + (gap.endOffset() - 1) + " of " + partition + " were "
+                + gap.cause().name().toLowerCase(Locale.ROOT) + " before the backup read them";
+    }
+
+    /** The windows nearest to a time. */
+    private String coverage(TopicHistory topic, long timeMs) {
+        String windows = catalog.windows(topic).stream()
+                .sorted(Comparator.comparingLong(
+                        window -> Math.max(window.firstMs() - timeMs, timeMs - window.lastMs())))
+                .limit(WINDOWS_SHOWN)
+                .sorted(Comparator.comparingLong(Window::firstMs))
+                .map(window -> Times.format(window.firstMs()) + " to " + Times.format(window.lastMs()))
+                .collect(Collectors.joining(", "));
+        return windows.isEmpty() ? "no time is restorable yet" : "restorable: " + windows;
+    }
+
+    private static OptionalLong lastUpTo(List<Window> windows, long limitMs) {
+        return windows.stream()
+                .filter(window -> window.firstMs() <= limitMs)
+                .mapToLong(window -> Math.min(limitMs, window.lastMs()))
+                .max();
+    }
+}

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore.plan;
+
+import io.tidemark.v1.TopicDescription;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * The cluster to restore into.
+ *
+ * @param brokerCount registered brokers
+ * @param usableBytes free disk space of all brokers together; empty if one did not report it
+ * @param defaults the cluster-wide and broker defaults that replace built-in topic configs
+ * @param activeGroups the groups that have members
+ */
+public record TargetState(
+        int brokerCount,
+        OptionalLong usableBytes,
+        Map<String, String> defaults,
+        List<TopicDescription> topics,
+        Set<String> activeGroups) {}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore.plan;
+
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
+import java.util.regex.Pattern;
+
+/** The cluster's rules for topic names, so that a plan fails before the first topic is created. */
+final class TopicNames {
+    private static final int LENGTH_MAX = 249;
+    private static final int TAG_LENGTH = 8;
+    private static final Pattern VALID = Pattern.compile("(?!\\.{1,2}$)[a-zA-Z0-9._-]{1," + LENGTH_MAX + "}");
+
+    private TopicNames() {}
+
+    static boolean isValid(String name) {
+        return VALID.matcher(name).matches();
+    }
+
+    /** Two topics cannot exist together if their keys are equal. */
+    static String collisionKey(String name) {
+        return name.replace('.', '_');
+    }
+
+    /** Such as {@code orders.replaced-1a2b3c4d}, shortening the name if necessary. */
+    static String tagged(String name, String label, UUID id) {
+        String suffix = "." + label + "-" + id.toString().substring(0, TAG_LENGTH);
+        return name.substring(0, Math.min(name.length(), LENGTH_MAX - suffix.length())) + suffix;
+    }
+
+    /** A topic name or group id with a prefix, shortened if necessary. */
+    static String prefixed(String prefix, String name) {
+        String full = prefix + name;
+        return prefix.isEmpty() || full.length() <= LENGTH_MAX ? full : tagged(full, "long", digest(name));
+    }
+
+    static UUID digest(String text) {
+        return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
+    }
+}

@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore;
+
+import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.backup.repository.Repository;
+import io.tidemark.backup.run.Backup;
+import io.tidemark.backup.run.BackupOptions;
+import io.tidemark.backup.source.BackupSource;
+import io.tidemark.backup.source.TopicIds;
+import io.tidemark.backup.store.MemoryStore;
+import io.tidemark.record.BatchBuilder;
+import io.tidemark.record.BatchRecords;
+import io.tidemark.record.BatchSubset;
+import io.tidemark.record.Compression;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.record.RecordHeader;
+import io.tidemark.record.RecordView;
+import io.tidemark.v1.GroupOffsetKey;
+import io.tidemark.v1.GroupOffsetValue;
+import io.tidemark.v1.GroupRecordKey;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A source cluster in memory, with its own clock and a repository. It is the oracle of the restore tests. */
+final class SourceModel implements BackupSource {
+    final MemoryStore store = new MemoryStore();
+    private final Map<UUID, Topic> topics = new LinkedHashMap<>();
+    private final Random random;
+    private long clockMs = 1_800_000_000_000L;
+
+    /** What clients can see of a topic. Group offsets are keyed by "group/partition". */
+    record View(Map<String, String> configs, List<List<String>> partitions, Map<String, Long> offsets) {}
+
+    static final class Log {
+        final List<ArrivedBatch> batches = new ArrayList<>();
+        long start;
+        long end;
+        long cleanedEnd;
+        int epoch;
+
+        /** Its bounds, then one line per record. */
+        List<String> lines() {
+            List<String> lines = new ArrayList<>(List.of("[" + start + ", " + end + ")"));
+            for (ArrivedBatch arrived : batches) {
+                for (RecordView record : BatchRecords.of(arrived.batch())) {
+                    if (record.offset() >= start) {
+                        lines.add(
+                                record.offset() + " t=" + record.timestampMs() + " " + Arrays.toString(record.keyCopy())
+                                        + Arrays.hashCode(record.valueCopy()) + record.headers() + arrived.arrivalMs());
+                    }
+                }
+            }
+            return lines;
+        }
+    }
+
+    final class Topic {
+        final UUID id = new UUID(random.nextLong(), random.nextLong());
+        final List<Log> logs = new ArrayList<>();
+        final Map<String, String> configs = new TreeMap<>();
+        final Map<String, String> inherited = new TreeMap<>();
+        final Map<String, Long> offsets = new TreeMap<>();
+        String name = "";
+
+        /** Appends one batch with awkward contents, and returns its arrival time. */
+        long write(int partition, long... timestampsMs) {
+            BatchBuilder batch = new BatchBuilder(random.nextInt(4) == 0 ? Compression.ZSTD : Compression.NONE);
+            for (long timestampMs : timestampsMs) {
+                batch.append(
+                        timestampMs,
+                        field(),
+                        field(),
+                        Stream.generate(() -> new RecordHeader("h", field()))
+                                .limit(random.nextInt(3))
+                                .toList());
+            }
+            return append(partition, batch);
+        }
+
+        long put(int partition, byte[] key, byte @Nullable [] value) {
+            BatchBuilder batch = new BatchBuilder(Compression.NONE);
+            batch.append(clockMs, key, value, List.of());
+            return append(partition, batch);
+        }
+
+        /** A negative offset deletes the committed one. */
+        long commit(String group, int partition, long offset) {
+            offsets.compute(group + "/" + partition, (key, old) -> offset < 0 ? null : offset);
+            GroupRecordKey key = GroupRecordKey.newBuilder()
+                    .setOffset(GroupOffsetKey.newBuilder()
+                            .setGroupId(group)
+                            .setTopicId(TopicIds.bytes(id))
+                            .setPartition(partition))
+                    .build();
+            GroupOffsetValue value = GroupOffsetValue.newBuilder()
+                    .setOffset(offset)
+                    .setLeaderEpoch(7)
+                    .setMetadata("note")
+                    .build();
+            return groupLog().put(0, key.toByteArray(), offset < 0 ? null : value.toByteArray());
+        }
+
+        /** Removes the first batch of partition 0, as the cleaner would. */
+        void compactFirstBatch() {
+            Log log = logs.get(0);
+            ArrivedBatch first = log.batches.get(0);
+            log.batches.set(0, new ArrivedBatch(BatchSubset.of(first.batch(), List.of(), -1), first.arrivalMs()));
+            log.cleanedEnd = log.end;
+        }
+
+        /** Loses the last batch of partition 0, as after an unclean election. */
+        void truncate() {
+            Log log = logs.get(0);
+            if (!log.batches.isEmpty()
+                    && RecordBatch.baseOffset(
+                                    log.batches.get(log.batches.size() - 1).batch())
+                            >= log.start) {
+                log.end = RecordBatch.baseOffset(
+                        log.batches.remove(log.batches.size() - 1).batch());
+                log.epoch++;
+            }
+        }
+
+        void delete() {
+            topics.remove(id);
+        }
+
+        View view() {
+            Map<String, Long> clamped = new TreeMap<>(offsets);
+            clamped.replaceAll((key, offset) ->
+                    Math.min(offset, logs.get(Integer.parseInt(key.substring(key.indexOf('/') + 1))).end));
+            return new View(Map.copyOf(configs), logs.stream().map(Log::lines).toList(), clamped);
+        }
+
+        private long append(int partition, BatchBuilder batch) {
+            Log log = logs.get(partition);
+            log.batches.add(new ArrivedBatch(batch.build(log.end, log.epoch), nowMs()));
+            log.end += batch.count();
+            return clockMs;
+        }
+    }
+
+    SourceModel(long seed) {
+        random = new Random(seed);
+        create(TopicSettings.GROUP_OFFSETS, 1).configs.put("cleanup.policy", "compact");
+    }
+
+    Topic create(String name, int partitions) {
+        Topic topic = new Topic();
+        topic.name = name;
+        Stream.generate(Log::new).limit(partitions).forEach(topic.logs::add);
+        topics.put(topic.id, topic);
+        return topic;
+    }
+
+    Topic groupLog() {
+        return topics.values().iterator().next();
+    }
+
+    Map<String, View> views() {
+        return topics.values().stream().skip(1).collect(Collectors.toMap(topic -> topic.name, Topic::view));
+    }
+
+    /** Runs a backup and returns its last restorable time. */
+    long backUp() {
+        return backUp(BackupOptions.defaults());
+    }
+
+    long backUp(BackupOptions options) {
+        try (Backup backup = Backup.create(this, store, options.withSingleWriter(true))) {
+            return backup.runOnce().lastRestorableMs();
+        }
+    }
+
+    Repository repository() {
+        return Repository.open(store, null);
+    }
+
+    private byte @Nullable [] field() {
+        int size = random.nextInt(5) - 1;
+        if (size < 0) {
+            return null;
+        }
+        byte[] bytes = new byte[size];
+        random.nextBytes(bytes);
+        return bytes;
+    }
+
+    @Override
+    public String clusterId() {
+        return "source";
+    }
+
+    @Override
+    public long nowMs() {
+        return ++clockMs;
+    }
+
+    @Override
+    public Map<UUID, TopicSettings> topics() {
+        Map<UUID, TopicSettings> settings = new LinkedHashMap<>();
+        topics.forEach((id, topic) ->
+                settings.put(id, new TopicSettings(topic.name, topic.logs.size(), 3, topic.configs, topic.inherited)));
+        return settings;
+    }
+
+    @Override
+    public Map<Position, Read> read(List<Position> positions, int maxBytes) {
+        Map<Position, Read> reads = new LinkedHashMap<>();
+        positions.forEach(position -> reads.put(position, read(position)));
+        return reads;
+    }
+
+    private Read read(Position from) {
+        Topic topic = topics.get(from.topicId());
+        if (topic == null) {
+            return new Unavailable("deleted");
+        }
+        Log log = topic.logs.get(from.partition());
+        if (from.offset() > log.end) {
+            return new Diverged();
+        }
+        if (from.offset() < log.start) {
+            return new Records(List.of(), log.start, log.end, 0, 0, 0);
+        }
+        List<ArrivedBatch> batches = log.batches.stream()
+                .filter(each -> RecordBatch.endOffset(each.batch()) > from.offset())
+                .toList();
+        return new Records(batches, log.start, log.end, from.offset() == 0 ? log.cleanedEnd : 0, 0, nowMs());
+    }
+}
