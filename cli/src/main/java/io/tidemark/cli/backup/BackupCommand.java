@@ -22,6 +22,7 @@ public final class BackupCommand {
     public static CommandLine commandLine(Session session) {
         CommandLine backup = new CommandLine(new BackupCommand());
         backup.addSubcommand(new BackupRun(session));
+        backup.addSubcommand(new BackupRestore(session));
         backup.addSubcommand(new BackupList(session));
         backup.addSubcommand(new BackupVerify(session));
         backup.addSubcommand(new BackupPrune(session));

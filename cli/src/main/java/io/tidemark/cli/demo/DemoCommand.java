@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  tidemark demo",
+            "  tidemark demo --scenario backup      undo bad writes and a deletion",
             "  tidemark demo --scenario mirror      lose a whole cluster and fail over",
             "  tidemark demo --input /var/log/syslog --records 100000",
             "  tidemark demo --victim controller -o json",
@@ -113,6 +114,7 @@ public final class DemoCommand implements Callable<Integer> {
             try {
                 return switch (scenario) {
                     case replication -> run(plan, narrator, cluster);
+                    case backup -> new BackupDemo(plan, session, narrator, cluster).run(output.isJson());
                     case mirror -> new MirrorDemo(plan, session, narrator).run(cluster, output.isJson());
                 };
             } catch (CommandException | TidemarkException e) {

@@ -5,6 +5,8 @@ package io.tidemark.cli.demo;
 enum Scenario {
     /** A leader is killed under load. */
     replication,
+    /** A topic is corrupted and deleted, then restored to the millisecond before. */
+    backup,
     /** A whole cluster is killed under load, and its mirror takes over. */
     mirror
 }

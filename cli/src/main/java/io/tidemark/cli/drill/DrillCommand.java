@@ -12,6 +12,8 @@ public final class DrillCommand {
 
     /** The command with its subcommands. */
     public static CommandLine commandLine(Session session) {
-        return new CommandLine(new DrillCommand()).addSubcommand(new DrillFailover(session));
+        return new CommandLine(new DrillCommand())
+                .addSubcommand(new DrillRestore(session))
+                .addSubcommand(new DrillFailover(session));
     }
 }

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.backup;
+
+import io.tidemark.backup.restore.RestoreResult;
+import io.tidemark.backup.restore.plan.Destination;
+import io.tidemark.backup.restore.plan.RestorePlan;
+import io.tidemark.backup.restore.plan.TopicPlan;
+import io.tidemark.cli.terminal.OutputOptions;
+import io.tidemark.cli.terminal.Printable;
+import io.tidemark.cli.terminal.Table;
+import io.tidemark.cli.terminal.Terminal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Prints the plan and the result of a restore. JSON is one document, printed last. */
+record RestoreOutput(Terminal terminal, OutputOptions output) {
+    record Report(
+            boolean restored,
+            String time,
+            long timeMs,
+            List<Topic> topics,
+            List<GroupOffset> groupOffsets,
+            List<String> problems,
+            List<String> warnings,
+            @Nullable Totals result) {}
+
+    record Topic(
+            String source,
+            String name,
+            String action,
+            @Nullable String existingRenamedTo,
+            int replicationFactor,
+            Map<String, String> configs,
+            List<Range> partitions) {}
+
+    record Range(int partition, long startOffset, long endOffset) {}
+
+    record GroupOffset(String group, String topic, int partition, long offset) {}
+
+    record Totals(
+            long records,
+            long bytes,
+            long durationMs,
+            boolean cleanupHeld,
+            Map<String, List<RestoreResult.Partition>> verified) {}
+
+    void plan(RestorePlan plan) {
+        if (!output.isJson() && !plan.topics().isEmpty()) {
+            terminal.line("Restore to " + BackupText.time(plan.timeMs()));
+            Table table = new Table("TOPIC", "RESTORED AS", "PARTITIONS", "REPLICAS", "SIZE", "ACTION");
+            for (TopicPlan planned : plan.topics()) {
+                Topic topic = topic(planned);
+                table.row(
+                        topic.source(),
+                        topic.name(),
+                        topic.partitions().size(),
+                        topic.replicationFactor(),
+                        BackupText.size(planned.bytes()),
+                        topic.action()
+                                + (topic.existingRenamedTo() == null
+                                        ? ""
+                                        : "; the existing topic becomes " + topic.existingRenamedTo()));
+            }
+            table.print(terminal);
+            terminal.line("Groups: "
+                    + (plan.groups().isEmpty()
+                            ? "none"
+                            : Printable.inline(String.join(", ", plan.groups().keySet()))));
+            if (output.isWide()) {
+                offsets(plan);
+            }
+        }
+        plan.warnings().forEach(terminal::warn);
+    }
+
+    private void offsets(RestorePlan plan) {
+        Table ranges = new Table("TOPIC", "PARTITION", "START", "END");
+        plan.topics().stream().map(RestoreOutput::topic).forEach(topic -> topic.partitions()
+                .forEach(range -> ranges.row(topic.name(), range.partition(), range.startOffset(), range.endOffset())));
+        ranges.print(terminal);
+        if (!plan.groups().isEmpty()) {
+            Table groups = new Table("GROUP", "TOPIC", "PARTITION", "OFFSET");
+            groupOffsets(plan).forEach(each -> groups.row(each.group(), each.topic(), each.partition(), each.offset()));
+            groups.print(terminal);
+        }
+    }
+
+    void notRun(RestorePlan plan) {
+        if (output.isJson()) {
+            terminal.json(report(plan, null));
+        }
+        plan.problems().forEach(terminal::error);
+        terminal.news("nothing was changed" + (plan.problems().isEmpty() ? ": pass --yes to restore" : ""));
+    }
+
+    void result(RestoreResult result, long durationMs, boolean held) {
+        if (output.isJson()) {
+            terminal.json(report(
+                    result.plan(), new Totals(result.records(), result.bytes(), durationMs, held, result.topics())));
+            return;
+        }
+        if (result.topics().isEmpty()) {
+            terminal.line("Nothing is left to restore.");
+            return;
+        }
+        if (output.isWide()) {
+            Table table = new Table("TOPIC", "PARTITION", "RECORDS", "SHA-256");
+            result.topics()
+                    .forEach((name, partitions) -> partitions.forEach(
+                            each -> table.row(name, each.partition(), each.records(), each.sha256())));
+            table.print(terminal);
+        }
+        terminal.line(String.format(
+                Locale.ROOT,
+                "Restored %s (%s) and %s in %.1f s. Every partition's hash matches the backup.",
+                BackupText.count(result.records(), "record"),
+                BackupText.size(result.bytes()),
+                BackupText.count(result.plan().groups().size(), "group"),
+                durationMs / 1e3));
+        if (held) {
+            terminal.line(
+                    "Retention and compaction are on hold. Check the retention settings, then run 'tidemark topic release "
+                            + (result.topics().size() == 1 ? result.topics().firstKey() : "NAME") + "'.");
+        }
+    }
+
+    private static Report report(RestorePlan plan, @Nullable Totals totals) {
+        return new Report(
+                totals != null,
+                BackupText.time(plan.timeMs()),
+                plan.timeMs(),
+                plan.topics().stream().map(RestoreOutput::topic).toList(),
+                groupOffsets(plan),
+                plan.problems(),
+                plan.warnings(),
+                totals);
+    }
+
+    private static Topic topic(TopicPlan topic) {
+        Destination destination = topic.destination();
+        Destination.Replaced replaced = destination.replaced();
+        List<Range> ranges = new ArrayList<>();
+        topic.partitions()
+                .forEach(range -> ranges.add(new Range(ranges.size(), range.startOffset(), range.endOffset())));
+        return new Topic(
+                topic.sourceName(),
+                destination.name(),
+                destination.action().name().toLowerCase(Locale.ROOT),
+                replaced == null ? null : replaced.newName(),
+                topic.replicationFactor(),
+                topic.configs(),
+                ranges);
+    }
+
+    private static List<GroupOffset> groupOffsets(RestorePlan plan) {
+        List<GroupOffset> all = new ArrayList<>();
+        plan.groups()
+                .forEach((group, offsets) -> offsets.forEach((partition, offset) ->
+                        all.add(new GroupOffset(group, partition.topic(), partition.partition(), offset.offset()))));
+        return all;
+    }
+}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.cli.CommandRun;
+import io.tidemark.cli.NetworkClients;
+import io.tidemark.testkit.EmbeddedCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Restores through the commands, on a real cluster and a directory. */
+class RestoreCommandsTest {
+    private final Path directory;
+    private String bootstrap = "";
+
+    RestoreCommandsTest(@TempDir Path directory) {
+        this.directory = directory;
+    }
+
+    private CommandRun run(int exitCode, String command) {
+        String[] words = Stream.of((command + bootstrap).split(" "))
+                .map(word -> word.startsWith("%")
+                        ? directory.resolve(word.substring(1)).toString()
+                        : word)
+                .toArray(String[]::new);
+        CommandRun run = CommandRun.of(new NetworkClients(), words);
+        assertThat(run.exitCode()).as("%s: %s", command, run.err()).isEqualTo(exitCode);
+        return run;
+    }
+
+    private void produce(String... lines) throws IOException {
+        Files.write(directory.resolve("input"), List.of(lines));
+        run(0, "produce orders -f %input");
+    }
+
+    @Test
+    void aTopicAndItsGroupReturnToTheTimeBeforeABadWrite() throws IOException {
+        try (EmbeddedCluster cluster = EmbeddedCluster.of(1, Map.of("offsets.topic.num.partitions", "1"))) {
+            bootstrap = " --bootstrap-server " + cluster.bootstrapServers();
+            run(0, "topic create orders");
+            produce("a", "b", "c");
+            run(0, "consume orders --group billing --max 1");
+            String restore = "backup restore --repo %repo --to-time " + System.currentTimeMillis();
+            assertThat(run(0, "doctor").out()).contains("topic orders: has no recorded backup");
+            produce("bad");
+            run(0, "consume orders --group billing --max 3");
+            run(0, "backup run --repo %repo");
+
+            assertThat(run(3, "drill restore --repo %repo --max-recovery-time 0")
+                            .out())
+                    .contains("all hashes match", "Missed:");
+            assertThat(run(0, "doctor").out())
+                    .contains("is backed up until", "passed a restore drill")
+                    .doesNotContain("restore-drill.");
+            assertThat(run(1, restore + " --yes").err()).contains("orders already exists");
+            assertThat(run(0, restore + " --replace -o json").out())
+                    .contains("\"restored\": false", "orders.replaced-");
+            assertThat(run(0, restore + " --replace --yes").out())
+                    .contains("Restored 3 records", "topic release orders");
+
+            produce("d");
+            assertThat(run(0, "consume orders --group billing --max 3").out()).isEqualTo("b\nc\nd\n");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--to-time yesterday, must be a time",
+        "--to-time 1800000000, must be a time",
+        "--to-time 1969-01-01, before 1970",
+        "--by record-time, requires --to-time",
+        "--by luck, arrival-time or record-time",
+        "--rename a, OLD=NEW",
+        "--rename a=b/c, not a valid topic name",
+        "--rename a=b --rename a=c, renamed twice",
+        "--to-offset a=1, TOPIC:PARTITION=END",
+        "--replication-factor 0, at least 1"
+    })
+    void invalidOptionsAreRejectedBeforeAnythingIsOpened(String options, String message) {
+        assertThat(run(2, "backup restore --repo %repo " + options).err()).contains(message);
+    }
+}
