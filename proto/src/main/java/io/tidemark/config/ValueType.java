@@ -62,7 +62,9 @@ public record ValueType<T>(String description, UnaryOperator<String> normalizer,
         int last = valid.size() - 1;
         String description = String.join(", ", valid.subList(0, last)) + " or " + valid.get(last);
         return new ValueType<>(
-                description, text -> text.toLowerCase(Locale.ROOT).replace(", ", ","), text -> {
+                description,
+                text -> spelledAsIn(valid, text.toLowerCase(Locale.ROOT).replace(", ", ",")),
+                text -> {
                     if (!valid.contains(text)) {
                         throw new IllegalArgumentException("must be " + description);
                     }
@@ -131,5 +133,9 @@ public record ValueType<T>(String description, UnaryOperator<String> normalizer,
             throw new IllegalArgumentException("out of range");
         }
         return value;
+    }
+
+    private static String spelledAsIn(List<String> choices, String text) {
+        return choices.stream().filter(text::equalsIgnoreCase).findFirst().orElse(text);
     }
 }

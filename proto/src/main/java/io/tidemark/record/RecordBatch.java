@@ -184,4 +184,11 @@ public final class RecordBatch {
     public static int count(ByteBuffer batch) {
         return batch.getInt(batch.position() + COUNT_AT);
     }
+
+    /** Gives all records one timestamp from the broker's clock, and updates the CRC. Only the header changes. */
+    public static void setLogAppendTime(ByteBuffer batch, long timestampMs) {
+        batch.putShort(batch.position() + ATTRIBUTES_AT, (short) (attributes(batch) | LOG_APPEND_TIME_FLAG));
+        setMaxTimestampMs(batch, timestampMs);
+        setCrc(batch, Crc.compute(batch));
+    }
 }

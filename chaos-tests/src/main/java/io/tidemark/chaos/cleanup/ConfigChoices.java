@@ -14,9 +14,18 @@ import java.util.TreeMap;
  */
 record ConfigChoices(SortedMap<String, List<String>> values) {
     static final ConfigChoices COMPACTED = withCommon(Map.of(
-            "cleanup.policy", List.of("compact", "compact,delete"),
-            "delete.retention.ms", List.of("0", "1000"),
-            "min.cleanable.dirty.ratio", List.of("0.01", "0.3")));
+            "cleanup.policy",
+            List.of("compact", "compact,delete"),
+            "delete.retention.ms",
+            List.of("0", "1000"),
+            "min.compaction.lag.ms",
+            List.of("0", "500"),
+            "max.compaction.lag.ms",
+            List.of("60000", "1000"),
+            "message.timestamp.type",
+            List.of("CreateTime", "LogAppendTime"),
+            "min.cleanable.dirty.ratio",
+            List.of("0.01", "0.3")));
 
     static final ConfigChoices EXPIRING = withCommon(Map.of(
             "cleanup.policy", List.of("delete", "compact,delete"),

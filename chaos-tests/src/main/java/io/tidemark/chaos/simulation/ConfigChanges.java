@@ -41,7 +41,11 @@ final class ConfigChanges {
             "unclean.recovery.strategy=proactive",
             "unclean.recovery.strategy=manual",
             "delete.grace.ms=2000",
-            "delete.grace.ms=0");
+            "delete.grace.ms=0",
+            "min.compaction.lag.ms=1000",
+            "max.compaction.lag.ms=500",
+            // The oracle identifies a write by its timestamp and CRC, which LogAppendTime replaces.
+            "message.timestamp.type=CreateTime");
 
     /** The first so many settings make compaction and tombstone expiry happen within seconds. */
     private static final int EAGER_COMPACTION = 4;

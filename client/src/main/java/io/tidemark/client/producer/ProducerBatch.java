@@ -106,7 +106,7 @@ final class ProducerBatch {
                             partition.topic(),
                             partition.partition(),
                             offset,
-                            record.timestampMs(),
+                            writtenAt.logAppendTimeMs() < 0 ? record.timestampMs() : writtenAt.logAppendTimeMs(),
                             writtenAt.replicaCount(),
                             writtenAt.isFlushed()));
         }

@@ -18,7 +18,11 @@ record WriteReply(ErrorCode error, String message, boolean isAppended, WrittenAt
                 response.getError(),
                 response.getErrorMessage(),
                 response.getAppended(),
-                new WrittenAt(response.getBaseOffset(), response.getReplicaCount(), response.getFlushed()));
+                new WrittenAt(
+                        response.getBaseOffset(),
+                        response.getReplicaCount(),
+                        response.getFlushed(),
+                        response.hasLogAppendTimeMs() ? response.getLogAppendTimeMs() : -1));
     }
 
     /** The error in words. */

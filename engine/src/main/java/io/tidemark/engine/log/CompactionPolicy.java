@@ -10,9 +10,27 @@ package io.tidemark.engine.log;
  * @param memoryBytes bound on the memory for keys; what does not fit is left for the next time
  * @param bytesPerSecond bound on reading and writing
  * @param keepTombstonesFrom tombstones at or above this offset stay whatever their age: a follower has not copied them yet
+ * @param minLagMs a segment is not compacted until this long after its last record arrived
+ * @param maxLagMs a segment of this age is compacted whatever share of the bytes is new
  */
 public record CompactionPolicy(
-        long deleteRetentionMs, double minDirtyShare, int memoryBytes, long bytesPerSecond, long keepTombstonesFrom) {
+        long deleteRetentionMs,
+        double minDirtyShare,
+        int memoryBytes,
+        long bytesPerSecond,
+        long keepTombstonesFrom,
+        long minLagMs,
+        long maxLagMs) {
+    /** A policy without lag limits. */
+    public CompactionPolicy(
+            long deleteRetentionMs,
+            double minDirtyShare,
+            int memoryBytes,
+            long bytesPerSecond,
+            long keepTombstonesFrom) {
+        this(deleteRetentionMs, minDirtyShare, memoryBytes, bytesPerSecond, keepTombstonesFrom, 0, Long.MAX_VALUE);
+    }
+
     /** A policy under which tombstones expire by age alone. */
     public CompactionPolicy(long deleteRetentionMs, double minDirtyShare, int memoryBytes, long bytesPerSecond) {
         this(deleteRetentionMs, minDirtyShare, memoryBytes, bytesPerSecond, Long.MAX_VALUE);
@@ -20,6 +38,17 @@ public record CompactionPolicy(
 
     /** This policy, but keeping every tombstone at or above {@code offset}. */
     public CompactionPolicy keepingTombstonesFrom(long offset) {
-        return new CompactionPolicy(deleteRetentionMs, minDirtyShare, memoryBytes, bytesPerSecond, offset);
+        return new CompactionPolicy(
+                deleteRetentionMs, minDirtyShare, memoryBytes, bytesPerSecond, offset, minLagMs, maxLagMs);
+    }
+
+    /** Whether a pass must stop before this segment, because it has uncompacted records within the minimum lag. */
+    public boolean isTooRecent(RetainedSegment segment, long dirtyOffset, long nowMs) {
+        return minLagMs > 0 && segment.endOffset() > dirtyOffset && nowMs - segment.lastAppendMs() < minLagMs;
+    }
+
+    /** Whether an uncompacted segment has reached the maximum lag. */
+    public boolean isOverdue(long createdMs, long nowMs) {
+        return nowMs - createdMs >= maxLagMs;
     }
 }

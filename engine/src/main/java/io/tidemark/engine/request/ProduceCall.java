@@ -7,8 +7,10 @@ import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.runtime.ProduceReply;
 import io.tidemark.engine.runtime.Rejection;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ProduceResponse;
+import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /** One write under way: turns its outcome into the response. */
@@ -19,6 +21,7 @@ final class ProduceCall implements ProduceReply {
     private final MemoryPool.Lease lease;
     private final Consumer<ProduceResponse> answer;
     private final long startNs = System.nanoTime();
+    private long logAppendTimeMs = -1;
 
     ProduceCall(
             PartitionKey key,
@@ -33,10 +36,19 @@ final class ProduceCall implements ProduceReply {
         this.answer = answer;
     }
 
+    /** Runs on the shard, so that timestamps follow the log's order and a batch refused as OVERLOADED can be resubmitted. */
+    void stamp(ByteBuffer batch, long wallMs) {
+        RecordBatch.setLogAppendTime(batch, wallMs);
+        logAppendTimeMs = wallMs;
+    }
+
     @Override
     public void completed(Effect.CompleteProduce result) {
-        finish(ProduceResponse.newBuilder()
-                .setBaseOffset(result.baseOffset())
+        ProduceResponse.Builder response = ProduceResponse.newBuilder();
+        if (logAppendTimeMs >= 0 && !result.duplicate()) {
+            response.setLogAppendTimeMs(logAppendTimeMs);
+        }
+        finish(response.setBaseOffset(result.baseOffset())
                 .setLogStartOffset(result.logStartOffset())
                 .setReplicaCount(result.replicaCount())
                 .setFlushed(result.flushed())

@@ -36,14 +36,16 @@ public final class ProduceRequests {
     private final TopicSettings settings;
     private final BatchDecoder decoder;
     private final ProducerIds producerIds;
+    private final Clock clock;
 
-    /** The clock supplies the timestamp of records that have none. */
+    /** The clock supplies the timestamp of records that have none, and log append times. */
     public ProduceRequests(DataPath path, TopicSettings settings, ProducerIds producerIds, Clock clock) {
         this.path = path;
         this.topics = path.topics();
         this.settings = settings;
         this.decoder = new BatchDecoder(clock::wallMs, path.memory().limits().decompressedBytes());
         this.producerIds = producerIds;
+        this.clock = clock;
     }
 
     /** The unacknowledged bytes at which a listener stops reading a pipelined producer, which keeps it within its share. */
@@ -85,7 +87,7 @@ public final class ProduceRequests {
             return;
         }
         path.metrics().produced(batch.remaining());
-        if (!submit(key, request, batch, new ProduceCall(key, topics, path.metrics(), lease, answer))) {
+        if (!submit(topic, key, request, batch, new ProduceCall(key, topics, path.metrics(), lease, answer))) {
             lease.release();
             overloaded(answer, DataPath.SHARD_FULL);
         }
@@ -97,14 +99,19 @@ public final class ProduceRequests {
         return batch.array().length;
     }
 
-    private boolean submit(PartitionKey key, ProduceRequest request, ByteBuffer batch, ProduceCall call) {
+    private boolean submit(
+            TopicImage topic, PartitionKey key, ProduceRequest request, ByteBuffer batch, ProduceCall call) {
         int timeoutMs = request.getTimeoutMs() == 0 ? DEFAULT_TIMEOUT_MS : request.getTimeoutMs();
         int acks = acksOf(request.getAcks());
         OptionalInt leaderEpoch =
                 request.hasLeaderEpoch() ? OptionalInt.of(request.getLeaderEpoch()) : OptionalInt.empty();
         PartitionShard shard = path.directory().shardFor(key);
+        boolean stamps = settings.usesLogAppendTime(topic);
         HostInput input = (host, nowMs) -> {
             if (shard.producerQuota().admits(host, batch, path.memory().limits(), nowMs)) {
+                if (stamps) {
+                    call.stamp(batch, clock.wallMs());
+                }
                 host.produce(
                         call, token -> new ProduceInput(token, batch, acks, leaderEpoch, nowMs + timeoutMs), nowMs);
             } else {

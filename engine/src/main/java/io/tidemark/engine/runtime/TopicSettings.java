@@ -35,9 +35,12 @@ public final class TopicSettings {
      * store batches that were accepted under another limit, or that grew when they were compacted.
      */
     public LogConfig logConfig(TopicImage topic) {
+        // Only sealed segments are compacted.
+        CompactionPolicy compaction = compaction(topic);
+        long maxLagMs = compaction == null ? Long.MAX_VALUE : compaction.maxLagMs();
         return new LogConfig(
                 number(topic, "segment.bytes", defaults.segmentBytes()),
-                number(topic, "segment.ms", defaults.segmentMs()),
+                Math.min(number(topic, "segment.ms", defaults.segmentMs()), maxLagMs),
                 LogConfig.STORABLE_BATCH_BYTES);
     }
 
@@ -65,7 +68,10 @@ public final class TopicSettings {
                 number(topic, "delete.retention.ms", DELETE_RETENTION_MS),
                 Double.parseDouble(value(topic, "min.cleanable.dirty.ratio", MIN_DIRTY_SHARE)),
                 COMPACTION_MEMORY_BYTES,
-                COMPACTION_BYTES_PER_SECOND);
+                COMPACTION_BYTES_PER_SECOND,
+                Long.MAX_VALUE,
+                number(topic, "min.compaction.lag.ms", 0),
+                number(topic, "max.compaction.lag.ms", Long.MAX_VALUE));
     }
 
     private String cleanupPolicy(TopicImage topic) {
@@ -80,6 +86,11 @@ public final class TopicSettings {
     /** Whether a replica counts only what it has forced to disk. */
     public boolean isFlushed(TopicImage topic) {
         return "flushed".equals(value(topic, "durability", "replicated"));
+    }
+
+    /** Whether the leader replaces the producer's timestamps. */
+    public boolean usesLogAppendTime(TopicImage topic) {
+        return "LogAppendTime".equals(value(topic, "message.timestamp.type", "CreateTime"));
     }
 
     private long number(TopicImage topic, String key, long otherwise) {

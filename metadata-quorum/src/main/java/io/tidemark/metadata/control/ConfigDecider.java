@@ -67,7 +67,8 @@ final class ConfigDecider {
             return cluster.noSuchTopic(topicId);
         }
         String value = change.value();
-        String problem = value == null ? TopicConfigs.problem(change.key()) : TopicConfigs.problem(change.key(), value);
+        String problem =
+                TopicConfigs.problem(change.key(), value, cluster.before().featureLevel());
         if (problem == null && topic != null) {
             problem = InSyncMinimum.problem(topic, change.key(), value);
         }

@@ -11,6 +11,7 @@ import io.tidemark.config.Setting;
 import io.tidemark.config.Settings;
 import io.tidemark.config.ValueType;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +95,29 @@ public final class TopicConfigs {
             ValueType.RATIO,
             "Fraction of a partition's bytes that must be uncompacted before compaction runs again.");
 
+    /** How long a record is safe from compaction. */
+    public static final TopicConfigKey<Long> MIN_COMPACTION_LAG_MS = define(
+            "min.compaction.lag.ms",
+            "0",
+            millis(0, Long.MAX_VALUE),
+            "How long after its arrival a record stays uncompacted. Takes precedence over max.compaction.lag.ms.");
+
+    /** How long compaction may be put off. */
+    public static final TopicConfigKey<Long> MAX_COMPACTION_LAG_MS = define(
+            "max.compaction.lag.ms",
+            String.valueOf(Long.MAX_VALUE),
+            millis(1, Long.MAX_VALUE),
+            "How long after its arrival a record becomes due for compaction, regardless of segment.ms and"
+                    + " min.cleanable.dirty.ratio.");
+
+    /** Whose clock sets record timestamps. */
+    public static final TopicConfigKey<String> MESSAGE_TIMESTAMP_TYPE = define(
+            "message.timestamp.type",
+            "CreateTime",
+            oneOf("CreateTime", "LogAppendTime"),
+            "Whether records keep the producer's timestamp (CreateTime) or get the time at which the leader"
+                    + " appended them (LogAppendTime).");
+
     /** See {@link #durability}. */
     public static final TopicConfigKey<Durability> DURABILITY = define(
             "durability",
@@ -165,6 +189,18 @@ public final class TopicConfigs {
     /** One line that says that the name is not known; null when it is. */
     public static @Nullable String problem(String name) {
         return BY_NAME.containsKey(name) ? null : SETTINGS.unknown(name);
+    }
+
+    /** As the other checks, for a cluster at a feature level. A null value removes the config. */
+    static @Nullable String problem(String name, @Nullable String value, int featureLevel) {
+        boolean needsKafkaLevel = List.of(
+                        MIN_COMPACTION_LAG_MS.name(), MAX_COMPACTION_LAG_MS.name(), MESSAGE_TIMESTAMP_TYPE.name())
+                .contains(name);
+        if (needsKafkaLevel && featureLevel < FeatureLevel.KAFKA_PROTOCOL) {
+            return name + " needs feature level " + FeatureLevel.KAFKA_PROTOCOL
+                    + "; upgrade all nodes and run `tidemark features upgrade`";
+        }
+        return value == null ? problem(name) : problem(name, value);
     }
 
     /** Returns one line for each unknown name and each invalid value of user input. */

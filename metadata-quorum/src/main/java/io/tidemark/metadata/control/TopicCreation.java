@@ -129,7 +129,8 @@ final class TopicCreation {
 
     private @Nullable Decision refuseConfigs() {
         for (Map.Entry<String, String> config : command.configs().entrySet()) {
-            String problem = TopicConfigs.problem(config.getKey(), config.getValue());
+            String problem = TopicConfigs.problem(
+                    config.getKey(), config.getValue(), cluster.before().featureLevel());
             if (problem != null) {
                 return refuse(ErrorCode.ERROR_CODE_INVALID_CONFIG, problem);
             }

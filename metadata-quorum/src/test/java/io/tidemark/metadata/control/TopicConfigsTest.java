@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TopicConfigsTest {
     @Test
     void everyConfigIsDocumentedAndItsDefaultIsLegal() {
-        assertThat(TopicConfigs.keys()).hasSize(13).allSatisfy(key -> {
+        assertThat(TopicConfigs.keys()).hasSize(16).allSatisfy(key -> {
             assertThat(key.documentation()).isNotBlank().endsWith(".");
             assertThat(key.problem(key.defaultText())).isNull();
         });
@@ -91,6 +91,7 @@ class TopicConfigsTest {
                 "retention.bytes|1GB|1000000000",
                 "segment.bytes|1 MiB|1048576",
                 "unclean.leader.election.enable|TRUE|true",
+                "message.timestamp.type|logappendtime|LogAppendTime",
                 "cleanup.policy|compact, delete|compact,delete"
             })
     void otherSpellingsAreConvertedBeforeTheyReachTheController(String name, String input, String stored) {
@@ -109,5 +110,13 @@ class TopicConfigsTest {
                 .contains("retention.ms");
         assertThat(TopicConfigs.problem("retention")).isNotNull();
         assertThat(TopicConfigs.problem("retention.ms")).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"min.compaction.lag.ms,1", "max.compaction.lag.ms,1", "message.timestamp.type,LogAppendTime"})
+    void configsThatOlderVotersRejectNeedTheirFeatureLevel(String name, String value) {
+        assertThat(TopicConfigs.problem(name, value, 4)).contains("feature level 5");
+        assertThat(TopicConfigs.problem(name, null, 4)).contains("feature level 5");
+        assertThat(TopicConfigs.problem(name, value, 5)).isNull();
     }
 }

@@ -50,10 +50,12 @@ final class LogCleaner {
         state.requireUsable();
         LogView view = state.view();
         long dirtyOffset = state.cleanedEndOffset();
-        List<SegmentSpan> sealed = sealed(view, upperOffset);
+        List<SegmentSpan> sealed = sealed(view, upperOffset).stream()
+                .takeWhile(span -> !policy.isTooRecent(span.retained(), dirtyOffset, nowMs))
+                .toList();
         Pace pace = new Pace(policy.bytesPerSecond());
         long expiryEndOffset = Math.min(dirtyOffset, policy.keepTombstonesFrom());
-        if (!isDirty(sealed, dirtyOffset, policy) && nextHorizonMs(sealed, expiryEndOffset, pace) > nowMs) {
+        if (!isDirty(sealed, dirtyOffset, policy, nowMs) && nextHorizonMs(sealed, expiryEndOffset, pace) > nowMs) {
             return CompactionReport.nothing(dirtyOffset);
         }
         nextHorizonMs = NOT_KNOWN;
@@ -98,15 +100,18 @@ final class LogCleaner {
         return sealed;
     }
 
-    /** Whether so much is new that it is worth the work. */
-    private static boolean isDirty(List<SegmentSpan> sealed, long dirtyOffset, CompactionPolicy policy) {
+    /** Whether enough is new to be worth the work, or something new has waited too long. */
+    private static boolean isDirty(List<SegmentSpan> sealed, long dirtyOffset, CompactionPolicy policy, long nowMs) {
+        boolean isOverdue = false;
         long bytes = 0;
         long dirtyBytes = 0;
         for (SegmentSpan span : sealed) {
             bytes += span.sizeBytes();
             dirtyBytes += span.endOffset() > dirtyOffset ? span.sizeBytes() : 0;
+            isOverdue |= span.endOffset() > dirtyOffset
+                    && policy.isOverdue(span.segment().createdMs(), nowMs);
         }
-        return dirtyBytes > 0 && (double) dirtyBytes / bytes >= policy.minDirtyShare();
+        return dirtyBytes > 0 && (isOverdue || (double) dirtyBytes / bytes >= policy.minDirtyShare());
     }
 
     /** Deletions whose time has come are worth it too, however little is new. */

@@ -22,6 +22,7 @@ final class MemoryCleaner {
         List<MemorySegment> sealed = segments.stream()
                 .limit(segments.size() - 1L)
                 .takeWhile(segment -> segment.endOffset() <= upperOffset)
+                .takeWhile(segment -> !policy.isTooRecent(segment.retained(), cleanedEndOffset, nowMs))
                 .filter(segment -> !segment.isEmpty())
                 .toList();
         long bytesBefore = sealed.stream().mapToLong(MemorySegment::sizeBytes).sum();
@@ -30,7 +31,10 @@ final class MemoryCleaner {
                 .mapToLong(MemorySegment::sizeBytes)
                 .sum();
         boolean isDirty = dirtyBytes > 0 && (double) dirtyBytes / bytesBefore >= policy.minDirtyShare();
-        if (!isDirty && !holdsDueDeletions(sealed, cleanedEndOffset, policy, nowMs)) {
+        boolean isOverdue = sealed.stream()
+                .anyMatch(segment ->
+                        segment.endOffset() > cleanedEndOffset && policy.isOverdue(segment.createdMs(), nowMs));
+        if (!isDirty && !isOverdue && !holdsDueDeletions(sealed, cleanedEndOffset, policy, nowMs)) {
             return CompactionReport.nothing(cleanedEndOffset);
         }
         Compactor compactor = new Compactor(policy, cleanedEndOffset, upperOffset, nowMs);
