@@ -150,7 +150,7 @@ final class BrokerRole {
 
     /** Creates the gRPC services and opens the extensions. Call once. */
     GrpcServer.Services services(BrokerExtensions extensions) throws StartupException {
-        parts.metrics().watch(parts.loops().memory());
+        parts.metrics().watch(parts.loops().memory(), groups.budget());
         BrokerContext context = context();
         DataPath shared = context.dataPath();
         return new GrpcServer.Services(

@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
+import io.tidemark.engine.group.GroupBudget;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.replication.ReplicaState;
@@ -115,8 +116,24 @@ public final class EngineMetrics {
 
     /** Reports the size and current use of each pool. */
     public void watch(NodeMemory memory) {
-        List<Row<?>> used = new ArrayList<>();
-        List<Row<?>> capacities = new ArrayList<>();
+        watchPools(memory, new ArrayList<>(), new ArrayList<>());
+    }
+
+    /** Also exports the budgets of the group coordinators. */
+    public void watch(NodeMemory memory, GroupBudget groups) {
+        Tags offsets = Tags.of("pool", "group_offsets");
+        Tags members = Tags.of("pool", "group_members");
+        watchPools(
+                memory,
+                new ArrayList<>(List.of(
+                        Row.of(offsets, groups, GroupBudget::offsetBytes),
+                        Row.of(members, groups, GroupBudget::memberBytes))),
+                new ArrayList<>(List.of(
+                        Row.of(offsets, groups.offsetLimitBytes()), Row.of(members, groups.memberLimitBytes()))));
+    }
+
+    private void watchPools(NodeMemory memory, List<Row<?>> used, List<Row<?>> capacities) {
+
         for (MemoryPool pool : memory.pools()) {
             Tags tags = Tags.of("pool", pool.name());
             used.add(Row.of(tags, pool, MemoryPool::usedBytes));
