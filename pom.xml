@@ -51,6 +51,7 @@
     <tink.version>1.24.0</tink.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <pcollections.version>5.0.0</pcollections.version>
+    <re2j.version>1.8</re2j.version>
     <lz4.version>1.11.2</lz4.version>
     <snappy.version>1.1.10.8</snappy.version>
     <zstd.version>1.5.7-16</zstd.version>
@@ -118,6 +119,7 @@
       <dependency><groupId>com.google.crypto.tink</groupId><artifactId>tink</artifactId><version>${tink.version}</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-csv</artifactId><version>${commons-csv.version}</version></dependency>
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
+      <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>

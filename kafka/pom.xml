@@ -8,6 +8,7 @@
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-engine</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-mirror</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
+    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

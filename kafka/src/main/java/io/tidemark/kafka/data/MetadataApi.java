@@ -6,6 +6,7 @@ import io.tidemark.engine.broker.KafkaSettings;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.TopicAccess;
+import io.tidemark.kafka.api.AuthorizedOperations;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaEndpoints;
 import io.tidemark.kafka.api.KafkaIds;
@@ -17,14 +18,12 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -36,19 +35,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Metadata, from this broker's image. Thread-safe. */
 final class MetadataApi {
-    private static final Map<Permission, AclOperation> OPERATIONS = Map.ofEntries(
-            Map.entry(Permission.TOPIC_READ, AclOperation.READ),
-            Map.entry(Permission.TOPIC_WRITE, AclOperation.WRITE),
-            Map.entry(Permission.TOPIC_CREATE, AclOperation.CREATE),
-            Map.entry(Permission.TOPIC_DELETE, AclOperation.DELETE),
-            Map.entry(Permission.TOPIC_ALTER, AclOperation.ALTER),
-            Map.entry(Permission.TOPIC_DESCRIBE, AclOperation.DESCRIBE),
-            Map.entry(Permission.TOPIC_ALTER_CONFIGS, AclOperation.ALTER_CONFIGS),
-            Map.entry(Permission.TOPIC_DESCRIBE_CONFIGS, AclOperation.DESCRIBE_CONFIGS),
-            Map.entry(Permission.CLUSTER_DESCRIBE, AclOperation.DESCRIBE),
-            Map.entry(Permission.CLUSTER_ALTER, AclOperation.ALTER),
-            Map.entry(Permission.CLUSTER_IDEMPOTENT_WRITE, AclOperation.IDEMPOTENT_WRITE),
-            Map.entry(Permission.CLUSTER_ACTION, AclOperation.CLUSTER_ACTION));
 
     private final Supplier<ClusterImage> images;
     private final Authorizer authorizer;
@@ -176,11 +162,7 @@ final class MetadataApi {
         }
 
         private int operations(Permission.Resource kind, String resource) {
-            return OPERATIONS.entrySet().stream()
-                    .filter(entry -> entry.getKey().resource() == kind
-                            && authorizer.allows(call.context(), entry.getKey(), resource))
-                    .mapToInt(entry -> 1 << entry.getValue().code())
-                    .sum();
+            return AuthorizedOperations.of(authorizer, call.context(), kind, resource);
         }
     }
 }

@@ -197,6 +197,7 @@ final class ProduceApi {
             }
             result.setErrorCode(error.code())
                     .setBaseOffset(answer.getBaseOffset())
+                    .setLogAppendTimeMs(answer.hasLogAppendTimeMs() ? answer.getLogAppendTimeMs() : -1)
                     .setLogStartOffset(answer.getLogStartOffset());
             if (error != Errors.NONE) {
                 explain(error, answer, result);

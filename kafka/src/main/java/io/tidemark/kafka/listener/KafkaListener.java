@@ -6,9 +6,11 @@ import io.netty.channel.ChannelHandler;
 import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.engine.broker.KafkaSettings;
 import io.tidemark.kafka.KafkaProtocol;
+import io.tidemark.kafka.admin.AdminApis;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaEndpoints;
 import io.tidemark.kafka.data.DataApis;
+import io.tidemark.kafka.group.GroupApis;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -28,6 +30,8 @@ public final class KafkaListener implements KafkaProtocol {
     private static List<KafkaApi> apis(BrokerContext broker, KafkaSettings settings) {
         KafkaEndpoints endpoints = new KafkaEndpoints(broker.identity().brokerId(), settings.advertisedListener());
         List<KafkaApi> apis = new ArrayList<>(DataApis.of(broker, settings, endpoints));
+        apis.addAll(GroupApis.of(broker, endpoints));
+        apis.addAll(AdminApis.of(broker, endpoints));
         return apis;
     }
 }

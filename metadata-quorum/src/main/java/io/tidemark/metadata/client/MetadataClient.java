@@ -7,7 +7,9 @@ import io.tidemark.metadata.command.ClusterCommand.FailedReplica;
 import io.tidemark.metadata.command.ClusterCommand.RecoveredLog;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.v1.DescribeQuorumResponse;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -60,6 +62,11 @@ public interface MetadataClient extends AutoCloseable {
 
     /** Node id of the active controller; -1 when not known. */
     int controllerId();
+
+    /** Asks the active controller for the voters and their replication progress. Fails if it is not reachable. */
+    default CompletionStage<DescribeQuorumResponse> describeQuorum() {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this client has no quorum"));
+    }
 
     /** Stops following and releases connections. */
     @Override

@@ -96,7 +96,7 @@ public final class QuorumPeers implements AutoCloseable {
         loop.close();
     }
 
-    private record Answers<R>(CompletableFuture<R> answer) implements StreamObserver<R> {
+    record Answers<R>(CompletableFuture<R> answer) implements StreamObserver<R> {
         @Override
         public void onNext(R response) {
             answer.complete(response);

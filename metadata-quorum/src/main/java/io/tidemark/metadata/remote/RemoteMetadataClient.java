@@ -14,6 +14,8 @@ import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.v1.CommandRecord;
+import io.tidemark.v1.DescribeQuorumRequest;
+import io.tidemark.v1.DescribeQuorumResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FollowMetadataResponse;
 import java.io.IOException;
@@ -29,6 +31,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * thread: stages that hang on them must not block.
  */
 public final class RemoteMetadataClient implements MetadataClient {
+    private static final long DESCRIBE_TIMEOUT_MS = 5_000;
+
     private final LoopThread loop = new LoopThread("metadata-client");
     private final LoopThread delivery = new LoopThread("metadata-delivery");
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -106,6 +110,20 @@ public final class RemoteMetadataClient implements MetadataClient {
     public CompletionStage<HeartbeatAnswer> heartbeat(Heartbeat heartbeat) {
         CompletableFuture<HeartbeatAnswer> answer = new CompletableFuture<>();
         if (!onLoop(() -> heartbeats.send(heartbeat, answer))) {
+            answer.completeExceptionally(new IOException("the client is closed"));
+        }
+        return answer;
+    }
+
+    @Override
+    public CompletionStage<DescribeQuorumResponse> describeQuorum() {
+        CompletableFuture<DescribeQuorumResponse> answer = new CompletableFuture<>();
+        DescribeQuorumRequest request =
+                DescribeQuorumRequest.newBuilder().setCheckReplication(true).build();
+        Runnable call = () -> channels.stub(locator.target())
+                .withDeadlineAfter(DESCRIBE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .describeQuorum(request, new QuorumPeers.Answers<>(answer));
+        if (!onLoop(call)) {
             answer.completeExceptionally(new IOException("the client is closed"));
         }
         return answer;

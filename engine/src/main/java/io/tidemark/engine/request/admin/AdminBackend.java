@@ -9,8 +9,11 @@ import io.tidemark.engine.runtime.StartingBrokers;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
+import io.tidemark.metadata.command.CommandContext;
+import io.tidemark.metadata.control.ClusterController;
 import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
+import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.v1.ErrorCode;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -59,6 +62,18 @@ public record AdminBackend(
                 .thenCompose(answer -> answer.isOk()
                         ? progress.reached(answer.index()).thenApply(image -> answer)
                         : CompletableFuture.completedFuture(answer));
+    }
+
+    /** As {@link #submit(ClusterCommand)}, or only validates the command. */
+    CompletionStage<CommandAnswer> submit(ClusterCommand command, boolean validateOnly) {
+        return validateOnly ? CompletableFuture.completedFuture(validate(command)) : submit(command);
+    }
+
+    /** Applies the controller's rules to this node's image, and changes nothing. */
+    CommandAnswer validate(ClusterCommand command) {
+        ClusterImage image = metadata.image();
+        return ClusterController.decide(image, command, new CommandContext(image.index() + 1, 0, 0, 0))
+                .answer();
     }
 
     /** An error that this node returns without asking the controller. */

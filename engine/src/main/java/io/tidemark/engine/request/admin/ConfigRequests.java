@@ -48,46 +48,63 @@ public final class ConfigRequests {
                     .setErrorMessage("no topic \"" + name + "\"")
                     .build();
         }
-        TopicConfigs.keys().forEach(key -> response.addEntries(describe(key, topic, image)));
+        TopicConfigs.keys()
+                .forEach(key -> response.addEntries(
+                        levels(key, topic == null ? null : topic.configs()).get(0)));
         return response.build();
     }
 
-    private ConfigEntry describe(TopicConfigKey<?> key, @Nullable TopicImage topic, ClusterImage image) {
-        ConfigEntry.Builder entry = ConfigEntry.newBuilder()
-                .setName(key.name())
-                .setDocumentation(key.documentation())
-                .setValue(key.defaultText())
-                .setSource(ConfigSource.CONFIG_SOURCE_DEFAULT);
+    /**
+     * A config's value at each level that sets it, starting with the one in force. The caller authorizes the access.
+     *
+     * @param overrides the configs of a topic; null for the defaults of new topics
+     */
+    public List<ConfigEntry> levels(TopicConfigKey<?> key, @Nullable Map<String, String> overrides) {
+        List<ConfigEntry> levels = new ArrayList<>();
+        addLevel(levels, key, overrides == null ? null : overrides.get(key.name()), ConfigSource.CONFIG_SOURCE_TOPIC);
+        addLevel(
+                levels,
+                key,
+                backend.metadata().image().clusterConfigs().get(key.name()),
+                ConfigSource.CONFIG_SOURCE_CLUSTER);
         // The node's min.insync.replicas is copied into new topics and has no effect on existing ones.
-        if (topic == null || !key.equals(TopicConfigs.MIN_IN_SYNC_REPLICAS)) {
-            override(entry, backend.nodeConfigs(), ConfigSource.CONFIG_SOURCE_NODE);
+        if (overrides == null || !key.equals(TopicConfigs.MIN_IN_SYNC_REPLICAS)) {
+            addLevel(levels, key, backend.nodeConfigs().get(key.name()), ConfigSource.CONFIG_SOURCE_NODE);
         }
-        override(entry, image.clusterConfigs(), ConfigSource.CONFIG_SOURCE_CLUSTER);
-        if (topic != null) {
-            override(entry, topic.configs(), ConfigSource.CONFIG_SOURCE_TOPIC);
-        }
-        return entry.build();
+        addLevel(levels, key, key.defaultText(), ConfigSource.CONFIG_SOURCE_DEFAULT);
+        return levels;
     }
 
-    private static void override(ConfigEntry.Builder entry, Map<String, String> values, ConfigSource source) {
-        String value = values.get(entry.getName());
+    private static void addLevel(
+            List<ConfigEntry> levels, TopicConfigKey<?> key, @Nullable String value, ConfigSource source) {
         if (value != null) {
-            entry.setValue(value).setSource(source);
+            levels.add(ConfigEntry.newBuilder()
+                    .setName(key.name())
+                    .setDocumentation(key.documentation())
+                    .setValue(value)
+                    .setSource(source)
+                    .build());
         }
     }
 
     /** Sets and removes configs atomically. Values are stored in canonical form. */
     public CompletionStage<AlterConfigsResponse> alterConfigs(RequestContext context, AlterConfigsRequest request) {
+        return alterConfigs(context, request, false);
+    }
+
+    /** Sets and removes configs, or only validates the request. */
+    public CompletionStage<AlterConfigsResponse> alterConfigs(
+            RequestContext context, AlterConfigsRequest request, boolean validateOnly) {
         authorize(context, request.getTopic(), Permission.TOPIC_ALTER_CONFIGS, Permission.CLUSTER_ALTER);
         ControlLimits.check(
                 (long) request.getSetCount() + request.getRemoveCount(), ControlLimits.CONFIGS_MAX, "configs");
-        return alter(request).thenApply(answer -> AlterConfigsResponse.newBuilder()
+        return alter(request, validateOnly).thenApply(answer -> AlterConfigsResponse.newBuilder()
                 .setError(answer.error())
                 .setErrorMessage(answer.message())
                 .build());
     }
 
-    private CompletionStage<CommandAnswer> alter(AlterConfigsRequest request) {
+    private CompletionStage<CommandAnswer> alter(AlterConfigsRequest request, boolean validateOnly) {
         TopicImage topic = backend.metadata().image().topic(request.getTopic());
         if (topic == null && !request.getTopic().isEmpty()) {
             return AdminBackend.noSuchTopic(request.getTopic());
@@ -107,7 +124,7 @@ public final class ConfigRequests {
         TopicConfigs.canonical(request.getSetMap())
                 .forEach((key, value) -> changes.add(new ClusterCommand.ConfigChange(topicId, key, value)));
         request.getRemoveList().forEach(key -> changes.add(new ClusterCommand.ConfigChange(topicId, key, null)));
-        return backend.submit(new ClusterCommand.AlterConfigs(changes));
+        return backend.submit(new ClusterCommand.AlterConfigs(changes), validateOnly);
     }
 
     static CompletionStage<CommandAnswer> refuse(List<String> problems) {

@@ -2,11 +2,7 @@
 package io.tidemark.engine.request.admin;
 
 import io.tidemark.metadata.command.ClusterCommand;
-import io.tidemark.metadata.command.CommandAnswer;
-import io.tidemark.metadata.command.CommandContext;
-import io.tidemark.metadata.control.ClusterController;
 import io.tidemark.metadata.control.TopicConfigs;
-import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.ReplicaList;
 import java.util.ArrayList;
@@ -14,7 +10,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.UUID;
 
-/** Fills in what a request to create a topic leaves open, and checks one without creating anything. */
+/** Fills in what a request to create a topic leaves open. */
 final class TopicCreation {
     private static final String MIN_INSYNC_REPLICAS = TopicConfigs.MIN_IN_SYNC_REPLICAS.name();
 
@@ -69,12 +65,5 @@ final class TopicCreation {
         }
         int brokers = parts.metadata().image().brokers().size();
         return Math.max(1, Math.min(parts.replicationFactor(), brokers));
-    }
-
-    /** What the controller would say, by the same rules over this node's image. */
-    CommandAnswer validate(ClusterCommand command) {
-        ClusterImage image = parts.metadata().image();
-        CommandContext context = new CommandContext(image.index() + 1, 0, 0, 0);
-        return ClusterController.decide(image, command, context).answer();
     }
 }

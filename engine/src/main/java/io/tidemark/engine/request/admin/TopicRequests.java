@@ -88,8 +88,13 @@ public final class TopicRequests {
             return ConfigRequests.refuse(problems);
         }
         return request.getValidateOnly()
-                ? CompletableFuture.completedFuture(creation.validate(command.get()))
+                ? CompletableFuture.completedFuture(backend.validate(command.get()))
                 : backend.starting().settled().thenCompose(unused -> backend.submit(command.get()));
+    }
+
+    /** The partition count, replication factor and configs that a valid request results in. Its topic id is zero. */
+    public ClusterCommand.CreateTopic withDefaults(CreateTopicRequest request) {
+        return creation.toCommand(request, new UUID(0, 0));
     }
 
     /** Deletes a topic, named by name or id. */
@@ -132,14 +137,20 @@ public final class TopicRequests {
     /** Adds partitions to a topic. */
     public CompletionStage<CreatePartitionsResponse> createPartitions(
             RequestContext context, CreatePartitionsRequest request) {
+        return createPartitions(context, request, false);
+    }
+
+    /** Adds partitions to a topic, or only validates the request. */
+    public CompletionStage<CreatePartitionsResponse> createPartitions(
+            RequestContext context, CreatePartitionsRequest request, boolean validateOnly) {
         authorizer.require(context, Permission.TOPIC_ALTER, request.getTopic());
-        return addPartitions(request).thenApply(answer -> CreatePartitionsResponse.newBuilder()
+        return addPartitions(request, validateOnly).thenApply(answer -> CreatePartitionsResponse.newBuilder()
                 .setError(answer.error())
                 .setErrorMessage(answer.message())
                 .build());
     }
 
-    private CompletionStage<CommandAnswer> addPartitions(CreatePartitionsRequest request) {
+    private CompletionStage<CommandAnswer> addPartitions(CreatePartitionsRequest request, boolean validateOnly) {
         if (TopicAccess.isInternal(request.getTopic())) {
             return AdminBackend.refuse(
                     ErrorCode.ERROR_CODE_INVALID_REQUEST,
@@ -155,7 +166,7 @@ public final class TopicRequests {
         }
         return topic == null
                 ? AdminBackend.noSuchTopic(request.getTopic())
-                : backend.submit(TopicChanges.addPartitions(image, request));
+                : backend.submit(TopicChanges.addPartitions(image, request), validateOnly);
     }
 
     /** Lists the live or the restorable topics that the caller may describe. */

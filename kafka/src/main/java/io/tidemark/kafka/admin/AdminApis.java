@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.kafka.admin;
+
+import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.engine.request.OffsetRequests;
+import io.tidemark.kafka.api.KafkaApi;
+import io.tidemark.kafka.api.KafkaEndpoints;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeQuorumRequestData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/** The administration rows of the listener's API table. */
+public final class AdminApis {
+    private AdminApis() {}
+
+    /** The APIs of one broker. */
+    public static List<KafkaApi> of(BrokerContext broker, KafkaEndpoints endpoints) {
+        AdminCalls calls = new AdminCalls(broker);
+        ConfigDescriptions described = new ConfigDescriptions(broker, calls);
+        TopicApis topics = new TopicApis(calls, described);
+        AlterConfigsApis configs = new AlterConfigsApis(calls);
+        ClusterApis cluster = new ClusterApis(broker, calls, endpoints);
+        ReplicaApis replicas = new ReplicaApis(calls);
+        TopicPartitionsApi partitions = new TopicPartitionsApi(calls, endpoints);
+        DeleteRecordsApi records = new DeleteRecordsApi(new OffsetRequests(broker.dataPath()));
+        return List.of(
+                KafkaApi.of(ApiKeys.CREATE_TOPICS, 2, 7, CreateTopicsRequestData.class, topics::create),
+                KafkaApi.of(ApiKeys.DELETE_TOPICS, 1, 6, DeleteTopicsRequestData.class, topics::delete),
+                KafkaApi.of(ApiKeys.CREATE_PARTITIONS, 0, 3, CreatePartitionsRequestData.class, topics::addPartitions),
+                KafkaApi.of(
+                        ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
+                        0,
+                        0,
+                        DescribeTopicPartitionsRequestData.class,
+                        partitions::describe),
+                KafkaApi.of(ApiKeys.DELETE_RECORDS, 0, 2, DeleteRecordsRequestData.class, records::delete),
+                KafkaApi.of(ApiKeys.DESCRIBE_CONFIGS, 1, 4, DescribeConfigsRequestData.class, described::describe),
+                KafkaApi.of(ApiKeys.ALTER_CONFIGS, 0, 2, AlterConfigsRequestData.class, configs::replace),
+                KafkaApi.of(
+                        ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+                        0,
+                        1,
+                        IncrementalAlterConfigsRequestData.class,
+                        configs::alter),
+                KafkaApi.of(ApiKeys.DESCRIBE_CLUSTER, 0, 2, DescribeClusterRequestData.class, cluster::describe),
+                KafkaApi.of(ApiKeys.DESCRIBE_LOG_DIRS, 1, 4, DescribeLogDirsRequestData.class, cluster::logDirs),
+                KafkaApi.of(ApiKeys.DESCRIBE_QUORUM, 0, 2, DescribeQuorumRequestData.class, cluster::quorum),
+                KafkaApi.of(ApiKeys.ELECT_LEADERS, 0, 2, ElectLeadersRequestData.class, replicas::elect),
+                KafkaApi.of(
+                        ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
+                        0,
+                        0,
+                        AlterPartitionReassignmentsRequestData.class,
+                        replicas::reassign),
+                KafkaApi.of(
+                        ApiKeys.LIST_PARTITION_REASSIGNMENTS,
+                        0,
+                        0,
+                        ListPartitionReassignmentsRequestData.class,
+                        replicas::listReassignments),
+                securityDisabled(ApiKeys.DESCRIBE_ACLS),
+                securityDisabled(ApiKeys.CREATE_ACLS),
+                securityDisabled(ApiKeys.DELETE_ACLS));
+    }
+
+    /** Kafka without an authorizer responds alike, and MirrorMaker relies on it. */
+    private static KafkaApi securityDisabled(ApiKeys key) {
+        return KafkaApi.of(
+                key,
+                1,
+                3,
+                ApiMessage.class,
+                (call, request) -> CompletableFuture.failedFuture(
+                        Errors.SECURITY_DISABLED.exception("Tidemark does not support ACLs")));
+    }
+}

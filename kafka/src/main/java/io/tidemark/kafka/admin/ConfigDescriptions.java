@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.kafka.admin;
+
+import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.engine.broker.NodeConfig;
+import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.RejectedRequestException;
+import io.tidemark.kafka.api.KafkaCall;
+import io.tidemark.metadata.control.TopicConfigKey;
+import io.tidemark.metadata.control.TopicConfigs;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.v1.ConfigEntry;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
+import org.jspecify.annotations.Nullable;
+
+/** DescribeConfigs. A config's synonyms are its values at each level, starting with the one in force. */
+final class ConfigDescriptions {
+    private final BrokerContext broker;
+    private final AdminCalls calls;
+
+    ConfigDescriptions(BrokerContext broker, AdminCalls calls) {
+        this.broker = broker;
+        this.calls = calls;
+    }
+
+    CompletableFuture<DescribeConfigsResponseData> describe(KafkaCall call, DescribeConfigsRequestData request) {
+        // A repeated resource must not multiply the response.
+        Map<ConfigTarget, DescribeConfigsResource> wanted = new LinkedHashMap<>();
+        request.resources()
+                .forEach(resource -> wanted.putIfAbsent(
+                        new ConfigTarget(resource.resourceType(), resource.resourceName()), resource));
+        calls.limitDescriptions(wanted.size());
+        DescribeConfigsResponseData response = new DescribeConfigsResponseData();
+        wanted.forEach((target, resource) -> {
+            DescribeConfigsResult result =
+                    new DescribeConfigsResult().setResourceType(target.type()).setResourceName(target.name());
+            try {
+                result.setConfigs(select(configs(call, target), resource.configurationKeys(), request))
+                        .setErrorMessage(null);
+            } catch (ApiException | RejectedRequestException refused) {
+                Result failure = Result.refused(target.kind(), refused);
+                result.setErrorCode(failure.code()).setErrorMessage(failure.message());
+            }
+            response.results().add(result);
+        });
+        return CompletableFuture.completedFuture(response);
+    }
+
+    private static List<DescribeConfigsResourceResult> select(
+            List<DescribeConfigsResourceResult> all, @Nullable List<String> names, DescribeConfigsRequestData request) {
+        return all.stream()
+                .filter(config -> names == null || names.isEmpty() || names.contains(config.name()))
+                .map(config -> request.includeSynonyms() ? config : config.setSynonyms(List.of()))
+                .map(config -> request.includeDocumentation() ? config : config.setDocumentation(null))
+                .toList();
+    }
+
+    private List<DescribeConfigsResourceResult> configs(KafkaCall call, ConfigTarget target) {
+        String name = target.topic();
+        if (target.isTopic()) {
+            calls.authorizer().require(call.context(), Permission.TOPIC_DESCRIBE_CONFIGS, name);
+            TopicImage topic = calls.image().topic(name);
+            if (topic == null) {
+                throw Errors.UNKNOWN_TOPIC_OR_PARTITION.exception("no topic \"" + name + "\"");
+            }
+            return ofTopic(topic.configs());
+        }
+        calls.authorizer().require(call.context(), Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER);
+        if (!target.isOneBroker()) {
+            return ofBroker().stream()
+                    .filter(config -> config.configSource() == ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG.id())
+                    .toList();
+        } else if (!target.name().equals(String.valueOf(broker.identity().brokerId()))) {
+            throw Errors.INVALID_REQUEST.exception("this is broker "
+                    + broker.identity().brokerId() + "; send the request to the broker that it names");
+        }
+        return ofBroker();
+    }
+
+    /** The configs of a topic with these overrides. */
+    List<DescribeConfigsResourceResult> ofTopic(Map<String, String> overrides) {
+        SortedMap<String, DescribeConfigsResourceResult> configs = new TreeMap<>();
+        TopicConfigs.keys().forEach(key -> configs.put(key.name(), layered(key, overrides)));
+        KafkaConfigs.FIXED.forEach((name, fixed) -> configs.put(
+                name, entry(List.of(level(name, fixed.value(), ConfigSource.DEFAULT_CONFIG)), fixed.advice())));
+        return List.copyOf(configs.values());
+    }
+
+    private List<DescribeConfigsResourceResult> ofBroker() {
+        SortedMap<String, DescribeConfigsResourceResult> configs = new TreeMap<>();
+        Map<String, String> settings = broker.config().effective();
+        for (NodeConfig.Key key : NodeConfig.keys()) {
+            String value = settings.getOrDefault(key.name(), "");
+            ConfigSource source =
+                    value.equals(key.defaultText()) ? ConfigSource.DEFAULT_CONFIG : ConfigSource.STATIC_BROKER_CONFIG;
+            configs.put(
+                    key.name(),
+                    entry(List.of(level(key.name(), value, source)), key.documentation())
+                            .setReadOnly(true));
+        }
+        TopicConfigs.keys().forEach(key -> configs.put(KafkaConfigs.brokerName(key.name()), layered(key, null)));
+        return List.copyOf(configs.values());
+    }
+
+    /** A topic's config, or with null the broker's default for it. */
+    private DescribeConfigsResourceResult layered(TopicConfigKey<?> key, @Nullable Map<String, String> overrides) {
+        String brokerName = KafkaConfigs.brokerName(key.name());
+        List<DescribeConfigsSynonym> levels = new ArrayList<>();
+        for (ConfigEntry level : calls.requests().configs().levels(key, overrides)) {
+            levels.add(
+                    switch (level.getSource()) {
+                        case CONFIG_SOURCE_TOPIC -> level(key.name(), level.getValue(), ConfigSource.TOPIC_CONFIG);
+                        case CONFIG_SOURCE_CLUSTER ->
+                            level(brokerName, level.getValue(), ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
+                        case CONFIG_SOURCE_NODE ->
+                            level(brokerName, level.getValue(), ConfigSource.STATIC_BROKER_CONFIG);
+                        default -> level(brokerName, level.getValue(), ConfigSource.DEFAULT_CONFIG);
+                    });
+        }
+        return entry(levels, key.documentation())
+                .setName(overrides == null ? brokerName : key.name())
+                .setConfigType(type(key).id());
+    }
+
+    private static ConfigType type(TopicConfigKey<?> key) {
+        Object value = key.parser().apply(key.defaultText());
+        if (value instanceof Long) {
+            return ConfigType.LONG;
+        } else if (value instanceof Integer) {
+            return ConfigType.INT;
+        } else if (value instanceof Double) {
+            return ConfigType.DOUBLE;
+        } else if (value instanceof Boolean) {
+            return ConfigType.BOOLEAN;
+        }
+        return KafkaConfigs.isList(key.name()) ? ConfigType.LIST : ConfigType.STRING;
+    }
+
+    private static DescribeConfigsResourceResult entry(List<DescribeConfigsSynonym> levels, String documentation) {
+        DescribeConfigsSynonym inForce = levels.get(0);
+        return new DescribeConfigsResourceResult()
+                .setName(inForce.name())
+                .setValue(inForce.value())
+                .setConfigSource(inForce.source())
+                .setConfigType(ConfigType.STRING.id())
+                .setSynonyms(levels)
+                .setDocumentation(documentation);
+    }
+
+    private static DescribeConfigsSynonym level(String name, String value, ConfigSource source) {
+        return new DescribeConfigsSynonym().setName(name).setValue(value).setSource(source.id());
+    }
+}

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.kafka.admin;
+
+import io.tidemark.engine.request.Permission;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
+
+/** The resource of a config request: a topic, one broker, or with an empty broker name the cluster's defaults. */
+record ConfigTarget(byte type, String name) {
+    boolean isTopic() {
+        return type == ConfigResource.Type.TOPIC.id();
+    }
+
+    boolean isOneBroker() {
+        return !isTopic() && !name.isEmpty();
+    }
+
+    Permission.Resource kind() {
+        return isTopic() ? Permission.Resource.TOPIC : Permission.Resource.CLUSTER;
+    }
+
+    /** The topic name for the engine, where an empty one selects the cluster's defaults. Throws for an invalid resource. */
+    String topic() {
+        if (!isTopic() && type != ConfigResource.Type.BROKER.id()) {
+            throw Errors.INVALID_REQUEST.exception("only topics and brokers have configs");
+        } else if (isTopic() && name.isEmpty()) {
+            throw Errors.INVALID_TOPIC_EXCEPTION.exception("the topic name is empty");
+        }
+        return isTopic() ? name : "";
+    }
+}

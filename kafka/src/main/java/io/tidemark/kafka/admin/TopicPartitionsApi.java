@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.kafka.admin;
+
+import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.TopicAccess;
+import io.tidemark.kafka.api.AuthorizedOperations;
+import io.tidemark.kafka.api.KafkaCall;
+import io.tidemark.kafka.api.KafkaEndpoints;
+import io.tidemark.kafka.api.KafkaIds;
+import io.tidemark.metadata.control.TopicName;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.TopicImage;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponsePartition;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic;
+import org.apache.kafka.common.protocol.Errors;
+
+/** DescribeTopicPartitions (KIP-966): pages through partitions in order of topic name, with their eligible leader replicas. */
+final class TopicPartitionsApi {
+    private static final int PAGE_MAX_PARTITIONS = 2_000;
+
+    private final AdminCalls calls;
+    private final KafkaEndpoints endpoints;
+
+    TopicPartitionsApi(AdminCalls calls, KafkaEndpoints endpoints) {
+        this.calls = calls;
+        this.endpoints = endpoints;
+    }
+
+    CompletableFuture<DescribeTopicPartitionsResponseData> describe(
+            KafkaCall call, DescribeTopicPartitionsRequestData request) {
+        var cursor = Objects.requireNonNullElse(request.cursor(), new DescribeTopicPartitionsRequestData.Cursor());
+        if (cursor.partitionIndex() < 0) {
+            throw Errors.INVALID_REQUEST.exception("the cursor's partition must not be negative");
+        }
+        ClusterImage image = calls.image();
+        Set<Integer> live = endpoints.live(image).stream().map(Node::id).collect(Collectors.toSet());
+        DescribeTopicPartitionsResponseData response = new DescribeTopicPartitionsResponseData();
+        int room = Math.max(1, Math.min(PAGE_MAX_PARTITIONS, request.responsePartitionLimit()));
+        for (String name : names(call, request, image).tailSet(cursor.topicName(), true)) {
+            TopicImage topic = image.topic(name);
+            if (topic == null || !isVisible(call, name)) {
+                response.topics()
+                        .add(new DescribeTopicPartitionsResponseTopic()
+                                .setName(name)
+                                .setErrorCode(absent(call, name).code()));
+                continue;
+            }
+            int next = name.equals(cursor.topicName()) ? cursor.partitionIndex() : 0;
+            if (room > 0) {
+                DescribeTopicPartitionsResponseTopic described = topic(call, topic);
+                for (; next < topic.partitions().size() && room > 0; next++, room--) {
+                    described
+                            .partitions()
+                            .add(partition(topic.partitions().get(next), live).setPartitionIndex(next));
+                }
+                response.topics().add(described);
+            }
+            if (next < topic.partitions().size()) {
+                response.setNextCursor(new DescribeTopicPartitionsResponseData.Cursor()
+                        .setTopicName(name)
+                        .setPartitionIndex(next));
+                break;
+            }
+        }
+        return CompletableFuture.completedFuture(response);
+    }
+
+    private NavigableSet<String> names(KafkaCall call, DescribeTopicPartitionsRequestData request, ClusterImage image) {
+        Stream<String> names = request.topics().isEmpty()
+                ? image.topicIds().keySet().stream().filter(name -> isVisible(call, name))
+                : request.topics().stream().map(DescribeTopicPartitionsRequestData.TopicRequest::name);
+        return names.collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private Errors absent(KafkaCall call, String name) {
+        if (!isVisible(call, name)) {
+            return Errors.TOPIC_AUTHORIZATION_FAILED;
+        }
+        return TopicName.problem(name) == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_TOPIC_EXCEPTION;
+    }
+
+    private DescribeTopicPartitionsResponseTopic topic(KafkaCall call, TopicImage topic) {
+        return new DescribeTopicPartitionsResponseTopic()
+                .setName(topic.name())
+                .setTopicId(KafkaIds.toKafka(topic.topicId()))
+                .setIsInternal(TopicAccess.isInternal(topic.name()))
+                .setTopicAuthorizedOperations(AuthorizedOperations.of(
+                        calls.authorizer(), call.context(), Permission.Resource.TOPIC, topic.name()));
+    }
+
+    private static DescribeTopicPartitionsResponsePartition partition(PartitionImage partition, Set<Integer> live) {
+        return new DescribeTopicPartitionsResponsePartition()
+                .setLeaderId(live.contains(partition.leader()) ? partition.leader() : PartitionImage.NO_LEADER)
+                .setLeaderEpoch(partition.leaderEpoch())
+                .setReplicaNodes(partition.replicas())
+                .setIsrNodes(partition.isr())
+                .setEligibleLeaderReplicas(partition.elr())
+                .setLastKnownElr(partition.lastKnownElr())
+                .setOfflineReplicas(partition.replicas().stream()
+                        .filter(id -> !live.contains(id))
+                        .toList());
+    }
+
+    private boolean isVisible(KafkaCall call, String topic) {
+        return calls.authorizer().allows(call.context(), Permission.TOPIC_DESCRIBE, topic);
+    }
+}

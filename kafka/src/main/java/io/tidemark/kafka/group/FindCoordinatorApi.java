@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.kafka.group;
+
+import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.engine.request.RejectedRequestException;
+import io.tidemark.kafka.api.KafkaCall;
+import io.tidemark.kafka.api.KafkaEndpoints;
+import io.tidemark.v1.FindCoordinatorRequest;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
+import org.apache.kafka.common.protocol.Errors;
+
+/** FindCoordinator. Only groups have coordinators. */
+final class FindCoordinatorApi {
+    private static final byte GROUP = 0;
+    private static final byte TRANSACTION = 1;
+    private static final int BATCHED_VERSION = 4;
+
+    private final BrokerContext broker;
+    private final KafkaEndpoints endpoints;
+
+    FindCoordinatorApi(BrokerContext broker, KafkaEndpoints endpoints) {
+        this.broker = broker;
+        this.endpoints = endpoints;
+    }
+
+    CompletableFuture<FindCoordinatorResponseData> find(KafkaCall call, FindCoordinatorRequestData request) {
+        FindCoordinatorResponseData response = new FindCoordinatorResponseData();
+        if (call.version() >= BATCHED_VERSION) {
+            request.coordinatorKeys().forEach(key -> response.coordinators()
+                    .add(locate(call, request.keyType(), key).setKey(key)));
+        } else {
+            Coordinator found = locate(call, request.keyType(), request.key());
+            response.setErrorCode(found.errorCode())
+                    .setErrorMessage(found.errorMessage())
+                    .setNodeId(found.nodeId())
+                    .setHost(found.host())
+                    .setPort(found.port());
+        }
+        return CompletableFuture.completedFuture(response);
+    }
+
+    private Coordinator locate(KafkaCall call, byte keyType, String key) {
+        if (keyType == TRANSACTION) {
+            // Older clients retry every other error until they time out.
+            return failed(
+                    call.version() >= BATCHED_VERSION
+                            ? Errors.UNSUPPORTED_VERSION
+                            : Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+                    "Tidemark does not support transactions; remove transactional.id");
+        } else if (keyType != GROUP) {
+            return failed(Errors.INVALID_REQUEST, "unsupported coordinator type " + keyType);
+        }
+        try {
+            int brokerId = broker.groups()
+                    .findCoordinator(
+                            call.context(),
+                            FindCoordinatorRequest.newBuilder().setGroupId(key).build())
+                    .getCoordinator()
+                    .getLeaderId();
+            Node node = endpoints.node(broker.metadata().image(), brokerId);
+            return node == null
+                    ? failed(
+                            Errors.COORDINATOR_NOT_AVAILABLE,
+                            "the group has no coordinator with a Kafka listener yet; retry")
+                    : new Coordinator()
+                            .setNodeId(node.id())
+                            .setHost(node.host())
+                            .setPort(node.port());
+        } catch (RejectedRequestException rejected) {
+            return failed(Outcome.error(key, rejected), rejected.refusal().message());
+        }
+    }
+
+    private static Coordinator failed(Errors error, String message) {
+        return new Coordinator()
+                .setNodeId(-1)
+                .setPort(-1)
+                .setErrorCode(error.code())
+                .setErrorMessage(message);
+    }
+}

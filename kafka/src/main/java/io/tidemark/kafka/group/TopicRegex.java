@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.kafka.group;
+
+import com.google.re2j.PatternSyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.errors.InvalidRegularExpression;
+
+/** Compiles a subscription's RE2 expression. RE2/J matches in linear time, but does not limit the size of its program. */
+final class TopicRegex {
+    /** Also bounds the depth to which RE2/J recurses. */
+    private static final int EXPANDED_MAX = 2_000;
+
+    private static final Pattern COUNT = Pattern.compile("(\\)|\\\\E)?\\{(\\d{1,9})(?:,(\\d{1,9})?)?}");
+
+    private TopicRegex() {}
+
+    /** Returns a test that matches whole topic names, or throws {@link InvalidRegularExpression}. */
+    static Predicate<String> compile(String regex) {
+        if (regex.length() > EXPANDED_MAX || expandedLength(regex) > EXPANDED_MAX) {
+            throw new InvalidRegularExpression("the regex may expand to more than " + EXPANDED_MAX
+                    + " characters; shorten it or replace counts such as {100} with +");
+        }
+        // RE2/J's case folding does not terminate for some code points.
+        if (regex.contains("\\x{") || !StandardCharsets.US_ASCII.newEncoder().canEncode(regex)) {
+            throw new InvalidRegularExpression(
+                    "topic names are ASCII; remove other characters and \\x{...} from the regex");
+        }
+        try {
+            return com.google.re2j.Pattern.compile(regex)::matches;
+        } catch (PatternSyntaxException invalid) {
+            throw new InvalidRegularExpression("the regex is not valid RE2 syntax: " + invalid.getMessage());
+        } catch (StackOverflowError tooDeep) {
+            throw new InvalidRegularExpression("the regex is nested too deeply; simplify it");
+        }
+    }
+
+    /** An upper bound: a count after a group is taken to repeat everything before it. */
+    private static double expandedLength(String regex) {
+        double length = 0;
+        int end = 0;
+        Matcher count = COUNT.matcher(regex);
+        while (count.find()) {
+            int times = Math.max(1, Integer.parseInt(count.group(count.group(3) == null ? 2 : 3)));
+            length += count.start() - end;
+            length = count.group(1) == null ? length + times : (length + 1) * times;
+            end = count.end();
+        }
+        return length + regex.length() - end;
+    }
+}
