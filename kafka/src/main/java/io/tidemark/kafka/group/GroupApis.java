@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.kafka.group;
 
-import io.tidemark.engine.request.TopicAccess;
 import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.engine.request.TopicAccess;
 import io.tidemark.engine.request.group.KafkaGroupRequests;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaEndpoints;
@@ -33,8 +33,10 @@ public final class GroupApis {
         ClassicApis classic = new ClassicApis(groups);
         ConsumerHeartbeatApi consumer =
                 new ConsumerHeartbeatApi(groups, broker.dataPath().authorizer());
-        OffsetChangeApis changes =
-                new OffsetChangeApis(groups, new TopicAccess(broker.dataPath().image(), broker.dataPath().authorizer()), broker.clock());
+        OffsetChangeApis changes = new OffsetChangeApis(
+                groups,
+                new TopicAccess(broker.dataPath().image(), broker.dataPath().authorizer()),
+                broker.clock());
         OffsetFetchApi offsets = new OffsetFetchApi(groups, broker.dataPath());
         GroupAdminApis admin = new GroupAdminApis(groups, broker.dataPath());
         return List.of(

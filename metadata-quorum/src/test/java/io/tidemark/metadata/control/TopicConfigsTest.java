@@ -32,7 +32,7 @@ class TopicConfigsTest {
                 .containsEntry("retention.ms", "1")
                 .containsEntry("segment.ms", "3")
                 .containsEntry("durability", "replicated")
-                .hasSize(13);
+                .hasSize(16);
     }
 
     @Test
