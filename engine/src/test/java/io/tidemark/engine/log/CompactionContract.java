@@ -467,8 +467,8 @@ public abstract class CompactionContract {
     }
 
     @Test
-    void leavesRecordsAloneUntilTheMinimumLagHasPassed() throws IOException {
-        CompactionPolicy policy = new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE, Long.MAX_VALUE, 5_000, 1);
+    void compactsNoEarlierThanTheMinimumLagAndNoLaterThanTheMaximum() throws IOException {
+        CompactionPolicy policy = new CompactionPolicy(0, 1, 1 << 20, Long.MAX_VALUE, Long.MAX_VALUE, 5_000, 20_000);
         write("a=1", "a=2");
         seal();
         harness.setClockMs(4_000);
@@ -481,23 +481,10 @@ public abstract class CompactionContract {
         assertThat(values("a")).hasSize(4);
         compact(policy, 6_000);
         assertThat(values("a")).containsExactly("1:2", "4:3", "5:4");
-        compact(policy, 9_000);
+        compact(policy, 20_999);
+        assertThat(values("a")).as("below the dirty ratio").hasSize(3);
+        compact(policy, 21_000);
         assertThat(values("a")).containsExactly("5:4");
-    }
-
-    @Test
-    void ignoresTheDirtyRatioOnceTheMaximumLagHasPassed() throws IOException {
-        CompactionPolicy policy = new CompactionPolicy(0, 1, 1 << 20, Long.MAX_VALUE, Long.MAX_VALUE, 0, 5_000);
-        write("a=1");
-        seal();
-        compact(policy, 1_000);
-        write("a=2");
-        seal();
-
-        compact(policy, 5_999);
-        assertThat(values("a")).hasSize(2);
-        compact(policy, 6_000);
-        assertThat(values("a")).containsExactly("3:2");
-        assertThat(compact(policy, 20_000).bytesBefore()).isZero();
+        assertThat(compact(policy, 50_000).bytesBefore()).isZero();
     }
 }
