@@ -32,14 +32,18 @@ public record Window(long firstMs, long lastMs) {
     static List<Window> subtract(List<Window> windows, List<Window> removed) {
         List<Window> holes = union(removed);
         List<Window> rest = new ArrayList<>();
+        int end = 0;
         for (Window window : union(windows)) {
+            while (end < holes.size() && holes.get(end).firstMs <= window.lastMs) {
+                end++;
+            }
             long lastMs = window.lastMs;
-            for (int i = holes.size() - 1; i >= 0; i--) {
+            for (int i = end - 1; i >= 0 && holes.get(i).lastMs >= window.firstMs; i--) {
                 Window hole = holes.get(i);
                 if (hole.lastMs < lastMs) {
-                    rest.add(new Window(Math.max(window.firstMs, hole.lastMs + 1), lastMs));
+                    rest.add(new Window(hole.lastMs + 1, lastMs));
                 }
-                lastMs = Math.min(lastMs, hole.firstMs - 1);
+                lastMs = hole.firstMs - 1;
             }
             rest.add(new Window(window.firstMs, lastMs));
         }

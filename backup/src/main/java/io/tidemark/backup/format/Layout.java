@@ -14,6 +14,7 @@ public final class Layout {
     public static final String CHECKPOINTS = "checkpoints/";
     public static final String PACKS = "packs/";
     public static final String INDEXES = "indexes/";
+    public static final String INDEX_COPIES = "index_copies/";
 
     private static final Pattern NUMBERED = Pattern.compile("\\w+/00(\\d{18})");
     private static final Pattern OWNED = Pattern.compile("\\w+/(\\d{1,18})/(\\d{1,6})/(\\d{3})");
@@ -37,6 +38,11 @@ public final class Layout {
             return String.format(
                     Locale.ROOT, "%s%d/%d/%03d", prefix, epoch, sequence / PER_DIRECTORY, sequence % PER_DIRECTORY);
         }
+    }
+
+    /** The key of an index's second copy. Every restore needs every index, so one bad object must not lose it. */
+    public static String copyOf(String indexKey) {
+        return INDEX_COPIES + indexKey.substring(INDEXES.length());
     }
 
     public static String commit(long number) {

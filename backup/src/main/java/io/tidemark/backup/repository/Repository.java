@@ -168,12 +168,9 @@ public final class Repository {
     }
 
     Index index(String key) {
-        try {
-            return storage.read(key, Index.class);
-        } catch (BackupException e) {
-            throw new BackupException(
-                    e.kind(), Storage.corruption(e) + " Run 'tidemark backup verify' to list the affected offsets.", e);
-        }
+        return storage.findIndex(key)
+                .orElseThrow(() -> storage.corrupt(
+                        key, "is missing or corrupt, and so is its copy. Run 'tidemark backup verify' for details"));
     }
 
     private byte[] range(Pack pack, Chunk first, int length) {

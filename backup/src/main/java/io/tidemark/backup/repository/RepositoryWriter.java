@@ -117,7 +117,13 @@ public final class RepositoryWriter {
     }
 
     String writeIndex(Index index) {
-        return write(Layout.INDEXES, key -> storage.encode(key, index));
+        while (true) {
+            String key = write(Layout.INDEXES, name -> storage.encode(name, index));
+            String copy = Layout.copyOf(key);
+            if (storage.store().createIfAbsent(copy, storage.encode(copy, index))) {
+                return key;
+            }
+        }
     }
 
     /** Moves the entries of recent commits to an index object. */

@@ -4,6 +4,7 @@ package io.tidemark.backup.repository;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.format.DocumentCodec;
 import io.tidemark.backup.format.Encryption;
+import io.tidemark.backup.format.Index;
 import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.format.RepositoryConfig;
 import io.tidemark.backup.store.CreateProbe;
@@ -62,6 +63,11 @@ record Storage(ObjectStore store, RepositoryConfig config, Encryption encryption
             }
             return Optional.empty();
         }
+    }
+
+    /** Reads whichever copy of an index is intact. */
+    Optional<Index> findIndex(String key) {
+        return readIfIntact(key, Index.class).or(() -> readIfIntact(Layout.copyOf(key), Index.class));
     }
 
     byte[] get(String key) {

@@ -30,14 +30,12 @@ final class Sweep {
         for (Change.Retired group : snapshot.state().retired()) {
             for (String key : group.indexes()) {
                 retired.add(key);
-                storage.readIfIntact(key, Index.class)
-                        .orElse(Index.EMPTY)
-                        .packs()
-                        .forEach(pack -> retired.add(pack.key()));
+                storage.findIndex(key).orElse(Index.EMPTY).packs().forEach(pack -> retired.add(pack.key()));
             }
         }
         storage.store().forEach(Layout.PACKS, this::visit);
         storage.store().forEach(Layout.INDEXES, this::visit);
+        storage.store().forEach(Layout.INDEX_COPIES, this::visit);
         return new Prune.Result(plan, deletedObjects, deletedBytes, waitingBytes, refusedObjects);
     }
 

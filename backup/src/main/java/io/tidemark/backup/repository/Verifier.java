@@ -49,7 +49,11 @@ final class Verifier {
         checkJournal(Layout.CHECKPOINTS, RepositoryState.class);
         checkJournal(Layout.COMMITS, Commit.class);
         for (String key : replay.state().indexes()) {
-            attempt(() -> checkIndex(storage.decode(key, counted(storage.get(key)), Index.class)));
+            List<Index> intact = new ArrayList<>();
+            for (String copy : List.of(key, Layout.copyOf(key))) {
+                attempt(() -> intact.add(storage.decode(copy, counted(storage.get(copy)), Index.class)));
+            }
+            intact.stream().findFirst().ifPresent(this::checkIndex);
         }
         checkIndex(replay.state().tail());
         catalog.timelines().forEach(timeline -> cover(timeline, timeline.endOffset(), timeline.endOffset()));

@@ -45,8 +45,12 @@ class BadRepositoryTest {
     void verifyNamesTheOffsetsThatALifecycleRuleDeleted(String prefix) {
         String key = Stored.keys(store, prefix).get(1);
         store.delete(key);
+        if (prefix.equals(Layout.INDEXES)) {
+            assertThat(Stored.batches(store, "orders", source.nowMs())).hasSize(12);
+            store.delete(Layout.copyOf(key));
+        }
 
-        assertThat(Stored.verify(store).problems()).singleElement().asString().contains(key, "is missing");
+        assertThat(Stored.verify(store).problems()).first().asString().contains(key, "is missing");
         assertThat(Stored.verify(store).losses()).containsExactly(new Verification.Loss("orders", 0, 0, 4, 8));
         Stored.assertFails(Kind.CORRUPT, key, () -> Stored.batches(store, "orders", source.nowMs()));
     }
@@ -54,6 +58,7 @@ class BadRepositoryTest {
     @Test
     void aPruneDeletesNoPackWhileAnIndexIsMissing() {
         store.delete(Stored.keys(store, Layout.INDEXES).get(0));
+        store.delete(Stored.keys(store, Layout.INDEX_COPIES).get(0));
         Stored.assertFails(
                 Kind.CORRUPT,
                 "is missing",
