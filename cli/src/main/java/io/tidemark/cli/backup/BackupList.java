@@ -17,10 +17,8 @@ import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 @Command(
         name = "list",
@@ -32,11 +30,8 @@ final class BackupList implements Callable<Integer> {
     @Mixin
     private SnapshotOptions snapshot = new SnapshotOptions();
 
-    @Option(
-            names = "--topic",
-            paramLabel = "REGEX",
-            description = "Only topics whose whole name matches. Default: all.")
-    private @Nullable Pattern filter;
+    @Mixin
+    private TopicFilter selection = new TopicFilter();
 
     @Mixin
     private OutputOptions output = new OutputOptions();
@@ -61,6 +56,7 @@ final class BackupList implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        Pattern filter = selection.pattern();
         try (ObjectStore store = snapshot.openStore()) {
             Repository repository = snapshot.open(store);
             Catalog catalog = repository.catalog();
@@ -108,7 +104,7 @@ final class BackupList implements Callable<Integer> {
         terminal.line("Cluster " + listing.clusterId() + ", commit " + listing.commit()
                 + (listing.encrypted() ? ", encrypted" : ", not encrypted"));
         if (listing.topics().isEmpty()) {
-            terminal.line(filter == null ? "No topics have been backed up." : "No topic matches " + filter + ".");
+            terminal.line(selection.pattern() == null ? "No topics have been backed up." : "No topic matches --topic.");
             return;
         }
         Table table = new Table("TOPIC", "STATE", "PARTITIONS", "RESTORABLE");

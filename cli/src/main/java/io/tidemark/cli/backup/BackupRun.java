@@ -17,7 +17,6 @@ import io.tidemark.engine.observe.HttpEndpoint;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,11 +39,8 @@ final class BackupRun implements Callable<Integer> {
     @Mixin
     private RepositoryOptions repository = new RepositoryOptions();
 
-    @Option(
-            names = "--topic",
-            paramLabel = "REGEX",
-            description = "Only topics whose whole name matches. Default: all.")
-    private @Nullable Pattern topics;
+    @Mixin
+    private TopicFilter topics = new TopicFilter();
 
     @Option(names = "--follow", description = "Keep backing up until stopped.")
     private boolean follow;
@@ -116,7 +112,7 @@ final class BackupRun implements Callable<Integer> {
     private BackupOptions options(ProgressBar bar) {
         try {
             return BackupOptions.defaults()
-                    .withTopics(topics)
+                    .withTopics(topics.pattern())
                     .withPassphrase(repository.passphrase())
                     .withCompression(compression)
                     .withRateLimit(bytesPerSecond)
