@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Tidemark as its distribution runs it: {@code tidemark server} with the options of a server. */
-final class TidemarkSystem implements LogSystem {
+public final class TidemarkSystem implements LogSystem {
     private static final int NODE_COUNT = 3;
     private static final int PORTS_PER_NODE = 4;
     private static final int KAFKA_PORT = 3;
@@ -51,7 +51,8 @@ final class TidemarkSystem implements LogSystem {
     }
 
     /** @param kafkaClients whether the load comes from the same clients as Kafka's, through the Kafka listener */
-    static TidemarkSystem open(SystemOptions options, boolean kafkaClients) throws IOException {
+    /** Formats three nodes without starting them. */
+    public static TidemarkSystem open(SystemOptions options, boolean kafkaClients) throws IOException {
         Path directory = Files.createTempDirectory(Files.createDirectories(options.workDirectory()), "tidemark-");
         TidemarkSystem system =
                 new TidemarkSystem(TidemarkHome.installed(), options, new NodeProcesses(directory), kafkaClients);
@@ -199,7 +200,13 @@ final class TidemarkSystem implements LogSystem {
         return config;
     }
 
-    private String bootstrap() {
+    /** The {@code tidemark} script. */
+    public Path launcher() {
+        return home.resolve("tidemark");
+    }
+
+    /** The addresses for Tidemark clients. */
+    public String bootstrap() {
         return addresses(0);
     }
 
