@@ -77,6 +77,9 @@ public final class Campaign implements Callable<Integer> {
     @Option(names = "--kafka-clients", description = "writers and readers use kafka-clients and the Kafka listener")
     private boolean usesKafkaClients;
 
+    @Option(names = "--backup", description = "back up continuously, then restore and compare with the history")
+    private boolean hasBackup;
+
     @Option(names = "--stop-at-anomaly", description = "end the campaign with the first run that is not good")
     private boolean stopsAtAnomaly;
 
@@ -133,7 +136,7 @@ public final class Campaign implements Callable<Integer> {
 
     private boolean runOne(Planned planned, ResultsFile results, String commit)
             throws IOException, InterruptedException {
-        String row = planned.row().name() + (usesKafkaClients ? "-kafka" : "");
+        String row = planned.row().name() + (usesKafkaClients ? "-kafka" : "") + (hasBackup ? "-backup" : "");
         for (RunResult before : results.read()) {
             boolean isSame = before.isOf(commit, row, planned.seed(), load().toSeconds());
             if (isSame && before.isConclusive()) {
@@ -204,6 +207,9 @@ public final class Campaign implements Callable<Integer> {
         if (usesKafkaClients) {
             words.add("--kafka-clients");
         }
+        if (hasBackup) {
+            words.add("--backup");
+        }
         words.addAll(List.of("--dir", "NEW-FOLDER"));
         return String.join(" ", words.stream().map(Campaign::quoted).toList());
     }
@@ -228,6 +234,7 @@ public final class Campaign implements Callable<Integer> {
                 row.faults(),
                 load(),
                 configs,
-                run.turn());
+                run.turn(),
+                hasBackup);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos;
 
+import io.tidemark.chaos.backup.BackupWorkload;
 import io.tidemark.chaos.cleanup.CleanupWorkload;
 import io.tidemark.chaos.fault.Battlefield;
 import io.tidemark.chaos.fault.Injury;
@@ -40,6 +41,7 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run: starts a cluster, lets clients work, does faults one after the other and heals each, stops all, reads every
@@ -111,6 +113,7 @@ public final class ChaosRun implements ObservedRun {
         ClusterSetup setup = plan.setup().withDefault("log.retention.check.interval.ms", "500");
         try (ProcessCluster cluster = ProcessCluster.start(setup, network);
                 CleanupWorkload cleanup = new CleanupWorkload(cluster);
+                BackupWorkload backup = plan.hasBackup() ? new BackupWorkload(cluster) : null;
                 HistoryRecorder recorder = new HistoryRecorder(directory.resolve("history.jsonl"))) {
             WorkloadPlan work = workload(cluster);
             cluster.createTopic(TOPIC, Battlefield.PARTITIONS, plan.topicConfig());
@@ -141,6 +144,7 @@ public final class ChaosRun implements ObservedRun {
                 samples = watch.samples();
             }
             soFar = () -> soFar(history, samples, cluster.killCount());
+            checkRestore(backup, history, recorder);
             if (!cluster.stop(cluster.nodeIds())) {
                 late("NodesLeaveInGoodOrder", "not every node shut down gracefully");
             }
@@ -157,6 +161,14 @@ public final class ChaosRun implements ObservedRun {
                 cluster.forgoData();
             }
             return new Result(record, verdict, RunFigures.of(record), cluster.killCount());
+        }
+    }
+
+    private void checkRestore(@Nullable BackupWorkload backup, History history, HistoryRecorder recorder)
+            throws InterruptedException {
+        if (backup != null) {
+            backup.check(history, TOPIC, CleanupWorkload.COMPACTED, recorder.nowNanos())
+                    .forEach(line -> note("RestoreEqualsHistory", line));
         }
     }
 

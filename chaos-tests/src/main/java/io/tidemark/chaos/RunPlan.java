@@ -17,6 +17,7 @@ import java.util.Map;
  * @param load how long clients work
  * @param topicConfig configs of the topic beyond the usual
  * @param turn number of the run among those with the same faults: each goes on in their list where the one before ended
+ * @param hasBackup whether a continuous backup runs, and its restore is checked
  */
 public record RunPlan(
         long seed,
@@ -25,7 +26,8 @@ public record RunPlan(
         List<Nemesis> nemeses,
         Duration load,
         Map<String, String> topicConfig,
-        long turn) {
+        long turn,
+        boolean hasBackup) {
     /** Of a row whose runs have seeds one after the other. */
     public RunPlan(
             long seed,
@@ -34,6 +36,6 @@ public record RunPlan(
             List<Nemesis> nemeses,
             Duration load,
             Map<String, String> topicConfig) {
-        this(seed, setup, isNamespaced, nemeses, load, topicConfig, seed);
+        this(seed, setup, isNamespaced, nemeses, load, topicConfig, seed, false);
     }
 }

@@ -30,7 +30,9 @@ import java.util.function.Consumer;
  * The compacted topic keeps its durability settings, so that its contents can be checked; the other one changes them too.
  */
 public final class CleanupWorkload implements AutoCloseable {
-    private static final String COMPACTED = "compacted";
+    /** The name of the compacted topic. */
+    public static final String COMPACTED = "compacted";
+
     private static final String EXPIRING = "expiring";
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
     private static final Map<String, String> EAGER_COMPACTION =
