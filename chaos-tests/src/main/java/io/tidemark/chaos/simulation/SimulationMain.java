@@ -15,11 +15,12 @@ import java.util.TreeMap;
  * Runs many seeds, {@code [--first N] [--seeds N] [--minutes N] [--swarm]}, or one with all that it says, {@code --seed N
  * [--swarm] [--shrink]}, or a kept plan, {@code --replay FILE}. Prints steps per second, what was reached and what was
  * broken; ends with 1 when an invariant was. With {@code --shrink} it prints the smallest plan that still breaks it.
- * Without {@code --first} a campaign starts at a random seed.
+ * Without {@code --first} a campaign starts at a random seed. {@code --mirror} simulates two clusters and a link.
  */
 public final class SimulationMain {
     private static final int SHRINK_RUNS = 400;
-    private static final List<String> NAMES = List.of("seeds", "minutes", "first", "swarm", "seed", "shrink", "replay");
+    private static final List<String> NAMES =
+            List.of("seeds", "minutes", "first", "swarm", "seed", "shrink", "replay", "mirror");
 
     private SimulationMain() {}
 
@@ -30,6 +31,13 @@ public final class SimulationMain {
         String file = options.get("replay");
         if (file != null) {
             System.exit(one(Replay.parse(Files.readAllLines(Path.of(file))), options.containsKey("shrink")));
+        }
+        boolean mirror = options.containsKey("mirror");
+        if (mirror && options.containsKey("seed")) {
+            System.exit(
+                    MirrorSimulation.campaign(Long.parseLong(options.get("seed")), 1, 0, swarm, System.out::println)
+                            ? 0
+                            : 1);
         }
         if (options.containsKey("seed")) {
             long seed = Long.parseLong(options.getOrDefault("seed", "1"));
@@ -42,6 +50,9 @@ public final class SimulationMain {
         System.out.println("first seed " + first + "; repeat with --first " + first);
         long minutes = Long.parseLong(options.getOrDefault("minutes", "0"));
         long seeds = Long.parseLong(options.getOrDefault("seeds", minutes > 0 ? "1000000000" : "100"));
+        if (mirror) {
+            System.exit(MirrorSimulation.campaign(first, seeds, minutes * 60_000, swarm, System.out::println) ? 0 : 1);
+        }
         Campaign campaign = new Campaign(swarm, System.out::println);
         campaign.run(first, seeds, minutes * 60_000);
         campaign.summary();
