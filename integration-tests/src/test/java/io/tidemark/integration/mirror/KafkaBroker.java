@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.integration.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.tidemark.metadata.ratis.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+
+/** One Apache Kafka process from the installation of {@code build/install-kafka}. */
+final class KafkaBroker implements AutoCloseable {
+    private static final Path HOME = Path.of(
+            System.getenv().getOrDefault("TEST_KAFKA_DIR", System.getProperty("user.home") + "/.cache/tidemark/kafka"));
+
+    private final List<Integer> ports = FreePorts.take(2);
+    private final Path config;
+    private Process process;
+
+    KafkaBroker(Path directory) throws IOException, InterruptedException {
+        assumeTrue(Files.exists(HOME.resolve(".complete")), "run build/install-kafka");
+        String controller = "127.0.0.1:" + ports.get(1);
+        config = Files.write(
+                directory.resolve("server.properties"),
+                List.of(
+                        "process.roles=broker,controller",
+                        "node.id=1",
+                        "controller.quorum.voters=1@" + controller,
+                        "listeners=PLAINTEXT://" + address() + ",CONTROLLER://" + controller,
+                        "controller.listener.names=CONTROLLER",
+                        "log.dirs=" + directory.resolve("data"),
+                        "auto.create.topics.enable=false",
+                        "message.max.bytes=4000000",
+                        "offsets.topic.replication.factor=1",
+                        "offsets.topic.num.partitions=1",
+                        "transaction.state.log.replication.factor=1",
+                        "transaction.state.log.min.isr=1",
+                        "transaction.state.log.num.partitions=1",
+                        "log.cleaner.dedupe.buffer.size=2000000",
+                        "log.cleaner.backoff.ms=100"));
+        assertThat(java(
+                                config,
+                                "kafka.tools.StorageTool",
+                                "format",
+                                "-t",
+                                Uuid.randomUuid().toString(),
+                                "-c")
+                        .waitFor())
+                .isZero();
+        process = java(config, "kafka.Kafka");
+    }
+
+    String address() {
+        return "127.0.0.1:" + ports.get(0);
+    }
+
+    void restart() throws IOException, InterruptedException {
+        process.destroy();
+        process.waitFor();
+        process = java(config, "kafka.Kafka");
+    }
+
+    private static Process java(Path config, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx384m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-Dlog4j2.configurationFile=" + HOME.resolve("log4j2.yaml"),
+                "-cp",
+                HOME.resolve("lib") + "/*"));
+        command.addAll(List.of(arguments));
+        command.add(config.toString());
+        return new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(config.resolveSibling("output.log").toFile())
+                .start();
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+}

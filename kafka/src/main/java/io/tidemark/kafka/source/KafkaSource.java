@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.kafka.source;
+
+import io.tidemark.client.metadata.NodeAddress;
+import io.tidemark.mirror.source.MirrorSource;
+import io.tidemark.mirror.source.SourceException;
+import io.tidemark.mirror.source.SourceOffset;
+import io.tidemark.mirror.source.SourceTopic;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a Kafka cluster's metadata with its admin client. */
+final class KafkaSource implements MirrorSource {
+    private final Map<String, Object> config;
+    private @Nullable Admin admin;
+    private boolean closed;
+
+    KafkaSource(Map<String, Object> config) {
+        this.config = config;
+    }
+
+    @Override
+    public String clusterId() {
+        return get(admin().describeCluster().clusterId());
+    }
+
+    @Override
+    public List<String> brokers() {
+        return get(admin().describeCluster().nodes()).stream()
+                .map(node -> new NodeAddress(node.host(), node.port()).toString())
+                .sorted()
+                .toList();
+    }
+
+    @Override
+    public List<SourceTopic> topics() {
+        List<String> names = get(admin().listTopics().names()).stream()
+                .filter(name -> !name.startsWith("__"))
+                .toList();
+        return get(admin().describeTopics(names).allTopicNames()).values().stream()
+                .map(KafkaSource::topic)
+                .sorted(Comparator.comparing(SourceTopic::name))
+                .toList();
+    }
+
+    private static SourceTopic topic(TopicDescription topic) {
+        if (topic.topicId().equals(Uuid.ZERO_UUID)) {
+            throw new SourceException(
+                    "Kafka topic " + topic.name() + " has no id; mirroring needs Kafka 3.1 or later", null);
+        }
+        return new SourceTopic(
+                topic.name(),
+                KafkaRoutes.id(topic.topicId()),
+                topic.partitions().size(),
+                List.of());
+    }
+
+    @Override
+    public Map<String, String> configs(String topic) {
+        Map<String, String> configs = new TreeMap<>();
+        get(admin().describeConfigs(List.of(new ConfigResource(ConfigResource.Type.TOPIC, topic)))
+                        .all())
+                .values()
+                .stream()
+                .flatMap(all -> all.entries().stream())
+                .filter(entry -> entry.value() != null)
+                .forEach(entry -> configs.put(entry.name(), entry.value()));
+        return configs;
+    }
+
+    @Override
+    public List<Long> endOffsets(SourceTopic topic) {
+        Map<TopicPartition, OffsetSpec> wanted = new LinkedHashMap<>();
+        IntStream.range(0, topic.partitions())
+                .forEach(number -> wanted.put(new TopicPartition(topic.name(), number), OffsetSpec.latest()));
+        var result = admin().listOffsets(wanted);
+        return wanted.keySet().stream()
+                .map(partition -> get(result.partitionResult(partition)).offset())
+                .toList();
+    }
+
+    @Override
+    public List<String> groups() {
+        // Brokers before 4.0 cannot filter by group type. Connect workers and share groups have no offsets to copy.
+        return get(admin().listGroups().all()).stream()
+                .filter(group -> List.of("", "consumer", "streams").contains(group.protocol()))
+                .map(GroupListing::groupId)
+                .sorted()
+                .toList();
+    }
+
+    @Override
+    public List<SourceOffset> groupOffsets(String groupId) {
+        List<SourceOffset> offsets = new ArrayList<>();
+        try {
+            get(admin().listConsumerGroupOffsets(groupId).partitionsToOffsetAndMetadata())
+                    .forEach((partition, committed) -> {
+                        if (committed != null) {
+                            offsets.add(new SourceOffset(
+                                    partition.topic(),
+                                    partition.partition(),
+                                    committed.offset(),
+                                    committed.metadata()));
+                        }
+                    });
+        } catch (SourceException failure) {
+            if (!(failure.getCause() instanceof GroupIdNotFoundException)) {
+                throw failure;
+            }
+        }
+        return offsets;
+    }
+
+    /** Created on first use, because the client fails if no host name resolves. */
+    private synchronized Admin admin() {
+        if (closed) {
+            throw new SourceException("the connection to Kafka is closed", null);
+        }
+        try {
+            if (admin == null) {
+                admin = Admin.create(config);
+            }
+            return admin;
+        } catch (KafkaException failure) {
+            throw unavailable(failure);
+        }
+    }
+
+    private <T> T get(KafkaFuture<T> result) {
+        try {
+            return result.get();
+        } catch (ExecutionException failure) {
+            throw unavailable(failure);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw unavailable(interrupted);
+        }
+    }
+
+    private SourceException unavailable(Exception failure) {
+        Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
+        return new SourceException(
+                "cannot read the Kafka cluster at " + config.get("bootstrap.servers") + ": " + cause.getMessage()
+                        + "; check that it runs and that this is a PLAINTEXT listener",
+                cause);
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        if (admin != null) {
+            admin.close(Duration.ofMillis(100));
+        }
+    }
+}
