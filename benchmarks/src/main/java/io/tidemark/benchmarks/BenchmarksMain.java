@@ -16,7 +16,8 @@ import picocli.CommandLine.Command;
             ReportCommand.class,
             LimitsCommand.class,
             LogCommand.class,
-            LogFillCommand.class
+            LogFillCommand.class,
+            MirrorCommand.class
         })
 public final class BenchmarksMain {
     private BenchmarksMain() {}

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.utils.AppInfoParser;
 
@@ -30,7 +31,8 @@ final class KafkaLibraries {
         KafkaLibraries libraries = new KafkaLibraries(directory);
         copyResource(LOGGING, libraries.loggingFile());
         Path complete = directory.resolve("complete");
-        if (!Files.exists(complete)) {
+        // A directory from an earlier build may lack MirrorMaker.
+        if (!Files.exists(complete) || !Files.exists(directory.resolve("lib/connect-mirror-" + version + ".jar"))) {
             Path pom = directory.resolve("pom.xml");
             copyResource(POM, pom);
             NodeProcesses.run(
@@ -47,6 +49,17 @@ final class KafkaLibraries {
             Files.writeString(complete, version + "\n");
         }
         return libraries;
+    }
+
+    /** A modifiable command line up to the main class. */
+    List<String> java(List<String> jvmOptions) {
+        List<String> words = new ArrayList<>();
+        words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        words.addAll(jvmOptions);
+        words.add("-Dlog4j2.configurationFile=" + loggingFile());
+        words.add("-cp");
+        words.add(classPath());
+        return words;
     }
 
     String classPath() {

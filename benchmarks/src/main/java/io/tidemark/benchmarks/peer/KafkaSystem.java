@@ -63,21 +63,11 @@ final class KafkaSystem implements LogSystem {
         for (int nodeId = 1; nodeId <= NODE_COUNT; nodeId++) {
             Path file = system.processes.directory(nodeId).resolve(SERVER_PROPERTIES);
             Files.writeString(file, system.properties(nodeId));
-            List<String> format = new ArrayList<>(system.java(List.of("-XX:TieredStopAtLevel=1")));
+            List<String> format = new ArrayList<>(libraries.java(List.of("-XX:TieredStopAtLevel=1")));
             format.addAll(List.of("kafka.tools.StorageTool", "format", "-t", clusterId, "-c", file.toString()));
             NodeProcesses.run(format, system.processes.directory(nodeId).resolve("format.log"));
         }
         return system;
-    }
-
-    private List<String> java(List<String> jvmOptions) {
-        List<String> words = new ArrayList<>();
-        words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        words.addAll(jvmOptions);
-        words.add("-Dlog4j2.configurationFile=" + libraries.loggingFile());
-        words.add("-cp");
-        words.add(libraries.classPath());
-        return words;
     }
 
     @Override
@@ -88,7 +78,7 @@ final class KafkaSystem implements LogSystem {
     @Override
     public void start() throws IOException {
         for (int nodeId = 1; nodeId <= NODE_COUNT; nodeId++) {
-            List<String> words = new ArrayList<>(java(options.jvmOptions()));
+            List<String> words = new ArrayList<>(libraries.java(options.jvmOptions()));
             words.add("kafka.Kafka");
             words.add(processes.directory(nodeId).resolve(SERVER_PROPERTIES).toString());
             processes.start(nodeId, words, Map.of());
@@ -167,7 +157,7 @@ final class KafkaSystem implements LogSystem {
     @Override
     public OptionalDouble runOwnTool(TopicSpec topic, ProducerSettings settings, int valueBytes, long recordCount)
             throws IOException, InterruptedException {
-        List<String> words = new ArrayList<>(java(List.of("-Xms1g", "-Xmx1g")));
+        List<String> words = new ArrayList<>(libraries.java(List.of("-Xms1g", "-Xmx1g")));
         words.add(KafkaPerfTool.CLASS);
         words.addAll(KafkaPerfTool.arguments(bootstrap(), topic.name(), settings, valueBytes, recordCount));
         Path log = processes.directory().resolve("perf-tool.log");
