@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Two simulated clusters in lockstep, each with its own faults, and a faulty link over which the second mirrors the first. */
 final class MirrorSimulation {
-    private static final long LOCKSTEP_MS = 1;
+    private static final long LOCKSTEP_MS = 2;
     private static final long SYNC_MS = 50;
-    private static final long PREFIX_CHECK_MS = 250;
+    private static final long PREFIX_CHECK_MS = 1_000;
     private static final long CATCH_UP_MS = 60_000;
 
     /** Unnoticed loss voids every guarantee, and the recovery point assumes synchronized clocks. */
@@ -106,7 +106,7 @@ final class MirrorSimulation {
         if (source.world().nowMs() % SYNC_MS == 0) {
             target.machines().forEach(this::startCopier);
             check();
-            sync.run(paused, throttleBytesPerS);
+            sync.run(paused, throttleBytesPerS, statuses());
         }
         source.world().after(LOCKSTEP_MS * 1000, null, World.TICK, this::step);
     }

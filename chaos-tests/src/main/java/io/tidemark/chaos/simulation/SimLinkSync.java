@@ -1,28 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation;
 
-import io.tidemark.engine.request.Refusal;
-import io.tidemark.engine.request.RequestContext;
-import io.tidemark.engine.request.Responder;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
+import io.tidemark.mirror.copy.CopyState;
+import io.tidemark.mirror.copy.CopyStatus;
+import io.tidemark.mirror.source.SourceOffset;
+import io.tidemark.mirror.source.SourceTopic;
+import io.tidemark.mirror.sync.GroupSync;
+import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.v1.ChangeMirror;
-import io.tidemark.v1.ErrorCode;
-import io.tidemark.v1.ListOffsetsPartition;
-import io.tidemark.v1.ListOffsetsRequest;
-import io.tidemark.v1.ListOffsetsResponse;
-import io.tidemark.v1.ListedOffset;
+import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorPartitionState;
+import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorSpec;
-import io.tidemark.v1.OffsetSpec;
+import io.tidemark.v1.OffsetToCommit;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -31,7 +33,7 @@ import java.util.UUID;
 
 /**
  * Stands in for a link's coordinator: creates the link and its topics, and mirrors one group's offsets with the production
- * decision, from high watermarks that any target broker may return.
+ * decision, from the statuses of current and former leaders.
  */
 final class SimLinkSync {
     private static final String LINK = "link";
@@ -57,7 +59,7 @@ final class SimLinkSync {
         return groupOffsets.getOrDefault(key, 0L);
     }
 
-    void run(boolean paused, long throttleBytesPerS) {
+    void run(boolean paused, long throttleBytesPerS, List<CopyStatus> statuses) {
         SimBroker broker = prng.pick(target.machines()).broker();
         if (broker == null || broker.isPaused()) {
             return;
@@ -86,19 +88,7 @@ final class SimLinkSync {
         source.quorum().image().topics().values().stream()
                 .filter(topic -> broker.image().topic(topic.name()) == null)
                 .forEach(topic -> create(broker, topic, wanted.getVersion()));
-        for (TopicImage topic : MirrorLinks.topicsOf(broker.image(), LINK)) {
-            UUID sourceId = Uuids.of(topic.status().getOrigins(0).getTopicId());
-            for (int number = 0; number < topic.partitions().size(); number++) {
-                PartitionKey key = new PartitionKey(topic.topicId(), number);
-                MirroredPartition partition = partitions.computeIfAbsent(
-                        key,
-                        to -> new MirroredPartition(source, new PartitionKey(sourceId, to.partition()), target, to));
-                syncGroup(
-                        broker,
-                        key,
-                        prng.chance(0.8) ? partition.sourceEndOffset() : prng.between(0, partition.sourceEndOffset()));
-            }
-        }
+        MirrorLinks.topicsOf(broker.image(), LINK).forEach(topic -> syncGroup(topic, statuses));
     }
 
     private void create(SimBroker broker, TopicImage topic, long linkVersion) {
@@ -119,33 +109,36 @@ final class SimLinkSync {
                         linkVersion));
     }
 
-    private void syncGroup(SimBroker broker, PartitionKey key, long sourceOffset) {
-        var request = ListOffsetsRequest.newBuilder()
-                .addPartitions(ListOffsetsPartition.newBuilder()
-                        .setTopicId(Uuids.toBytes(key.topicId()))
-                        .setPartition(key.partition())
-                        .setSpec(OffsetSpec.OFFSET_SPEC_LATEST))
-                .build();
-        broker.requests().offsets().list(RequestContext.LOCAL, request, new Responder<>() {
-            @Override
-            public void respond(ListOffsetsResponse response) {
-                ListedOffset latest = response.getPartitions(0);
-                if (latest.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED) {
-                    long offset = Math.min(sourceOffset, latest.getOffset());
-                    target.world()
-                            .reached(
-                                    offset < sourceOffset
-                                            ? "mirror group offset clamped"
-                                            : "mirror group offset exact");
-                    groupOffsets.put(key, offset);
-                }
-            }
-
-            @Override
-            public void fail(String reason, Refusal refusal) {
-                // The next run asks again.
-            }
-        });
+    private void syncGroup(TopicImage topic, List<CopyStatus> statuses) {
+        UUID sourceId = Uuids.of(topic.status().getOrigins(0).getTopicId());
+        List<SourceOffset> offsets = new ArrayList<>();
+        for (int number = 0; number < topic.partitions().size(); number++) {
+            long end = partitions
+                    .computeIfAbsent(
+                            new PartitionKey(topic.topicId(), number),
+                            to -> new MirroredPartition(source, new PartitionKey(sourceId, to.partition()), target, to))
+                    .sourceEndOffset();
+            offsets.add(new SourceOffset(topic.name(), number, prng.chance(0.8) ? end : prng.between(0, end), ""));
+        }
+        List<MirrorPartitionStatus> copying = statuses.stream()
+                .filter(status ->
+                        status.partition().topicId().equals(topic.topicId()) && status.state() == CopyState.COPYING)
+                .map(status -> MirrorPartitionStatus.newBuilder()
+                        .setSourceTopic(topic.name())
+                        .setPartition(status.partition().partition())
+                        .setState(MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING)
+                        .setEndOffset(status.committedOffset())
+                        .build())
+                .toList();
+        var pair = new TopicSync.Pair(topic, new SourceTopic(topic.name(), sourceId, offsets.size(), List.of()));
+        for (OffsetToCommit commit : new GroupSync(List.of(pair), copying, 0)
+                .decide(offsets, DescribeGroupResponse.getDefaultInstance())
+                .offsets()) {
+            boolean clamped =
+                    commit.getOffset() < offsets.get(commit.getPartition()).offset();
+            target.world().reached(clamped ? "mirror group offset clamped" : "mirror group offset exact");
+            groupOffsets.put(new PartitionKey(topic.topicId(), commit.getPartition()), commit.getOffset());
+        }
     }
 
     private static void submit(SimBroker broker, ClusterCommand command) {
