@@ -112,7 +112,13 @@ final class DrillFailover implements Callable<Integer> {
                 scratch.create(link.getLink(), partitions);
                 Duration timeout = Duration.ofMinutes(1).plusMillis(2L * spec.getSyncIntervalMs());
                 TrialPlan plan = new TrialPlan(
-                        scratch.name(), partitions, records, partitions, pace, timeout, DrillFailover::value);
+                        scratch.name(),
+                        partitions,
+                        records,
+                        Math.max(4 * partitions, pace),
+                        pace,
+                        timeout,
+                        DrillFailover::value);
                 FailoverTrial trial = new FailoverTrial(
                         plan, session.clients(), mirrors, source, target, (step, text) -> session.terminal()
                                 .news(step + ": " + text));

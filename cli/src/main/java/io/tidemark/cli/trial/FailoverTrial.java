@@ -88,7 +88,10 @@ public final class FailoverTrial {
                 return sourceGroup.assignment().size() == plan.partitions();
             });
             load(group, copy, loseSource);
-            return resume(promote(), group, copy);
+            int unsent = plan.recordsBefore()
+                    + plan.recordsAfter()
+                    - ledgers.stream().mapToInt(WriteLedger::end).sum();
+            return resume(promote(), group, copy, unsent);
         } finally {
             sourceGroup.close(Duration.ofSeconds(1));
         }
@@ -101,20 +104,23 @@ public final class FailoverTrial {
     }
 
     private void load(TrialReader group, TrialReader copy, Runnable loseSource) {
-        events.accept("load", "a producer and a consumer group run on the source");
         try (GroupConsumer offsets = clients.groupConsumer(target)) {
-            // The first look-up may create the offsets topic, which must not count as mirroring delay.
-            isGroupMirrored(offsets);
-            try (TrialWriter writer = writer(source, TrialPlan.RECORDS_MAX)) {
-                await(
-                        "records and group offsets to be mirrored",
-                        () -> Math.min(copy.count(), plan.recordsBefore()),
-                        () -> {
-                            group.poll();
-                            copy.poll();
-                            recoveryPointMs = Math.max(recoveryPointMs, copy.delayMs(nowMs()));
-                            return writer.acknowledged() >= plan.recordsBefore() && isGroupMirrored(offsets);
-                        });
+            // The first commit may create the target's offsets topic, which must not count as mirroring delay.
+            try (TrialWriter writer = writer(source, plan.partitions())) {
+                await("the group's first offsets to be mirrored", copy::count, () -> {
+                    group.poll();
+                    copy.poll();
+                    return writer.acknowledged() == plan.partitions() && isGroupMirrored(offsets) && copy.isAtEnd();
+                });
+            }
+            events.accept("load", "a producer and a consumer group run on the source");
+            try (TrialWriter writer = writer(source, plan.recordsBefore() + plan.recordsAfter() / 2)) {
+                await("writes to the source", writer::acknowledged, () -> {
+                    group.poll();
+                    copy.poll();
+                    recoveryPointMs = Math.max(recoveryPointMs, copy.delayMs(nowMs()));
+                    return isGroupMirrored(offsets) && writer.acknowledged() >= plan.recordsBefore();
+                });
                 loseSource.run();
             }
         }
@@ -165,10 +171,10 @@ public final class FailoverTrial {
         return new Promotion(before, startMs, endMs, forks, oldestLostMs, acknowledged, lost);
     }
 
-    private TrialResult resume(Promotion promotion, TrialReader before, TrialReader copy) {
+    private TrialResult resume(Promotion promotion, TrialReader before, TrialReader copy, int unsent) {
         events.accept("resume", "the producer and the group continue on the target");
         try (GroupConsumer consumer = clients.groupConsumer(target);
-                TrialWriter writer = writer(target, plan.recordsAfter())) {
+                TrialWriter writer = writer(target, unsent)) {
             consumer.subscribe(List.of(plan.name()));
             TrialReader after = new TrialReader(consumer, ledgers);
             await("the group to read new records on the target", after::count, () -> {
@@ -182,7 +188,7 @@ public final class FailoverTrial {
             await("the remaining records", () -> after.count() + copy.count(), () -> {
                 after.poll();
                 copy.poll();
-                return writer.acknowledged() == plan.recordsAfter() && after.isAtEnd() && copy.isAtEnd();
+                return writer.acknowledged() == unsent && after.isAtEnd() && copy.isAtEnd();
             });
             List<PartitionOutcome> outcomes = partitions()
                     .mapToObj(partition -> new PartitionOutcome(

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
  *
  * @param name the name of the topic, the group and the link
  * @param recordsBefore acknowledged records before the source is lost, at least
- * @param recordsAfter records to write to the target afterwards, at least one per partition
+ * @param recordsAfter further records, at least four per partition; up to half go to the source while it is being lost
  * @param recordsPerSecond 0 for no limit
  * @param timeout how long the trial may make no progress
  * @param values called by one thread at a time
