@@ -3,6 +3,7 @@ package io.tidemark.diagnostics;
 
 import io.tidemark.client.admin.Admin;
 import io.tidemark.v1.BrokerDescription;
+import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.TopicDescription;
 import java.time.Duration;
@@ -51,10 +52,14 @@ public final class Diagnostics {
         findings.addAll(ClusterHealth.problems(quorum, cluster, List.of()));
         findings.addAll(BrokerCheckup.run(admin, cluster, topics));
         Map<Integer, String> racks = racks(cluster);
-        BackupCheckup backups = new BackupCheckup(admin.describeBackups(), backupMaxAge);
+        DescribeBackupsResponse recorded = admin.describeBackups();
+        BackupCheckup backups = new BackupCheckup(recorded, backupMaxAge);
+        boolean hasQuorum = findings.stream().noneMatch(finding -> finding.code() == FindingCode.QUORUM_NO_LEADER);
+        SiteCheckup sites = SiteCheckup.of(admin, recorded, hasQuorum);
         for (TopicDescription topic : admin.describeTopics(topics)) {
             findings.addAll(new TopicCheckup(topic, configs(topic.getName()), racks).run());
             findings.addAll(backups.run(topic));
+            findings.addAll(sites.run(topic));
         }
         return findings;
     }

@@ -55,6 +55,12 @@ public enum FindingCode {
     TOPIC_RESTORE_DRILL_FAILED(Severity.WARNING),
     /** When the last restore drill of a topic passed, and how long it took. */
     TOPIC_RESTORE_DRILL_PASSED(Severity.INFO),
+    /** No other cluster has reported that it mirrors a topic. */
+    TOPIC_NOT_MIRRORED(Severity.WARNING),
+    /** A topic's mirror is not copying, or is more than five minutes behind. */
+    TOPIC_MIRROR_BEHIND(Severity.WARNING),
+    /** A topic has a current copy outside the cluster that it is written to. */
+    TOPIC_SURVIVES_SITE_LOSS(Severity.INFO),
     /** The broker to stop holds a replica of an offline partition. */
     STOP_BLOCKS_RECOVERY(Severity.ERROR),
     /** The broker to stop is a partition's only in-sync replica. */

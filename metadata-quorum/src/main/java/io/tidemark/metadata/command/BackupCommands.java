@@ -5,6 +5,7 @@ import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Table;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.CommandRecord.CommandCase;
+import io.tidemark.v1.MirrorReceipt;
 import io.tidemark.v1.RecordBackupsRequest;
 import io.tidemark.v1.RestoreDrillResult;
 import java.nio.ByteBuffer;
@@ -12,11 +13,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The table of each topic's last backup and restore drill, and the command that updates it. */
+/** The table of each topic's last backup, restore drill and mirror receipt, and the command that updates it. */
 public final class BackupCommands {
-    /** At most one fixed-size row per topic. */
+    /** At most one row of bounded size per topic. */
     public static final Table<UUID, BackupStatus> TABLE =
             Table.of("backups", BackupStatus.parser(), BackupCommands::topicId).ownedByTopic(BackupCommands::topicId);
 
@@ -32,6 +34,8 @@ public final class BackupCommands {
                     entry -> read(entry.getRecordBackups())))
             .withTables(TABLE);
 
+    private static final Pattern NAME = Pattern.compile("\\P{Cc}{1,255}");
+
     private BackupCommands() {}
 
     /** Records results of a backup run or a restore drill. */
@@ -42,9 +46,18 @@ public final class BackupCommands {
      *
      * @param restorableUntilMs 0 to keep the recorded time
      * @param drill null to keep the recorded drill
+     * @param copy null to keep the recorded mirror
      */
     public record Result(
-            UUID topicId, long restorableUntilMs, @Nullable Drill drill) {
+            UUID topicId,
+            long restorableUntilMs,
+            @Nullable Drill drill,
+            @Nullable Copy copy) {
+        /** A result of a backup run or a restore drill. */
+        public Result(UUID topicId, long restorableUntilMs, @Nullable Drill drill) {
+            this(topicId, restorableUntilMs, drill, null);
+        }
+
         /** A row with only the reported fields. */
         public BackupStatus toRow() {
             BackupStatus.Builder row = BackupStatus.newBuilder()
@@ -55,12 +68,21 @@ public final class BackupCommands {
                         .setPassed(drill.passed())
                         .setRecoveryTimeMs(drill.recoveryTimeMs()));
             }
+            if (copy != null) {
+                row.getMirrorBuilder()
+                        .setClusterId(copy.clusterId())
+                        .setLink(copy.link())
+                        .setRecoveryPointMs(copy.recoveryPointMs());
+            }
             return row.build();
         }
     }
 
     /** The outcome of a restore drill. */
     public record Drill(boolean passed, long recoveryTimeMs) {}
+
+    /** A mirror of the topic in another cluster. */
+    public record Copy(String clusterId, String link, long recoveryPointMs) {}
 
     /** Decodes the command. Unknown fields are dropped, so a client cannot grow a row. */
     public static RecordBackups read(RecordBackupsRequest request) throws MetadataFormatException {
@@ -70,9 +92,20 @@ public final class BackupCommands {
             results.add(new Result(
                     IdCodec.read(status.getTopicId(), "topic id"),
                     status.getRestorableUntilMs(),
-                    status.hasDrill() ? new Drill(drill.getPassed(), drill.getRecoveryTimeMs()) : null));
+                    status.hasDrill() ? new Drill(drill.getPassed(), drill.getRecoveryTimeMs()) : null,
+                    status.hasMirror() ? readCopy(status.getMirror()) : null));
         }
         return new RecordBackups(List.copyOf(results));
+    }
+
+    private static Copy readCopy(MirrorReceipt receipt) throws MetadataFormatException {
+        if (!NAME.matcher(receipt.getClusterId()).matches()
+                || !NAME.matcher(receipt.getLink()).matches()
+                || receipt.getRecoveryPointMs() < 0) {
+            throw new MetadataFormatException(
+                    "a mirror receipt needs a cluster id and a link name of 1 to 255 printable characters, and a recovery point of at least 0");
+        }
+        return new Copy(receipt.getClusterId(), receipt.getLink(), receipt.getRecoveryPointMs());
     }
 
     private static UUID topicId(BackupStatus row) {

@@ -3,11 +3,12 @@ package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.BackupCommands;
 import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.MirrorReceipt;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** Keeps the newest restorable point and the last restore drill of each topic. */
+/** Keeps the newest restorable point, the last restore drill and the best mirror of each topic. */
 final class BackupRecording {
     private BackupRecording() {}
 
@@ -37,6 +38,20 @@ final class BackupRecording {
         if (reported.hasDrill()) {
             row.setDrill(reported.getDrill().toBuilder().setTimeMs(nowMs));
         }
+        if (reported.hasMirror()) {
+            MirrorReceipt receipt =
+                    reported.getMirror().toBuilder().setTimeMs(nowMs).build();
+            if (!before.hasMirror() || supersedes(receipt, before.getMirror())) {
+                row.setMirror(receipt);
+            }
+        }
         return row.build();
+    }
+
+    /** A link corrects its own receipt, but a lagging link does not hide a current one. */
+    private static boolean supersedes(MirrorReceipt next, MirrorReceipt stored) {
+        return (next.getClusterId().equals(stored.getClusterId())
+                        && next.getLink().equals(stored.getLink()))
+                || next.getTimeMs() - next.getRecoveryPointMs() > stored.getTimeMs() - stored.getRecoveryPointMs();
     }
 }

@@ -2,6 +2,7 @@
 package io.tidemark.metadata.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.metadata.command.BackupCommands;
 import io.tidemark.metadata.command.BackupCommands.Drill;
@@ -11,6 +12,7 @@ import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.RecordBackupsRequest;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -57,6 +59,32 @@ class BackupRecordingTest {
         assertThat(record(topicId, 100, null).delta()).isNull();
         record(topicId, Long.MAX_VALUE, null);
         assertThat(row().getRestorableUntilMs()).isEqualTo(NOW_MS);
+    }
+
+    @Test
+    void theMostCompleteMirrorIsKept() {
+        record(topicId, 100, null);
+        recordCopy("west", 10);
+        recordCopy("north", 500);
+        assertThat(row().getMirror().getClusterId()).isEqualTo("west");
+        recordCopy("west", 900);
+        recordCopy("north", 500);
+        assertThat(row().getMirror().getClusterId()).isEqualTo("north");
+        assertThat(row().getRestorableUntilMs()).isEqualTo(100);
+    }
+
+    @Test
+    void anOversizedReceiptIsRefused() {
+        Result result = new Result(topicId, 0, null, new BackupCommands.Copy("x".repeat(256), "dr", 0));
+        assertThatThrownBy(() -> BackupCommands.read(RecordBackupsRequest.newBuilder()
+                        .addStatuses(result.toRow())
+                        .build()))
+                .hasMessageContaining("1 to 255");
+    }
+
+    private void recordCopy(String clusterId, long ageMs) {
+        apply(new BackupCommands.RecordBackups(
+                List.of(new Result(topicId, 0, null, new BackupCommands.Copy(clusterId, "dr", ageMs)))));
     }
 
     @Test

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.diagnostics;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.v1.DescribeBackupsResponse;
+import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorPartitionStatus;
+import io.tidemark.v1.MirrorProblemKind;
+import io.tidemark.v1.MirrorReceipt;
+import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Checks which topics would survive the loss of the cluster that they are written to. A target knows from its links,
+ * and a source from the receipts that its targets record.
+ */
+final class SiteCheckup {
+    /** Several times the interval between receipts. */
+    static final long BEHIND_MS = 300_000;
+
+    private final DescribeBackupsResponse recorded;
+    private final Map<ByteString, MirrorReceipt> receipts = new HashMap<>();
+    private final Map<String, MirrorLink> links = new HashMap<>();
+    private final Map<String, List<MirrorPartitionStatus>> partitions = new HashMap<>();
+    private final Map<String, String> clashes = new HashMap<>();
+
+    SiteCheckup(DescribeBackupsResponse recorded, List<MirrorDescription> mirrors) {
+        this.recorded = recorded;
+        recorded.getStatusesList().stream()
+                .filter(status -> status.hasMirror())
+                .forEach(status -> receipts.put(status.getTopicId(), status.getMirror()));
+        for (MirrorDescription mirror : mirrors) {
+            for (MirrorPartitionStatus status : mirror.getPartitionsList()) {
+                links.put(status.getTopic(), mirror.getLink());
+                partitions
+                        .computeIfAbsent(status.getTopic(), topic -> new ArrayList<>())
+                        .add(status);
+            }
+            mirror.getReport().getProblemsList().stream()
+                    .filter(problem -> problem.getKind() == MirrorProblemKind.MIRROR_PROBLEM_KIND_NAME_CLASH)
+                    .forEach(problem -> clashes.put(
+                            problem.getSubject(), mirror.getLink().getSpec().getName()));
+        }
+    }
+
+    /** Describes the links, unless the cluster is too old to have any or has no quorum to describe them. */
+    static SiteCheckup of(Admin admin, DescribeBackupsResponse recorded, boolean hasQuorum) {
+        try {
+            List<MirrorProgress> links =
+                    recorded.getSupported() && hasQuorum ? MirrorProgress.ofAll(admin.mirrors()) : List.of();
+            return new SiteCheckup(
+                    recorded, links.stream().map(MirrorProgress::mirror).toList());
+        } catch (TidemarkException e) {
+            // The other findings matter most when the cluster is in trouble. Mirror topics are reported as unknown.
+            return new SiteCheckup(recorded, List.of());
+        }
+    }
+
+    List<Finding> run(TopicDescription topic) {
+        if (!recorded.getSupported() || topic.getName().startsWith("__")) {
+            return List.of();
+        }
+        Finding finding = topic.getStatus().getState() == TopicState.TOPIC_STATE_MIRROR
+                ? asTarget(topic.getName())
+                : asSource(topic);
+        String blocked = clashes.get(topic.getName());
+        return blocked == null
+                ? List.of(finding)
+                : List.of(
+                        finding,
+                        behind(
+                                topic.getName(),
+                                "keeps mirror " + blocked + " from copying the source topic of the same name",
+                                "rename it, or give the mirror a prefix"));
+    }
+
+    private Finding asTarget(String topic) {
+        MirrorLink link = links.get(topic);
+        if (link == null) {
+            return behind(topic, "is a mirror topic whose link could not be described", "run 'tidemark mirror list'");
+        }
+        var progress = new MirrorProgress(MirrorDescription.newBuilder()
+                .setLink(link)
+                .addAllPartitions(partitions.getOrDefault(topic, List.of()))
+                .build());
+        long ageMs = progress.recoveryPointMs();
+        String source = "source cluster " + link.getSourceClusterId();
+        if (progress.isHealthy() && ageMs >= 0 && ageMs <= BEHIND_MS) {
+            return survives(topic, source + ", except for the last " + seconds(ageMs) + " of writes");
+        }
+        String loss = ageMs < 0 ? "an unknown number of records" : "up to " + seconds(ageMs) + " of writes";
+        return behind(
+                topic,
+                "would lose " + loss + " with " + source
+                        + progress.problem()
+                                .map(problem -> " (" + problem + ")")
+                                .orElse(""),
+                describe(link.getSpec().getName()));
+    }
+
+    private Finding asSource(TopicDescription topic) {
+        MirrorReceipt receipt = receipts.get(topic.getTopicId());
+        if (receipt == null) {
+            return new Finding(
+                    FindingCode.TOPIC_NOT_MIRRORED,
+                    Resource.topic(topic.getName()),
+                    "has no reported mirror, so it would not survive the loss of this site without a backup",
+                    "run 'tidemark mirror create' on a cluster at another site");
+        }
+        long sinceMs = Math.max(0, recorded.getWallTimeMs() - receipt.getTimeMs());
+        String report = "cluster " + receipt.getClusterId() + " reported a recovery point of "
+                + seconds(receipt.getRecoveryPointMs()) + ", " + seconds(sinceMs) + " ago";
+        return receipt.getRecoveryPointMs() <= BEHIND_MS - sinceMs
+                ? survives(topic.getName(), "this cluster: " + report)
+                : behind(
+                        topic.getName(),
+                        "would lose recent writes with this site: " + report,
+                        describe(receipt.getLink()) + " on that cluster");
+    }
+
+    private static Finding survives(String topic, String loss) {
+        return new Finding(
+                FindingCode.TOPIC_SURVIVES_SITE_LOSS, Resource.topic(topic), "survives the loss of " + loss, "");
+    }
+
+    private static Finding behind(String topic, String message, String remedy) {
+        return new Finding(FindingCode.TOPIC_MIRROR_BEHIND, Resource.topic(topic), message, remedy);
+    }
+
+    private static String describe(String link) {
+        return "run 'tidemark mirror describe " + link + "'";
+    }
+
+    private static String seconds(long millis) {
+        return String.format(Locale.ROOT, "%.1f s", millis / 1000.0);
+    }
+}
