@@ -47,7 +47,7 @@ final class Completeness {
             return false;
         }
         long pastMs = log.arrivals().wallMs() - 1;
-        long floorMs = access.mode() == WriteAccess.Mode.IMPORT ? Math.min(sourceCompleteMs, pastMs) : pastMs;
+        long floorMs = access.mode().followsSource() ? Math.min(sourceCompleteMs, pastMs) : pastMs;
         if (floorMs <= confirmedMs) {
             return false;
         }

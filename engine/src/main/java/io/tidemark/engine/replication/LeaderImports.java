@@ -97,7 +97,7 @@ final class LeaderImports {
         WriteAccess access = leadership.assignment().access();
         return input instanceof ImportInput.Append append
                 ? access.mode() == WriteAccess.Mode.IMPORT && access.owner().equals(append.owner())
-                : access.mode() == WriteAccess.Mode.SEALED;
+                : access.mode().isClosed();
     }
 
     private long expectedEnd(ImportInput.Append input) {

@@ -68,7 +68,7 @@ final class Leadership {
 
     /** Whether the log end is final: nobody may append, and no possible successor holds more or less. */
     boolean isSealed() {
-        return assignment.access().mode() == WriteAccess.Mode.SEALED
+        return assignment.access().mode().isClosed()
                 && log.highWatermark() == log.nextOffset()
                 && isConfirmedBy(progress -> progress.endOffset() == log.nextOffset());
     }

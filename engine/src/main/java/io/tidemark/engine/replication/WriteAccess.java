@@ -18,6 +18,17 @@ public record WriteAccess(Mode mode, String owner, boolean exactArrivals) {
         /** The owner's imports. */
         IMPORT,
         /** Nobody. */
-        SEALED
+        SEALED,
+        /** Nobody, while imports give way to producers. */
+        PROMOTING;
+
+        boolean isClosed() {
+            return this == SEALED || this == PROMOTING;
+        }
+
+        /** Whether the next batch may still bring the source's arrival time. */
+        boolean followsSource() {
+            return this == IMPORT || this == PROMOTING;
+        }
     }
 }

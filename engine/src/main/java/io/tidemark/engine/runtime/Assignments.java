@@ -57,6 +57,7 @@ final class Assignments {
                 switch (topic.state(partition)) {
                     case TOPIC_STATE_WRITABLE -> WriteAccess.Mode.PRODUCE;
                     case TOPIC_STATE_RESTORING, TOPIC_STATE_MIRROR -> WriteAccess.Mode.IMPORT;
+                    case TOPIC_STATE_PROMOTING -> WriteAccess.Mode.PROMOTING;
                     default -> WriteAccess.Mode.SEALED;
                 };
         return new WriteAccess(mode, topic.status().getOwner(), image.featureLevel() >= FeatureLevel.TOPIC_STATES);

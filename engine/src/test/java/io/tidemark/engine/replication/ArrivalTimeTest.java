@@ -81,6 +81,8 @@ class ArrivalTimeTest {
         node.importing(new ImportInput.Append(
                 1, OWNER, OptionalInt.empty(), OptionalLong.of(0), List.of(), 0, 30_000, 0, FAR));
         assertThat(read().completeUntilMs()).isEqualTo(30_000);
+        node.assign(assigned().epochs(2, 2).isr(1).minIsr(1).mode(Mode.PROMOTING));
+        assertThat(read().arrivalFloorMs()).isEqualTo(30_000);
     }
 
     @Test
