@@ -43,6 +43,10 @@ final class Histories {
 
     static void check(Stage stage, Writes writes) {
         for (TopicImage topic : stage.quorum().image().topics().values()) {
+            if (topic.name().equals(SimImporter.TOPIC)) {
+                // No producer wrote it; SimArchiver compares it with its source.
+                continue;
+            }
             for (int number = 0; number < topic.partitions().size(); number++) {
                 PartitionImage partition = topic.partitions().get(number);
                 PartitionKey key = new PartitionKey(topic.topicId(), number);

@@ -51,6 +51,7 @@ final class Oracle {
             new UncleanRestartsAreOut(),
             new CandidateCompleteness(),
             new LogMatching(),
+            new ArrivalTimesMatch(),
             new CompactionKeepsLatestValues(),
             new CountedIsHeld(),
             new ProducersFollowTheLog(),

@@ -28,6 +28,8 @@ final class Simulation implements Stage, SimQuorum.Cluster {
     private static final long WATCH_MS = 75_000;
 
     private static final int READERS = 3;
+    /** Seeds that are multiples of this also import, and read as a backup does. */
+    static final int TRANSFER_EVERY = 5;
 
     private final long seed;
     private final SimulationConfig config;
@@ -42,6 +44,7 @@ final class Simulation implements Stage, SimQuorum.Cluster {
     private final Writes writes;
     private final List<SimProducer> producers = new ArrayList<>();
     private final List<SimConsumer> consumers = new ArrayList<>();
+    private @Nullable SimImporter importer;
     private long nextFullCheck = FULL_CHECK_STEPS;
 
     /**
@@ -122,6 +125,9 @@ final class Simulation implements Stage, SimQuorum.Cluster {
             int partition = topic % config.partitions();
             consumers.add(new SimConsumer(this, node, "topic" + topic, partition, writes));
         }
+        if (seed % TRANSFER_EVERY == 0) {
+            startTransfers();
+        }
         plan.faults().forEach(actions::plan);
         runFor(config.faultsMs() + 500);
         heal();
@@ -169,10 +175,23 @@ final class Simulation implements Stage, SimQuorum.Cluster {
         oracle.checkAll();
     }
 
+    private void startTransfers() {
+        boolean clocksAgree = plan.faults().stream().noneMatch(fault -> fault.kind() == Fault.Kind.CLOCK_JUMP);
+        importer = new SimImporter(this, SimNetwork.FIRST_CLIENT + 60);
+        var unused = List.of(
+                new SimArchiver(this, SimNetwork.FIRST_CLIENT + 61, SimImporter.TOPIC, true),
+                new SimArchiver(this, SimNetwork.FIRST_CLIENT + 62, "topic0", clocksAgree));
+    }
+
+    private @Nullable String unrest() {
+        String unrest = Rest.missing(this, producers, consumers);
+        return unrest == null && importer != null ? importer.missing() : unrest;
+    }
+
     private void comeToRest() {
         long limit = world.nowMs() + REST_LIMIT_MS;
         long operatorAt = world.nowMs() + OPERATOR_MS;
-        String unrest = Rest.missing(this, producers, consumers);
+        String unrest = unrest();
         while (unrest != null && world.violation() == null) {
             if (world.nowMs() >= limit) {
                 world.violated("L1-L10 the cluster comes to rest", unrest);
@@ -183,7 +202,7 @@ final class Simulation implements Stage, SimQuorum.Cluster {
                 acceptLosses();
             }
             runFor(200);
-            unrest = Rest.missing(this, producers, consumers);
+            unrest = unrest();
         }
         if (world.violation() == null) {
             Histories.check(this, writes);
