@@ -157,6 +157,7 @@ class ImportTest {
             cluster.kill(leader);
             assertThat(ends.get(499).join()).isEqualTo(2_000);
             cluster.start(leader);
+            cluster.awaitReady();
             admin.alterTopics(List.of(alter(target)
                     .setState(TopicState.TOPIC_STATE_WRITABLE)
                     .setNewName("renamed")
