@@ -43,7 +43,12 @@ public final class OffsetsTopic {
 
     /** The command that creates it. With too few brokers it gets fewer replicas: see {@link OffsetsTopicGrowth}. */
     static CreateTopic creation(ClusterImage image, int partitionCount, int replicationFactor) {
-        int replicas = Math.max(1, Math.min(replicationFactor, image.brokers().size()));
+        // A broker that was shut down gracefully gets no replicas. Its absence must not reduce the topic to one copy.
+        int placeable = (int) image.brokers().values().stream()
+                .filter(broker -> !broker.inControlledShutdown())
+                .count();
+        int brokers = Math.min(image.brokers().size(), Math.max(placeable, MIN_INSYNC_REPLICAS));
+        int replicas = Math.max(1, Math.min(replicationFactor, brokers));
         SortedMap<String, String> configs = new TreeMap<>();
         configs.put(CLEANUP_POLICY, "compact");
         configs.put("segment.bytes", SEGMENT_BYTES);
