@@ -72,6 +72,22 @@ class LiveCommandsTest {
     }
 
     @Test
+    void aTopicIsRenamedHeldAndMadeReadOnly() throws IOException {
+        fill("before", 2);
+        run(0, "topic rename before after");
+        run(0, "topic hold after");
+        run(2, "topic set-state after mirror");
+        run(0, "topic set-state after read-only");
+        assertThat(run(0, "topic describe after").out()).contains("State: read-only  Cleanup: held");
+        run(1, "produce after -f FILE");
+
+        run(0, "topic release after");
+        run(0, "topic set-state after writable");
+        assertThat(run(0, "topic describe after -o json").out()).doesNotContain("status");
+        assertThat(run(0, "consume after --from 0").out()).isEqualTo("0\n1\n");
+    }
+
+    @Test
     void aGroupReportsAMissingTopic() {
         assertThat(run(0, "consume typo --group typo --max 0").err()).contains("topic typo does not exist");
     }

@@ -16,6 +16,8 @@ import io.tidemark.client.metadata.AnyNodeCalls.Question;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.client.metadata.Pause;
 import io.tidemark.v1.AlterMirrorRequest;
+import io.tidemark.v1.AlterTopicsRequest;
+import io.tidemark.v1.AlterTopicsResponse;
 import io.tidemark.v1.CreateMirrorRequest;
 import io.tidemark.v1.DeleteMirrorRequest;
 import io.tidemark.v1.DescribeMirrorRequest;
@@ -32,6 +34,7 @@ import io.tidemark.v1.MirrorSwitch;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.SwitchMirrorRequest;
 import io.tidemark.v1.SwitchMirrorResponse;
+import io.tidemark.v1.TopicStateServiceGrpc;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -153,7 +156,19 @@ public final class MirrorAdmin {
         while (true) {
             MirrorDescription mirror = find(name).orElseGet(() -> describe(name));
             if (!isSwitching(mirror.getLink().getPhase())) {
-                return describe(name);
+                // The responding broker may not have seen the switch begin. This empty change waits until it is up to
+                // date.
+                ask(
+                        new Question<>(
+                                "wait for mirror " + name,
+                                TopicStateServiceGrpc.getAlterTopicsMethod(),
+                                AlterTopicsRequest.getDefaultInstance(),
+                                AlterTopicsResponse::getError),
+                        false);
+                mirror = describe(name);
+            }
+            if (!isSwitching(mirror.getLink().getPhase())) {
+                return mirror;
             }
             if (MonotonicClock.nowMs() >= deadlineMs) {
                 MirrorReport report = mirror.getReport();

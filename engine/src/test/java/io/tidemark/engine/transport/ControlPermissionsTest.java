@@ -15,6 +15,7 @@ import io.tidemark.engine.request.WireIds;
 import io.tidemark.engine.request.admin.AdminBackend;
 import io.tidemark.engine.request.admin.AdminRequests;
 import io.tidemark.engine.request.admin.TopicRequests;
+import io.tidemark.engine.request.admin.TopicStateRequests;
 import io.tidemark.engine.request.group.GroupRequests;
 import io.tidemark.engine.runtime.BrokerIdentity;
 import io.tidemark.engine.runtime.Clock;
@@ -33,6 +34,7 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.AlterConfigsRequest;
+import io.tidemark.v1.AlterTopicsRequest;
 import io.tidemark.v1.ConsumerHeartbeatRequest;
 import io.tidemark.v1.DeleteTopicRequest;
 import io.tidemark.v1.DescribeTopicsRequest;
@@ -179,12 +181,28 @@ class ControlPermissionsTest {
                 .hasMessageContaining("repeated partitions; the limit is");
     }
 
+    @Test
+    void aRenameNeedsPermissionsOnBothNames() {
+        AlterTopicsRequest.Builder rename = AlterTopicsRequest.newBuilder();
+        rename.addTopicsBuilder().setTopicId(WireIds.toWire(ID)).setNewName("other");
+        for (Permission needed : List.of(
+                Permission.TOPIC_ALTER, Permission.TOPIC_READ, Permission.TOPIC_DELETE, Permission.TOPIC_CREATE)) {
+            deny(needed, needed == Permission.TOPIC_CREATE ? "other" : NAME);
+            assertThatThrownBy(() -> new TopicStateRequests(backend()).alterTopics(LOCAL, rename.build()))
+                    .hasMessageContaining(needed.name());
+        }
+    }
+
     private void deny(Permission denied, String name) {
         authorizer = (context, permission, resource) -> permission != denied || !resource.equals(name);
     }
 
     private AdminRequests admin() {
-        return new AdminRequests(new AdminBackend(
+        return new AdminRequests(backend());
+    }
+
+    private AdminBackend backend() {
+        return new AdminBackend(
                 new ReadOnlyMetadata(image()),
                 new ImageProgress(),
                 new StartingBrokers(Clock.system()),
@@ -194,7 +212,7 @@ class ControlPermissionsTest {
                 1,
                 Map.of(),
                 () -> new BrokerSnapshot(0, 0, 0, List.of()),
-                authorizer));
+                authorizer);
     }
 
     @SuppressWarnings("NullAway") // No request here may reach a coordinator.

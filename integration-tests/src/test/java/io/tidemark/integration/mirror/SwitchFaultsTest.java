@@ -15,7 +15,9 @@ import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorSwitch;
+import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicState;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -71,6 +73,11 @@ class SwitchFaultsTest {
         eventually(() -> assertThat(west.mirrors.describe("orders").getLink().getSourceFenced())
                 .isTrue());
         east.assertRefusesWrites("orders");
+        assertThat(east.topic("orders").getStatus().getCleanupHeld()).isTrue();
+        west.admin.alterTopics(List.of(TopicAlteration.newBuilder()
+                .setTopicId(west.topic("orders").getTopicId())
+                .setState(TopicState.TOPIC_STATE_READ_ONLY)
+                .build()));
 
         startAndKillCoordinator("orders", MIRROR_SWITCH_FAILBACK);
         west.mirrors.awaitSwitch("orders", LinkSite.LIMIT);

@@ -58,7 +58,7 @@ final class GroupFollower {
         boolean complete = true;
         for (List<String> chunk :
                 Tasks.chunks(source.groups().stream().filter(filter::selects).toList(), TopicFollower.CHUNK)) {
-            List<Work> pending = Tasks.map(pool, chunk, groupId -> compare(sync, groupId));
+            List<Work> pending = Tasks.map(pool, chunk, groupId -> compare(link, sync, groupId));
             if (pending.stream()
                     .anyMatch(
                             work -> !work.offsets().isEmpty() || !work.failure().isEmpty())) {
@@ -83,7 +83,8 @@ final class GroupFollower {
         return complete;
     }
 
-    private Work compare(GroupSync sync, String groupId) {
+    private Work compare(MirrorLink link, GroupSync sync, String groupId) {
+        target.requireUnchanged(link);
         try {
             List<SourceOffset> offsets = source.groupOffsets(groupId);
             if (!sync.concerns(offsets)) {
@@ -92,6 +93,8 @@ final class GroupFollower {
             GroupSync.Commits commits = sync.decide(offsets, target.describeGroup(groupId));
             return new Work(groupId, commits.offsets(), commits.usedLocally(), "");
         } catch (SourceException | TidemarkException failure) {
+            // Ends the synchronization if the whole source is gone, instead of timing out once per group.
+            Links.requireSource(link, source.clusterId());
             return failed(groupId, String.valueOf(failure.getMessage()));
         }
     }

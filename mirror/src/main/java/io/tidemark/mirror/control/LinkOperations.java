@@ -11,6 +11,7 @@ import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.remote.CommandParts;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
@@ -172,11 +173,14 @@ final class LinkOperations {
                     "the link cannot be reversed, because the source has another mirror with this name; delete that one first");
             List<SourceControl.Match> matches = SourceControl.match(image, link, topics);
             SourceControl.requireOriginals(matches);
-            return failback
-                    ? SourceControl.reversal(image, link, topics, source.highWatermarks(matches))
-                            .getLink()
-                            .getTailsList()
-                    : List.of();
+            if (!failback && link.getOptions().getNoReverse()) {
+                return List.of();
+            }
+            ReverseMirrorRequest preview = SourceControl.reversal(image, link, topics, source.highWatermarks(matches));
+            Links.require(
+                    Reversal.sizeBoundBytes(image, link, preview) < CommandParts.ENTRY_MAX_BYTES,
+                    "the mirror has too many topics to reverse in one metadata entry; use several mirrors with fewer topics each");
+            return failback ? preview.getLink().getTailsList() : List.of();
         } catch (TidemarkException failure) {
             throw new LinkException("this switch needs the source, and only a failover works without it. Source "
                     + link.getSpec().getSource() + ": " + failure.getMessage());

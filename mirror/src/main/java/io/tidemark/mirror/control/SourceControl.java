@@ -25,6 +25,7 @@ import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.Reversal;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
@@ -98,13 +99,20 @@ final class SourceControl implements AutoCloseable {
 
     /** Makes the writable source topics read-only, and returns whether all were closed to producers already. */
     boolean fence(TargetCluster target, MirrorLink link, List<Match> matches) {
+        // After a failover the source has the only copy of its tail, which retention must not delete.
+        boolean holds = link.getPhase() != MirrorPhase.MIRROR_PHASE_DRAINING
+                && link.getPhase() != MirrorPhase.MIRROR_PHASE_SWITCHING_OVER;
         List<TopicAlteration> alterations = matches.stream()
                 .map(Match::source)
-                .filter(topic -> topic.getStatus().getState() == TOPIC_STATE_UNSPECIFIED)
+                .filter(topic -> topic.getStatus().getState() == TOPIC_STATE_UNSPECIFIED
+                        || (holds
+                                && topic.getStatus().getState() == TOPIC_STATE_READ_ONLY
+                                && !topic.getStatus().getCleanupHeld()))
                 .map(topic -> TopicAlteration.newBuilder()
                         .setTopicId(topic.getTopicId())
                         .setExpectedOwner(topic.getStatus().getOwner())
                         .setState(TOPIC_STATE_READ_ONLY)
+                        .setCleanupHeld(holds || topic.getStatus().getCleanupHeld())
                         .build())
                 .toList();
         for (List<TopicAlteration> chunk : Tasks.chunks(alterations, CHUNK)) {

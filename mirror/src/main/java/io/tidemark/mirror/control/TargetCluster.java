@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.control;
 
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_UPDATE_VERSION;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT;
 
 import io.grpc.ManagedChannel;
@@ -18,6 +19,7 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.v1.ChangeMirror;
@@ -27,6 +29,7 @@ import io.tidemark.v1.DescribeGroupRequest;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.DescribeMirrorRequest;
 import io.tidemark.v1.GroupServiceGrpc;
+import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorServiceGrpc;
 import io.tidemark.v1.OffsetToCommit;
@@ -79,6 +82,13 @@ final class TargetCluster implements AutoCloseable {
 
     void submit(ChangeMirror.Builder change) {
         submit(new TopicStateCommands.ChangeLink(change.build()));
+    }
+
+    /** Ends a long step early if the link has changed since it began. */
+    void requireUnchanged(MirrorLink link) {
+        if (!link.equals(image().rows(MirrorLinks.TABLE).get(link.getSpec().getName()))) {
+            throw new LinkException(ERROR_CODE_INVALID_UPDATE_VERSION, "the mirror has changed");
+        }
     }
 
     /** The partitions that another broker copies; none if it does not respond. */

@@ -14,7 +14,6 @@ import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.control.ClusterController;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.MirrorSource;
@@ -148,9 +147,7 @@ final class TopicFollower {
     /** Tries the command on the local image first, so that a lasting refusal does not fill the metadata log. */
     private Optional<MirrorProblem> apply(MirrorLink link, String topic, ClusterCommand command) {
         ClusterImage image = target.image();
-        if (!link.equals(image.rows(MirrorLinks.TABLE).get(link.getSpec().getName()))) {
-            throw new LinkException(ERROR_CODE_INVALID_UPDATE_VERSION, "the mirror has changed");
-        }
+        target.requireUnchanged(link);
         CommandAnswer trial = ClusterController.decide(image, command, new CommandContext(image.index() + 1, 0, 0, 0))
                 .answer();
         if (!trial.isOk()) {

@@ -106,6 +106,20 @@ public final class Reversal {
         return request.build();
     }
 
+    /** An upper estimate of the final request's size, from a preview that was built before the switch began. */
+    public static long sizeBoundBytes(ClusterImage image, MirrorLink link, ReverseMirrorRequest preview) {
+        // A topic that continues as the mirror also carries an owner, an origin and fork offsets.
+        long perTopic = 32L
+                + image.clusterId().length()
+                + link.getSpec().getName().length()
+                + link.getSpec().getPrefix().length();
+        return 2_048
+                + preview.getSerializedSize()
+                + Links.topicsOf(image, link).stream()
+                        .mapToLong(topic -> perTopic + 9L * topic.partitions().size())
+                        .sum();
+    }
+
     /** Whether {@code other}, a link of the old source, results from reversing {@code link} or a later one. */
     public static boolean isReverseOf(MirrorLink other, MirrorLink link, String clusterId) {
         return other.getSourceClusterId().equals(clusterId) && other.getReversesVersion() >= link.getCreatedVersion();

@@ -109,7 +109,7 @@ public final class SwitchDecision {
         plan.addSteps("Stop copying from " + source() + ".");
         plan.addSteps("Record each partition's fork offset and make " + topics() + " writable on this cluster.");
         if (Links.controlsSource(link) && !request.getOptions().getNoFence()) {
-            plan.addSteps("Keep trying to make the topics read-only on " + source() + ".");
+            plan.addSteps("Keep trying to make the topics read-only on " + source() + ", with retention suspended.");
         }
         if (MirrorLinks.isFollowing(link)) {
             List<MirrorPartitionStatus> partitions = mirror.getPartitionsList();

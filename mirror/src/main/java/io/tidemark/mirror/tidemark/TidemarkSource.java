@@ -58,11 +58,15 @@ final class TidemarkSource implements MirrorSource {
 
     @Override
     public List<SourceTopic> topics() {
-        return call(() -> admin.describeTopics(List.of())).stream()
+        List<TopicDescription> topics = call(() -> admin.describeTopics(List.of()));
+        List<String> switched = topics.stream().anyMatch(topic -> isReadOnlyOfLink(topic.getStatus()))
+                ? switchedLinkOwners()
+                : List.of();
+        return topics.stream()
                 .filter(topic -> !topic.getName().startsWith(INTERNAL_PREFIX))
                 .filter(topic -> topic.getStatus().getState() != TopicState.TOPIC_STATE_RESTORING)
                 .filter(topic -> !isDiverged(topic.getStatus()))
-                .map(TidemarkSource::topic)
+                .map(topic -> topic(topic, switched))
                 .sorted(Comparator.comparing(SourceTopic::name))
                 .toList();
     }
@@ -72,12 +76,23 @@ final class TidemarkSource implements MirrorSource {
                 && status.getOwner().equals(MirrorLinks.DIVERGED_OWNER);
     }
 
-    private static SourceTopic topic(TopicDescription topic) {
+    /** The topics of these owners have been promoted, so they are originals even while read-only. */
+    private List<String> switchedLinkOwners() {
+        return call(admin.mirrors()::list).stream()
+                .filter(mirror -> !MirrorLinks.isFollowing(mirror.getLink()))
+                .map(mirror -> MirrorLinks.owner(mirror.getLink().getSpec().getName()))
+                .toList();
+    }
+
+    private static boolean isReadOnlyOfLink(TopicStatus status) {
+        return MirrorLinks.isLinkOwner(status.getOwner()) && status.getState() == TopicState.TOPIC_STATE_READ_ONLY;
+    }
+
+    private static SourceTopic topic(TopicDescription topic, List<String> switched) {
         TopicStatus status = topic.getStatus();
         // A deleted link leaves read-only copies, which must not return to their origin either.
         boolean isCopy = TopicStates.isCopy(status.getState())
-                || (status.getState() == TopicState.TOPIC_STATE_READ_ONLY
-                        && MirrorLinks.isLinkOwner(status.getOwner()));
+                || (isReadOnlyOfLink(status) && !switched.contains(status.getOwner()));
         List<String> origins = isCopy
                 ? status.getOriginsList().stream()
                         .map(TopicOrigin::getClusterId)

@@ -1,24 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.control;
 
-import java.lang.reflect.Method;
-import io.grpc.MethodDescriptor;
-import io.tidemark.v1.MirrorServiceGrpc;
-import io.tidemark.engine.request.Permission;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-class MirrorPermissionsTest {
-@Test
-void everyRpcIsDeniedBeforeItReachesTheControlPlane() throws ReflectiveOperationException {
-for (MethodDescriptor<?, ?> rpc : MirrorServiceGrpc.getServiceDescriptor().getMethods()) {
-Permission needed = rpc.getFullMethodName().matches(".*/(List|Describe).*") ? Permission.CLUSTER_DESCRIBE : Permission.CLUSTER_ALTER;
-MirrorService service = new MirrorService((context, permission, resource) -> permission != needed, () -> { throw new AssertionError("reached the control plane"); });
-Method method = Stream.of(MirrorService.class.getMethods()).filter(each -> each.getName().equalsIgnoreCase(rpc.getBareMethodName())).findFirst().orElseThrow();
-Object request = method.getParameterTypes()[0].getMethod("getDefaultInstance").invoke(null);
+import io.grpc.MethodDescriptor;
+import io.tidemark.engine.request.Permission;
+import io.tidemark.v1.MirrorServiceGrpc;
+import java.lang.reflect.Method;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
-assertThatThrownBy(() -> method.invoke(service, request, null)).cause().hasMessageStartingWith("PERMISSION_DENIED").hasMessageContaining(needed.name());
-}
-}
+class MirrorPermissionsTest {
+    @Test
+    void everyRpcIsDeniedBeforeItReachesTheControlPlane() throws ReflectiveOperationException {
+        for (MethodDescriptor<?, ?> rpc :
+                MirrorServiceGrpc.getServiceDescriptor().getMethods()) {
+            Permission needed = rpc.getFullMethodName().matches(".*/(List|Describe).*")
+                    ? Permission.CLUSTER_DESCRIBE
+                    : Permission.CLUSTER_ALTER;
+            MirrorService service = new MirrorService((context, permission, resource) -> permission != needed, () -> {
+                throw new AssertionError("reached the control plane");
+            });
+            Method method = Stream.of(MirrorService.class.getMethods())
+                    .filter(each -> each.getName().equalsIgnoreCase(rpc.getBareMethodName()))
+                    .findFirst()
+                    .orElseThrow();
+            Object request = method.getParameterTypes()[0]
+                    .getMethod("getDefaultInstance")
+                    .invoke(null);
+
+            assertThatThrownBy(() -> method.invoke(service, request, null))
+                    .cause()
+                    .hasMessageStartingWith("PERMISSION_DENIED")
+                    .hasMessageContaining(needed.name());
+        }
+    }
 }

@@ -1,101 +1,131 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.sync;
 
-import io.tidemark.v1.DescribeGroupResponse;
-import java.util.List;
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING;
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_STOPPED;
 import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_NAME_CLASH;
-import java.util.Map;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.mirror.source.SourceOffset;
+import io.tidemark.v1.CommittedOffset;
+import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.MirrorPartitionState;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.OffsetToCommit;
-import io.tidemark.mirror.source.SourceOffset;
-import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
-import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
-import org.junit.jupiter.api.Test;
 import io.tidemark.v1.TopicStatus;
-import io.tidemark.metadata.image.Uuids;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.tidemark.v1.CommittedOffset;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 
 class LinkSyncTest {
-private final MetadataSite east = new MetadataSite("east");
-private final MetadataSite west = new MetadataSite("west");
+    private final MetadataSite east = new MetadataSite("east");
+    private final MetadataSite west = new MetadataSite("west");
 
-LinkSyncTest() {
-east.create("t", TopicStatus.getDefaultInstance());
-west.linkTo(east, "a.");
-west.follow(east);
-}
+    LinkSyncTest() {
+        east.create("t", TopicStatus.getDefaultInstance());
+        west.linkTo(east, "a.");
+        west.follow(east);
+    }
 
-@Test
-void aRingStopsBeforeATopicReturnsWhateverThePrefixesAre() {
-MetadataSite north = new MetadataSite("north");
-north.linkTo(west, "b.");
-east.linkTo(north, "c.");
-north.follow(west);
-east.follow(north);
+    @Test
+    void aRingStopsBeforeATopicReturnsWhateverThePrefixesAre() {
+        MetadataSite north = new MetadataSite("north");
+        north.linkTo(west, "b.");
+        east.linkTo(north, "c.");
+        north.follow(west);
+        east.follow(north);
 
-assertThat(north.image.topicIds()).containsOnlyKeys("b.a.t");
-assertThat(east.image.topicIds()).containsOnlyKeys("t");
-}
+        assertThat(north.image.topicIds()).containsOnlyKeys("b.a.t");
+        assertThat(east.image.topicIds()).containsOnlyKeys("t");
+    }
 
-@Test
-void aRecreatedLinkContinuesACopyOnlyIfItWasNeverWritable() {
-west.apply(Links.change(west.link()).setDelete(true));
-west.linkTo(east, "a.");
-assertThat(west.follow(east).resumable()).hasSize(1);
+    @Test
+    void aRecreatedLinkContinuesACopyOnlyIfItWasNeverWritable() {
+        west.apply(Links.change(west.link()).setDelete(true));
+        west.linkTo(east, "a.");
+        assertThat(west.follow(east).resumable()).hasSize(1);
 
-west.setState("a.t", TOPIC_STATE_WRITABLE);
-west.setState("a.t", TOPIC_STATE_READ_ONLY);
-assertThat(west.follow(east).problems()).extracting(MirrorProblem::getKind).containsExactly(MIRROR_PROBLEM_KIND_NAME_CLASH);
-}
+        west.setState("a.t", TOPIC_STATE_WRITABLE);
+        west.setState("a.t", TOPIC_STATE_READ_ONLY);
+        assertThat(west.follow(east).problems())
+                .extracting(MirrorProblem::getKind)
+                .containsExactly(MIRROR_PROBLEM_KIND_NAME_CLASH);
+    }
 
-@Test
-void configsIncludeDefaultsButNotTheMinimumIsrOrUnknownKeys() {
-ConfigSync configs = ConfigSync.of(Map.of("retention.ms", "604800000", "cleanup.policy", "compact", "min.insync.replicas", "3", "vendor.key", "x", "segment.bytes", "1"));
+    @Test
+    void configsIncludeDefaultsButNotTheMinimumIsrOrUnknownKeys() {
+        ConfigSync configs = ConfigSync.of(Map.of(
+                "retention.ms",
+                "604800000",
+                "cleanup.policy",
+                "compact",
+                "min.insync.replicas",
+                "3",
+                "vendor.key",
+                "x",
+                "segment.bytes",
+                "1"));
 
-assertThat(configs.accepted()).isEqualTo(Map.of("retention.ms", "604800000", "cleanup.policy", "compact"));
-assertThat(configs.rejected()).singleElement().asString().contains("segment.bytes");
-}
+        assertThat(configs.accepted()).isEqualTo(Map.of("retention.ms", "604800000", "cleanup.policy", "compact"));
+        assertThat(configs.rejected()).singleElement().asString().contains("segment.bytes");
+    }
 
-@Test
-void anOffsetIsClampedAndZeroIsAnOffset() {
-assertThat(commits(25, DescribeGroupResponse.newBuilder(), MIRROR_PARTITION_STATE_COPYING)).containsExactly(10L);
-assertThat(commits(0, DescribeGroupResponse.newBuilder(), MIRROR_PARTITION_STATE_COPYING)).containsExactly(0L);
-}
+    @Test
+    void anOffsetIsClampedAndZeroIsAnOffset() {
+        assertThat(commits(25, DescribeGroupResponse.newBuilder(), MIRROR_PARTITION_STATE_COPYING))
+                .containsExactly(10L);
+        assertThat(commits(0, DescribeGroupResponse.newBuilder(), MIRROR_PARTITION_STATE_COPYING))
+                .containsExactly(0L);
+    }
 
-@Test
-void aMirroredOffsetFollowsRewindsAndIsRefreshedBeforeItExpires() {
-assertThat(commits(3, atFive(true, 100), MIRROR_PARTITION_STATE_COPYING)).containsExactly(3L);
-assertThat(commits(5, atFive(true, 100), MIRROR_PARTITION_STATE_COPYING)).isEmpty();
-assertThat(commits(5, atFive(true, 99), MIRROR_PARTITION_STATE_COPYING)).containsExactly(5L);
-}
+    @Test
+    void aMirroredOffsetFollowsRewindsAndIsRefreshedBeforeItExpires() {
+        assertThat(commits(3, atFive(true, 100), MIRROR_PARTITION_STATE_COPYING))
+                .containsExactly(3L);
+        assertThat(commits(5, atFive(true, 100), MIRROR_PARTITION_STATE_COPYING))
+                .isEmpty();
+        assertThat(commits(5, atFive(true, 99), MIRROR_PARTITION_STATE_COPYING)).containsExactly(5L);
+    }
 
-@Test
-void localCommitsLocalMembersAndStoppedPartitionsAreLeftAlone() {
-assertThat(commits(3, atFive(false, 0), MIRROR_PARTITION_STATE_COPYING)).isEmpty();
-assertThat(commits(8, atFive(false, 0), MIRROR_PARTITION_STATE_COPYING)).isEmpty();
-assertThat(commits(8, atFive(true, 0), MIRROR_PARTITION_STATE_STOPPED)).isEmpty();
-DescribeGroupResponse.Builder active = atFive(true, 0);
-active.addMembersBuilder();
-assertThat(commits(8, active, MIRROR_PARTITION_STATE_COPYING)).isEmpty();
-}
+    @Test
+    void localCommitsLocalMembersAndStoppedPartitionsAreLeftAlone() {
+        assertThat(commits(3, atFive(false, 0), MIRROR_PARTITION_STATE_COPYING)).isEmpty();
+        assertThat(commits(8, atFive(false, 0), MIRROR_PARTITION_STATE_COPYING)).isEmpty();
+        assertThat(commits(8, atFive(true, 0), MIRROR_PARTITION_STATE_STOPPED)).isEmpty();
+        DescribeGroupResponse.Builder active = atFive(true, 0);
+        active.addMembersBuilder();
+        assertThat(commits(8, active, MIRROR_PARTITION_STATE_COPYING)).isEmpty();
+    }
 
-@Test
-void anExpressionThatBacktracksTooMuchIsReported() {
-assertThatThrownBy(() -> new NameFilter(List.of("(.*a){20}b")).selects("a".repeat(200))).hasMessageContaining("too expensive");
-}
+    @Test
+    void anExpressionThatBacktracksTooMuchIsReported() {
+        assertThatThrownBy(() -> new NameFilter(List.of("(.*a){20}b")).selects("a".repeat(200)))
+                .hasMessageContaining("too expensive");
+    }
 
-private DescribeGroupResponse.Builder atFive(boolean mirrored, long committedMs) {
-return DescribeGroupResponse.newBuilder().addOffsets(CommittedOffset.newBuilder().setTopicId(Uuids.toBytes(west.topic("a.t").topicId())).setOffset(5).setMirrored(mirrored).setCommitTimestampMs(committedMs));
-}
+    private DescribeGroupResponse.Builder atFive(boolean mirrored, long committedMs) {
+        return DescribeGroupResponse.newBuilder()
+                .addOffsets(CommittedOffset.newBuilder()
+                        .setTopicId(Uuids.toBytes(west.topic("a.t").topicId()))
+                        .setOffset(5)
+                        .setMirrored(mirrored)
+                        .setCommitTimestampMs(committedMs));
+    }
 
-private List<Long> commits(long sourceOffset, DescribeGroupResponse.Builder local, MirrorPartitionState state) {
-MirrorPartitionStatus partition = MirrorPartitionStatus.newBuilder().setSourceTopic("t").setState(state).setEndOffset(10).build();
-return new GroupSync(west.follow(east).followed(), List.of(partition), 100).decide(List.of(new SourceOffset("t", 0, sourceOffset, "")), local.build()).offsets().stream().map(OffsetToCommit::getOffset).toList();
-}
+    private List<Long> commits(long sourceOffset, DescribeGroupResponse.Builder local, MirrorPartitionState state) {
+        MirrorPartitionStatus partition = MirrorPartitionStatus.newBuilder()
+                .setSourceTopic("t")
+                .setState(state)
+                .setEndOffset(10)
+                .build();
+        return new GroupSync(west.follow(east).followed(), List.of(partition), 100)
+                .decide(List.of(new SourceOffset("t", 0, sourceOffset, "")), local.build()).offsets().stream()
+                        .map(OffsetToCommit::getOffset)
+                        .toList();
+    }
 }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.sync;
 
-import io.tidemark.metadata.image.ClusterImage;
-import java.util.List;
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILED_OVER;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHED_OVER;
@@ -10,111 +8,122 @@ import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHING_OVER;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILBACK;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
-import java.util.Map;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorSwitch;
 import io.tidemark.v1.MirrorTail;
 import io.tidemark.v1.ReverseMirrorRequest;
-import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
-import org.junit.jupiter.api.Test;
 import io.tidemark.v1.TopicStatus;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 
 /** Only the two images survive between steps, as after a crash, and the operator may repeat the command at any point. */
 class SwitchStepsTest {
-private final MetadataSite east = new MetadataSite("east");
-private final MetadataSite west = new MetadataSite("west");
+    private final MetadataSite east = new MetadataSite("east");
+    private final MetadataSite west = new MetadataSite("west");
 
-SwitchStepsTest() {
-east.create("t", TopicStatus.getDefaultInstance());
-west.linkTo(east, "");
-west.follow(east);
-}
+    SwitchStepsTest() {
+        east.create("t", TopicStatus.getDefaultInstance());
+        west.linkTo(east, "");
+        west.follow(east);
+    }
 
-@Test
-void aSwitchoverResumesAfterEachStep() {
-ReverseMirrorRequest request = switchOver(west, east, 7);
-assertResumesAt(west, MIRROR_SWITCH_SWITCHOVER, LinkStep.REVERSE);
-assertThat(Reversal.isReverseOf(east.link(), west.link(), "west")).isTrue();
-assertThat(Reversal.accept(east.image, request)).isNull();
-west.enter(MIRROR_PHASE_SWITCHED_OVER);
-assertResumesAt(west, MIRROR_SWITCH_SWITCHOVER, LinkStep.IDLE);
+    @Test
+    void aSwitchoverResumesAfterEachStep() {
+        ReverseMirrorRequest request = switchOver(west, east, 7);
+        assertResumesAt(west, MIRROR_SWITCH_SWITCHOVER, LinkStep.REVERSE);
+        assertThat(Reversal.isReverseOf(east.link(), west.link(), "west")).isTrue();
+        assertThat(Reversal.accept(east.image, request)).isNull();
+        west.enter(MIRROR_PHASE_SWITCHED_OVER);
+        assertResumesAt(west, MIRROR_SWITCH_SWITCHOVER, LinkStep.IDLE);
 
-assertThat(east.follow(west).followed()).hasSize(1);
-assertThat(east.image.topicIds()).containsOnlyKeys("t");
-assertThatThrownBy(() -> west.start(MIRROR_SWITCH_FAILOVER)).hasMessageContaining("no longer the mirror's target");
-}
+        assertThat(east.follow(west).followed()).hasSize(1);
+        assertThat(east.image.topicIds()).containsOnlyKeys("t");
+        assertThatThrownBy(() -> west.start(MIRROR_SWITCH_FAILOVER))
+                .hasMessageContaining("no longer the mirror's target");
+    }
 
-@Test
-void aReversalThatArrivesAfterTheSwitchBackIsIgnored() {
-ReverseMirrorRequest late = switchOver(west, east, 7);
-west.enter(MIRROR_PHASE_SWITCHED_OVER);
-switchOver(east, west, 7);
-east.enter(MIRROR_PHASE_SWITCHED_OVER);
+    @Test
+    void aReversalThatArrivesAfterTheSwitchBackIsIgnored() {
+        ReverseMirrorRequest late = switchOver(west, east, 7);
+        west.enter(MIRROR_PHASE_SWITCHED_OVER);
+        switchOver(east, west, 7);
+        east.enter(MIRROR_PHASE_SWITCHED_OVER);
 
-assertThat(Reversal.accept(east.image, late)).isNull();
-assertThat(Reversal.isReverseOf(east.link(), west.link(), "west")).isFalse();
-}
+        assertThat(Reversal.accept(east.image, late)).isNull();
+        assertThat(Reversal.isReverseOf(east.link(), west.link(), "west")).isFalse();
+    }
 
-@Test
-void aSourceThatDoesNotEndAtTheForkIsKept() {
-assertThat(switchOver(west, east, 9).getLink().getTailsList()).extracting(MirrorTail::getEndOffset).containsExactly(9L);
-assertThat(east.topic("t.diverged.1").status().getCleanupHeld()).isTrue();
-}
+    @Test
+    void aSourceThatDoesNotEndAtTheForkIsKept() {
+        assertThat(switchOver(west, east, 9).getLink().getTailsList())
+                .extracting(MirrorTail::getEndOffset)
+                .containsExactly(9L);
+        assertThat(east.topic("t.diverged.1").status().getCleanupHeld()).isTrue();
+    }
 
-@Test
-void aFailoverEndsAStuckSwitchoverAndTheFailbackKeepsTheOldTopic() {
-east.create("t_diverged_1", TopicStatus.getDefaultInstance());
-west.start(MIRROR_SWITCH_SWITCHOVER);
-west.start(MIRROR_SWITCH_FAILOVER);
-assertResumesAt(west, MIRROR_SWITCH_FAILOVER, LinkStep.FENCE);
-assertThatThrownBy(() -> west.start(MIRROR_SWITCH_FAILBACK)).hasMessageContaining("completed failover");
-west.fork("t", 7);
-west.enter(MIRROR_PHASE_FAILED_OVER);
-assertResumesAt(west, MIRROR_SWITCH_FAILOVER, LinkStep.FENCE);
-west.start(MIRROR_SWITCH_FAILBACK);
-assertResumesAt(west, MIRROR_SWITCH_FAILBACK, LinkStep.REVERSE);
+    @Test
+    void aFailoverEndsAStuckSwitchoverAndTheFailbackKeepsTheOldTopic() {
+        east.create("t_diverged_1", TopicStatus.getDefaultInstance());
+        west.start(MIRROR_SWITCH_SWITCHOVER);
+        west.start(MIRROR_SWITCH_FAILOVER);
+        assertResumesAt(west, MIRROR_SWITCH_FAILOVER, LinkStep.FENCE);
+        assertThatThrownBy(() -> west.start(MIRROR_SWITCH_FAILBACK)).hasMessageContaining("completed failover");
+        west.fork("t", 7);
+        west.enter(MIRROR_PHASE_FAILED_OVER);
+        assertResumesAt(west, MIRROR_SWITCH_FAILOVER, LinkStep.FENCE);
+        west.start(MIRROR_SWITCH_FAILBACK);
+        assertResumesAt(west, MIRROR_SWITCH_FAILBACK, LinkStep.REVERSE);
 
-assertThatThrownBy(() -> reverse(west, east, 7)).hasMessageContaining("read-only");
-east.setState("t", TOPIC_STATE_READ_ONLY);
-ReverseMirrorRequest request = reverse(west, east, 7);
-assertThat(Reversal.accept(east.image, request)).isNull();
-east.follow(west);
-assertThat(east.image.topicIds()).containsOnlyKeys("t", "t_diverged_1", "t.diverged.2");
-}
+        assertThatThrownBy(() -> reverse(west, east, 7)).hasMessageContaining("read-only");
+        east.setState("t", TOPIC_STATE_READ_ONLY);
+        ReverseMirrorRequest request = reverse(west, east, 7);
+        assertThat(Reversal.accept(east.image, request)).isNull();
+        east.follow(west);
+        assertThat(east.image.topicIds()).containsOnlyKeys("t", "t_diverged_1", "t.diverged.2");
+    }
 
-@Test
-void aDrainEndsOnlyWhenEveryPartitionHasExactlyTheFinalLog() {
-List<MirrorPartitionStatus> copied = List.of(MirrorPartitionStatus.newBuilder().setSourceTopic("t").setState(MIRROR_PARTITION_STATE_COPYING).setEndOffset(7).build());
-assertThat(Drain.waitingFor(Map.of("t", List.of(7L)), copied)).isEmpty();
-for (List<Long> ends : List.of(List.of(-1L), List.of(6L), List.of(8L), List.of(7L, 0L))) {
-assertThat(Drain.waitingFor(Map.of("t", ends), copied)).isNotEmpty();
-}
-}
+    @Test
+    void aDrainEndsOnlyWhenEveryPartitionHasExactlyTheFinalLog() {
+        List<MirrorPartitionStatus> copied = List.of(MirrorPartitionStatus.newBuilder()
+                .setSourceTopic("t")
+                .setState(MIRROR_PARTITION_STATE_COPYING)
+                .setEndOffset(7)
+                .build());
+        assertThat(Drain.waitingFor(Map.of("t", List.of(7L)), copied)).isEmpty();
+        for (List<Long> ends : List.of(List.of(-1L), List.of(6L), List.of(8L), List.of(7L, 0L))) {
+            assertThat(Drain.waitingFor(Map.of("t", ends), copied)).isNotEmpty();
+        }
+    }
 
-private static ReverseMirrorRequest switchOver(MetadataSite target, MetadataSite source, long sourceEnd) {
-target.start(MIRROR_SWITCH_SWITCHOVER);
-assertResumesAt(target, MIRROR_SWITCH_SWITCHOVER, LinkStep.DRAIN);
-source.setState("t", TOPIC_STATE_READ_ONLY);
-target.enter(MIRROR_PHASE_SWITCHING_OVER);
-assertResumesAt(target, MIRROR_SWITCH_SWITCHOVER, LinkStep.AWAIT_PROMOTION);
-target.fork("t", 7);
-assertResumesAt(target, MIRROR_SWITCH_SWITCHOVER, LinkStep.REVERSE);
-return reverse(target, source, sourceEnd);
-}
+    private static ReverseMirrorRequest switchOver(MetadataSite target, MetadataSite source, long sourceEnd) {
+        target.start(MIRROR_SWITCH_SWITCHOVER);
+        assertResumesAt(target, MIRROR_SWITCH_SWITCHOVER, LinkStep.DRAIN);
+        source.setState("t", TOPIC_STATE_READ_ONLY);
+        target.enter(MIRROR_PHASE_SWITCHING_OVER);
+        assertResumesAt(target, MIRROR_SWITCH_SWITCHOVER, LinkStep.AWAIT_PROMOTION);
+        target.fork("t", 7);
+        assertResumesAt(target, MIRROR_SWITCH_SWITCHOVER, LinkStep.REVERSE);
+        return reverse(target, source, sourceEnd);
+    }
 
-private static ReverseMirrorRequest reverse(MetadataSite target, MetadataSite source, long sourceEnd) {
-Reversal reversal = new Reversal(target.image, target.link(), source.image.topicIds().keySet());
-reversal.add(target.topic("t"), List.of(sourceEnd));
-source.apply(Reversal.accept(source.image, reversal.request()));
-return reversal.request();
-}
+    private static ReverseMirrorRequest reverse(MetadataSite target, MetadataSite source, long sourceEnd) {
+        Reversal reversal = new Reversal(
+                target.image, target.link(), source.image.topicIds().keySet());
+        reversal.add(target.topic("t"), List.of(sourceEnd));
+        source.apply(Reversal.accept(source.image, reversal.request()));
+        return reversal.request();
+    }
 
-private static void assertResumesAt(MetadataSite site, MirrorSwitch kind, LinkStep step) {
-ClusterImage before = site.image;
-site.start(kind);
-assertThat(site.image).isEqualTo(before);
-assertThat(site.step()).isEqualTo(step);
-}
+    private static void assertResumesAt(MetadataSite site, MirrorSwitch kind, LinkStep step) {
+        ClusterImage before = site.image;
+        site.start(kind);
+        assertThat(site.image).isEqualTo(before);
+        assertThat(site.step()).isEqualTo(step);
+    }
 }

@@ -2,6 +2,7 @@
 package io.tidemark.engine.request.admin;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION;
 
 import io.tidemark.engine.request.Authorizer;
@@ -74,11 +75,18 @@ public final class TopicStateRequests {
     private CompletionStage<CommandAnswer> alter(RequestContext context, List<TopicAlteration> alterations) {
         Authorizer authorizer = backend.authorizer();
         ClusterImage image = backend.metadata().image();
+        if (alterations.isEmpty()) {
+            authorizer.require(context, Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER);
+        }
         for (TopicAlteration alteration : alterations) {
             UUID id = Uuids.of(alteration.getTopicId());
             TopicImage topic = image.topics().get(id);
             if (topic == null || !authorizer.allows(context, Permission.TOPIC_DESCRIBE, topic.name())) {
-                return AdminBackend.refuse(ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION, "no topic with id " + id);
+                long brokerEpoch = backend.identity().brokerEpoch();
+                boolean starting = brokerEpoch < 0 || image.index() < brokerEpoch;
+                return AdminBackend.refuse(
+                        starting ? ERROR_CODE_QUORUM_UNAVAILABLE : ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION,
+                        "no topic with id " + id);
             }
             authorizer.require(context, Permission.TOPIC_ALTER, topic.name());
             if (alteration.hasNewName()) {
