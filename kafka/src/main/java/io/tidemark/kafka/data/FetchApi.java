@@ -43,7 +43,7 @@ final class FetchApi {
     /** A response is one send buffer, and a larger one would not come from the buffer pool. */
     private static final int RESPONSE_MAX_BYTES = 8 << 20;
 
-    private static final long OVERLOAD_PAUSE_MS = 100;
+    private static final long PAUSE_MS = 100;
     private static final long LEASE_POLL_MS = 50;
     private static final long LEASE_WAIT_MAX_MS = 20_000;
     private static final int SKIPS_MAX = 256;
@@ -94,8 +94,8 @@ final class FetchApi {
                 if (response.getPartitionsList().stream().anyMatch(FetchApi.this::isBeyondLogEnd)) {
                     return readWithFreshLease(request);
                 }
-                if (isOverloaded(response)) {
-                    return Calls.after(call, OVERLOAD_PAUSE_MS).thenApply(paused -> response);
+                if (needsPause(response)) {
+                    return Calls.after(call, PAUSE_MS).thenApply(paused -> response);
                 }
                 return skipEmptyBatches(request, response, call.version() < 12 ? SKIPS_MAX : 0);
             });
@@ -167,12 +167,13 @@ final class FetchApi {
                 .build();
     }
 
-    /** Overload reaches the client as an empty response, which it would follow with another fetch at once. */
-    private static boolean isOverloaded(FetchResponse response) {
+    /** Clients repeat a fetch at once, which would be a busy loop during overload or a restore. */
+    private static boolean needsPause(FetchResponse response) {
         return response.getPartitionsList().stream()
                         .allMatch(partition -> partition.getBatches().isEmpty())
                 && response.getPartitionsList().stream()
-                        .anyMatch(partition -> partition.getError() == ErrorCode.ERROR_CODE_OVERLOADED);
+                        .anyMatch(partition -> partition.getError() == ErrorCode.ERROR_CODE_OVERLOADED
+                                || partition.getError() == ErrorCode.ERROR_CODE_TOPIC_RESTORING);
     }
 
     private boolean isBeyondLogEnd(FetchedPartition partition) {

@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.transport.connection.Progress;
@@ -98,6 +99,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             states.values().forEach(KafkaCall.ConnectionState::close);
         });
         channel.config().setRecvByteBufAllocator(frames.readSizes()).setAutoRead(true);
+        if (channel instanceof DuplexChannel socket && socket.isInputShutdown()) {
+            // The peer left while the protocol was loading.
+            channel.close();
+        }
     }
 
     @Override
