@@ -149,4 +149,16 @@ class ClusterLayoutTest {
             assertThat(ClusterIds.random()).matches("[A-Za-z0-9_][A-Za-z0-9_-]{21}");
         }
     }
+
+    @Test
+    void kafkaPortsAreOptionalAndMustNotOverlapTheOthers() throws IOException {
+        assertThat(create().kafkaBootstrap()).isNull();
+        PortPlan ports = PortPlan.of(2, 19_092, new Random(1));
+        ClusterLayout layout = ClusterLayout.plan(directory.resolve("other"), "other", ports.withKafka(9092));
+        layout.create();
+
+        assertThat(ClusterLayout.read(layout.directory())).isEqualTo(layout);
+        assertThat(layout.kafkaBootstrap()).isEqualTo("127.0.0.1:9092,127.0.0.1:9093");
+        assertThatThrownBy(() -> ports.withKafka(19_091)).hasMessageContaining("overlaps");
+    }
 }
