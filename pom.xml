@@ -13,6 +13,7 @@
 
   <modules>
     <module>proto</module>
+    <module>style</module>
     <module>metadata-quorum</module>
     <module>engine</module>
     <module>client</module>
@@ -234,20 +235,6 @@
             <licenseHeader><content>// SPDX-License-Identifier: Apache-2.0</content></licenseHeader>
           </java>
         </configuration>
-        <executions><execution><phase>verify</phase><goals><goal>check</goal></goals></execution></executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-checkstyle-plugin</artifactId><version>3.6.0</version>
-        <configuration>
-          <configLocation>${maven.multiModuleProjectDirectory}/build/checkstyle.xml</configLocation>
-          <violationSeverity>error</violationSeverity>
-          <sourceDirectories><sourceDirectory>src/main/java</sourceDirectory></sourceDirectories>
-          <includeTestSourceDirectory>true</includeTestSourceDirectory>
-          <testSourceDirectories><testSourceDirectory>src/test/java</testSourceDirectory></testSourceDirectories>
-        </configuration>
-        <dependencies>
-          <dependency><groupId>com.puppycrawl.tools</groupId><artifactId>checkstyle</artifactId><version>${checkstyle.version}</version></dependency>
-        </dependencies>
         <executions><execution><phase>verify</phase><goals><goal>check</goal></goals></execution></executions>
       </plugin>
       <plugin>
