@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.benchmarks;
 
+import io.tidemark.benchmarks.backup.BackupBenchmark;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -15,6 +16,7 @@ import picocli.CommandLine.Command;
             RunCommand.class,
             ReportCommand.class,
             LimitsCommand.class,
+            BackupBenchmark.class,
             LogCommand.class,
             LogFillCommand.class,
             MirrorCommand.class

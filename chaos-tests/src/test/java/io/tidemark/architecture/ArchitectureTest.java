@@ -32,6 +32,8 @@ class ArchitectureTest {
     private static final String GENERATED = "io.tidemark.v1..";
     private static final DescribedPredicate<JavaClass> PURE = resideInAnyPackage(
             "io.tidemark.config..",
+            "io.tidemark.backup.capture..",
+            "io.tidemark.backup.catalog..",
             "io.tidemark.backup.restore.plan..",
             "io.tidemark.record..",
             "io.tidemark.engine.replication..",

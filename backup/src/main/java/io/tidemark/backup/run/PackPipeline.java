@@ -25,6 +25,8 @@ final class PackPipeline implements AutoCloseable {
     private static final int QUEUED_BYTES_MAX = 16 << 20;
     private static final int UPLOADS_MAX = 3;
     private static final long CLOSE_WAIT_S = 10;
+    /** A batch beyond this size passes through alone, since each stage holds a copy of it. */
+    private static final int LARGE_BYTES = 4 << 20;
 
     private final RepositoryWriter writer;
     private final ChunkCompression compression;
@@ -52,7 +54,7 @@ final class PackPipeline implements AutoCloseable {
             }
             return sizeBytes;
         }));
-        awaitQueue(QUEUED_BYTES_MAX);
+        awaitQueue(sizeBytes > LARGE_BYTES ? 0 : QUEUED_BYTES_MAX);
     }
 
     /** Waits until every chunk is stored, and returns the packs since the last flush, in order. */
@@ -81,11 +83,12 @@ final class PackPipeline implements AutoCloseable {
     }
 
     private void closePack() {
-        // A pack with an oversized batch is uploaded alone, to bound memory.
-        awaitUploads(builder.sizeBytes() > RepositoryWriter.PACK_BYTES * 3 / 2 ? 0 : UPLOADS_MAX - 1);
+        boolean large = builder.sizeBytes() > RepositoryWriter.PACK_BYTES + LARGE_BYTES;
+        awaitUploads(large ? 0 : UPLOADS_MAX - 1);
         List<Chunk> chunks = builder.chunks();
         byte[] content = builder.finish();
         uploads.add(uploaders.submit(() -> writer.writePack(chunks, content)));
+        awaitUploads(large ? 0 : UPLOADS_MAX);
     }
 
     private void awaitQueue(long remainingBytes) {
