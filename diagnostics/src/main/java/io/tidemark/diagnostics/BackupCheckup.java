@@ -6,13 +6,15 @@ import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.RestoreDrillResult;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicState;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Checks the results that backup runs and restore drills have recorded in the cluster. */
+/** Checks the results that backups and restore drills have recorded, and what restores have left to do. */
 final class BackupCheckup {
     private static final String OFFSETS_TOPIC = "__consumer_offsets";
 
@@ -31,9 +33,27 @@ final class BackupCheckup {
             return List.of();
         }
         Resource resource = Resource.topic(topic.getName());
+        TopicState state = topic.getStatus().getState();
+        if (state == TopicState.TOPIC_STATE_RESTORING) {
+            return List.of(new Finding(
+                    FindingCode.TOPIC_RESTORE_UNFINISHED,
+                    resource,
+                    "is being restored, so clients cannot use it",
+                    "if the restore has stopped, repeat its command or delete the topic"));
+        }
         BackupStatus status = byTopicId.getOrDefault(topic.getTopicId(), BackupStatus.getDefaultInstance());
-        Finding backup = backup(resource, status.getRestorableUntilMs());
-        return status.hasDrill() ? List.of(backup, drill(resource, status.getDrill())) : List.of(backup);
+        List<Finding> findings = new ArrayList<>(List.of(backup(resource, status.getRestorableUntilMs())));
+        if (status.hasDrill()) {
+            findings.add(drill(resource, status.getDrill()));
+        }
+        if (topic.getStatus().getCleanupHeld() && state != TopicState.TOPIC_STATE_READ_ONLY) {
+            findings.add(new Finding(
+                    FindingCode.TOPIC_CLEANUP_HELD,
+                    resource,
+                    "grows without limit, because retention and compaction are on hold",
+                    "check its retention settings, then run 'tidemark topic release " + topic.getName() + "'"));
+        }
+        return findings;
     }
 
     private Finding backup(Resource topic, long untilMs) {

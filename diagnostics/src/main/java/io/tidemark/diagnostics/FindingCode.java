@@ -55,6 +55,10 @@ public enum FindingCode {
     TOPIC_RESTORE_DRILL_FAILED(Severity.WARNING),
     /** When the last restore drill of a topic passed, and how long it took. */
     TOPIC_RESTORE_DRILL_PASSED(Severity.INFO),
+    /** A restore into a topic is running or was interrupted. */
+    TOPIC_RESTORE_UNFINISHED(Severity.WARNING),
+    /** A topic accepts writes while its retention and compaction are on hold. */
+    TOPIC_CLEANUP_HELD(Severity.WARNING),
     /** No other cluster has reported that it mirrors a topic. */
     TOPIC_NOT_MIRRORED(Severity.WARNING),
     /** A topic's mirror is not copying, or is more than five minutes behind. */

@@ -8,6 +8,7 @@ import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.RestoreDrillResult;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicState;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,19 @@ class BackupCheckupTest {
         assertThat(codes(until(0).setDrill(RestoreDrillResult.getDefaultInstance())))
                 .containsExactly(FindingCode.TOPIC_NO_RECENT_BACKUP, FindingCode.TOPIC_RESTORE_DRILL_FAILED)
                 .allMatch(code -> code.severity() == Severity.WARNING);
+    }
+
+    @Test
+    void anUnfinishedRestoreAndAForgottenHoldAreReported() {
+        BackupCheckup checkup = new BackupCheckup(
+                DescribeBackupsResponse.newBuilder().setSupported(true).build(), Duration.ZERO);
+        TopicDescription.Builder topic = ORDERS.toBuilder();
+        topic.getStatusBuilder().setCleanupHeld(true);
+        assertThat(checkup.run(topic.build())).extracting(Finding::code).contains(FindingCode.TOPIC_CLEANUP_HELD);
+        topic.getStatusBuilder().setState(TopicState.TOPIC_STATE_RESTORING);
+        assertThat(checkup.run(topic.build()))
+                .extracting(Finding::code)
+                .containsExactly(FindingCode.TOPIC_RESTORE_UNFINISHED);
     }
 
     @Test
