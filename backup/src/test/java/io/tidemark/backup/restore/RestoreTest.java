@@ -231,6 +231,32 @@ class RestoreTest {
     }
 
     @Test
+    void aDefaultPointThatOneTopicHoldsBackIsPointedOut() {
+        source.create("stale", 1);
+        source.backUp();
+        source.shiftClock(100_000);
+        orders.write(0, 1);
+        source.backUp(BackupOptions.defaults().withTopics(Pattern.compile("orders")));
+        assertThat(restore(LATEST.withTopics(Pattern.compile("orders|stale")))
+                        .plan()
+                        .warnings())
+                .singleElement()
+                .asString()
+                .startsWith("Topic orders is backed up until");
+    }
+
+    @Test
+    void recordsFromAClockThatWasAheadAreNotLeftOutSilently() {
+        source.shiftClock(100_000);
+        long futureMs = orders.write(0, 1);
+        source.shiftClock(-100_000);
+        source.backUp();
+        assertThat(restore(LATEST).plan().warnings()).anyMatch(text -> text.contains("a clock was ahead"));
+        restore(LATEST.withTime(futureMs).with(Flag.ALLOW_GAPS).with(Flag.REPLACE));
+        assertThat(restored()).isEqualTo(orders.view());
+    }
+
+    @Test
     void timesOutsideTheWindowsAreRefused() {
         orders.write(0, 1);
         source.backUp();

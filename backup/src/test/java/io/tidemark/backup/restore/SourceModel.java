@@ -163,6 +163,10 @@ final class SourceModel implements BackupSource {
         return topic;
     }
 
+    void shiftClock(long byMs) {
+        clockMs += byMs;
+    }
+
     Topic groupLog() {
         return topics.values().iterator().next();
     }

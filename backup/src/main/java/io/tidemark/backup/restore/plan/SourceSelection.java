@@ -25,6 +25,8 @@ import java.util.stream.Collectors;
 /** Chooses the topics and timelines of a point in time, and checks that the backup covers it. */
 final class SourceSelection {
     private static final int WINDOWS_SHOWN = 3;
+    /** Topics of a healthy backup differ by one interval. */
+    private static final long LAG_WARNING_MS = 60_000;
 
     private final Catalog catalog;
     private final RestoreOptions options;
@@ -114,6 +116,12 @@ final class SourceSelection {
                         "Topic " + settings.name()
                                 + " is compacted, so a filter by record time can lose keys or revive deleted ones. Restore by arrival time, or pass --force.");
             }
+        }
+        long lastMs = catalog.lastRestorableMs(topic).orElse(-1);
+        if (options.timeMs().isEmpty() && lastMs - timeMs > LAG_WARNING_MS) {
+            findings.warning(
+                    "Topic " + settings.name() + " is backed up until " + Times.format(lastMs)
+                            + ", but this restore ends earlier. To get the later records, restore it alone with --topic and --to-time.");
         }
         long checkedMs = timeMs < topic.prunedBeforeMs() ? timeMs : untilMs;
         if (!isExact(topic, checkedMs)) {
