@@ -44,8 +44,7 @@ final class MirrorSimulation {
         this.target = Simulation.empty(
                 ~seed, source.config(), without(without(FaultPlan.of(~seed, source.config()), EXCLUDED), SOURCE_ONLY));
         this.sync = new SimLinkSync(source, target, prng.fork("sync"));
-        // The oracle's other invariants assume that producers wrote the log. The comparison with the source replaces
-        // them.
+        // The oracle's log invariants assume local producers. The comparison with the source replaces them.
         target.oracle().beyondBudget();
         source.world().after(0, null, World.TICK, this::step);
         changeLink();
@@ -80,7 +79,8 @@ final class MirrorSimulation {
         }
         reached.forEach((what, runs) -> out.accept(what + ": " + runs + " runs"));
         out.accept(done + " seeds, " + failures + " failed");
-        return failures == 0;
+        // A campaign in which nothing was mirrored has shown nothing.
+        return failures == 0 && !reached.isEmpty();
     }
 
     private static FaultPlan without(FaultPlan plan, Set<Fault.Kind> kinds) {

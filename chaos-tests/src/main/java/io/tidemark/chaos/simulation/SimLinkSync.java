@@ -75,7 +75,9 @@ final class SimLinkSync {
                 .setPaused(paused)
                 .setVersion(current == null ? 0 : current.getVersion())
                 .build();
-        if (!wanted.equals(current)) {
+        if (current == null
+                || current.getPaused() != paused
+                || !current.getSpec().equals(wanted.getSpec())) {
             submit(
                     broker,
                     new TopicStateCommands.ChangeLink(ChangeMirror.newBuilder()
@@ -86,7 +88,8 @@ final class SimLinkSync {
             return;
         }
         source.quorum().image().topics().values().stream()
-                .filter(topic -> broker.image().topic(topic.name()) == null)
+                .filter(topic ->
+                        topic.status().getOwner().isEmpty() && broker.image().topic(topic.name()) == null)
                 .forEach(topic -> create(broker, topic, wanted.getVersion()));
         MirrorLinks.topicsOf(broker.image(), LINK).forEach(topic -> syncGroup(topic, statuses));
     }
