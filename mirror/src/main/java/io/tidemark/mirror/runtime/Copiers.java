@@ -54,8 +54,10 @@ public final class Copiers implements AutoCloseable {
 
     private CopyLoop newLoop() {
         MemoryLimits memory = broker.dataPath().memory().limits();
-        CopyPorts ports = new BrokerPorts(
-                new ImportRequests(broker.dataPath()), broker.metadata(), GuardedSource::new, inbox::add, closer);
+        // Validation decompresses. It needs no order, because a partition has one import in flight.
+        ImportRequests imports =
+                new ImportRequests(broker.dataPath(), broker.dataPath().decoding());
+        CopyPorts ports = new BrokerPorts(imports, broker.metadata(), GuardedSource::new, inbox::add, closer);
         return new CopyLoop(ports, CopyLimits.of(memory.heapBytes(), memory.directBytes()), broker.clock());
     }
 
