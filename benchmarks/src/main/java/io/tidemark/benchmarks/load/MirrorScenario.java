@@ -48,8 +48,15 @@ public final class MirrorScenario {
         Map<String, Double> figures = new LinkedHashMap<>();
         try (LoadProducer producer = pair.producer(PRODUCER)) {
             round(producer, Duration.ZERO);
-            Round near = median(producer, rounds, Duration.ZERO);
-            Round far = median(producer, rounds, ROUND_TRIP);
+            List<Round> delayed = new ArrayList<>();
+            List<Round> undelayed = new ArrayList<>();
+            for (int i = 0; i < rounds; i++) {
+                // In this order, continuing compilation cannot make the delay look cheaper than it is.
+                delayed.add(round(producer, ROUND_TRIP));
+                undelayed.add(round(producer, Duration.ZERO));
+            }
+            Round near = median(undelayed);
+            Round far = median(delayed);
             figures.put("throughput, MB/s", near.copyMbPerS());
             figures.put("CPU seconds per GB", near.cpuSecondsPerGb());
             figures.put("throughput at 100 ms, MB/s", far.copyMbPerS());
@@ -64,14 +71,9 @@ public final class MirrorScenario {
         return figures;
     }
 
-    private Round median(LoadProducer producer, int count, Duration roundTrip)
-            throws IOException, InterruptedException {
-        List<Round> rounds = new ArrayList<>();
-        while (rounds.size() < count) {
-            rounds.add(round(producer, roundTrip));
-        }
+    private static Round median(List<Round> rounds) {
         rounds.sort(Comparator.comparingDouble(Round::copyMbPerS));
-        return rounds.get(count / 2);
+        return rounds.get(rounds.size() / 2);
     }
 
     private Round round(LoadProducer producer, Duration roundTrip) throws IOException, InterruptedException {
