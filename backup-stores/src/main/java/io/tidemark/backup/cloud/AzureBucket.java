@@ -116,7 +116,9 @@ final class AzureBucket implements Bucket {
                         case "Md5Mismatch" -> Kind.UNAVAILABLE;
                         // Azurite's code for a checksum mismatch.
                         case "InvalidOperation" ->
-                            String.valueOf(e.getMessage()).contains("MD5") ? Kind.UNAVAILABLE : Kind.MISCONFIGURED;
+                            String.valueOf(e.getServiceMessage()).contains("MD5")
+                                    ? Kind.UNAVAILABLE
+                                    : Kind.MISCONFIGURED;
                         case "BlobImmutableDueToPolicy",
                                 "BlobImmutableDueToLegalHold",
                                 "LeaseIdMissing",

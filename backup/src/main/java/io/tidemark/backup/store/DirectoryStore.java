@@ -31,6 +31,9 @@ public final class DirectoryStore implements ObjectStore {
     // The JDK copies a heap buffer through a direct buffer of the same size, which each thread then keeps.
     private static final int TRANSFER_BYTES = 256 << 10;
 
+    // Covers directory blocks, and the space that concurrent failed writes have released.
+    private static final long FULL_MARGIN_BYTES = 64 << 20;
+
     private final Path root;
     private final Path temporaries;
     private final AtomicBoolean swept = new AtomicBoolean();
@@ -68,7 +71,7 @@ public final class DirectoryStore implements ObjectStore {
         } catch (NoSuchFileException e) {
             throw StoreException.cannot("write " + file, Kind.UNAVAILABLE, e.getFile() + " is missing", e);
         } catch (IOException e) {
-            throw failure("write " + file, e);
+            throw failure("write", file, content.length + FULL_MARGIN_BYTES, e);
         }
     }
 
@@ -84,7 +87,7 @@ public final class DirectoryStore implements ObjectStore {
             }
             return read(channel, 0, (int) size);
         } catch (IOException e) {
-            throw failure("read " + file, e);
+            throw failure("read", file, 0, e);
         }
     }
 
@@ -98,7 +101,7 @@ public final class DirectoryStore implements ObjectStore {
             }
             return read(channel, offset, length);
         } catch (IOException e) {
-            throw failure("read " + file, e);
+            throw failure("read", file, 0, e);
         }
     }
 
@@ -108,7 +111,7 @@ public final class DirectoryStore implements ObjectStore {
         try {
             return new DirectoryListing(prefix, token == null ? "" : token, limit).read(root);
         } catch (IOException e) {
-            throw failure("list " + root.resolve(prefix), e);
+            throw failure("list", root.resolve(prefix), 0, e);
         }
     }
 
@@ -121,7 +124,7 @@ public final class DirectoryStore implements ObjectStore {
                 fsync(parent(file));
             }
         } catch (IOException e) {
-            throw failure("delete " + file, e);
+            throw failure("delete", file, 0, e);
         }
     }
 
@@ -133,11 +136,7 @@ public final class DirectoryStore implements ObjectStore {
             // NFS also reports this when it repeats a link whose reply was lost.
             return Files.mismatch(file, temporary) < 0;
         } catch (FileSystemException e) {
-            if (String.valueOf(e.getReason()).matches("Operation not (permitted|supported)|Function not implemented")) {
-                throw StoreException.cannot(
-                        "write " + file, Kind.MISCONFIGURED, "the file system does not support hard links", e);
-            }
-            throw e;
+            throw new IOException("failed to create a hard link, which the file system must support: " + reason(e), e);
         }
     }
 
@@ -197,7 +196,9 @@ public final class DirectoryStore implements ObjectStore {
         return Objects.requireNonNull(path.getParent());
     }
 
-    static StoreException failure(String action, IOException e) {
+    /** {@code neededBytes} is the free space that a write needs, and 0 for other operations. */
+    static StoreException failure(String verb, Path path, long neededBytes, IOException e) {
+        String action = verb + " " + path;
         if (e instanceof NoSuchFileException) {
             return StoreException.cannot(action, Kind.NOT_FOUND, "it does not exist", e);
         }
@@ -211,16 +212,27 @@ public final class DirectoryStore implements ObjectStore {
         if (e instanceof NotDirectoryException || e instanceof FileAlreadyExistsException) {
             return StoreException.cannot(action, Kind.MISCONFIGURED, e.getMessage() + " is not a directory", e);
         }
-        String reason = Objects.requireNonNullElse(
+        Kind kind = e instanceof EOFException ? Kind.OUT_OF_RANGE : diagnose(path, neededBytes);
+        return StoreException.cannot(action, kind, reason(e), e);
+    }
+
+    /** The JDK exposes errno only as translated text, so the state of the file system decides. */
+    private static Kind diagnose(Path path, long neededBytes) {
+        Path existing = path;
+        while (existing.getParent() != null && !Files.exists(existing)) {
+            existing = parent(existing);
+        }
+        if (!existing.equals(path) && !Files.isDirectory(existing)) {
+            return Kind.MISCONFIGURED;
+        }
+        if (neededBytes > 0 && !Files.isWritable(existing)) {
+            return Kind.DENIED;
+        }
+        return existing.toFile().getUsableSpace() < neededBytes ? Kind.FULL : Kind.UNAVAILABLE;
+    }
+
+    private static String reason(IOException e) {
+        return Objects.requireNonNullElse(
                 e instanceof FileSystemException system ? system.getReason() : e.getMessage(), e.toString());
-        // The JDK exposes errno only as text.
-        Kind kind =
-                switch (reason) {
-                    case "No space left on device", "Disk quota exceeded", "File too large" -> Kind.FULL;
-                    case "Read-only file system", "Operation not permitted" -> Kind.DENIED;
-                    case "Not a directory", "Is a directory", "File name too long" -> Kind.MISCONFIGURED;
-                    default -> e instanceof EOFException ? Kind.OUT_OF_RANGE : Kind.UNAVAILABLE;
-                };
-        return StoreException.cannot(action, kind, reason, e);
     }
 }

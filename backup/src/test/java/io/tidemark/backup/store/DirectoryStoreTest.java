@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.backup.store.StoreException.Kind;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -73,10 +72,13 @@ class DirectoryStoreTest {
     }
 
     @Test
-    void aFullDiskIsReportedAsFull() {
-        assertThat(List.of(
-                        new IOException("No space left on device"),
-                        new FileSystemException("a", "b", "Disk quota exceeded")))
-                .allMatch(e -> DirectoryStore.failure("write a", e).kind() == Kind.FULL);
+    void aFullDiskIsRecognisedInAnyLanguage(@TempDir Path directory) {
+        IOException translated = new IOException("Kein Speicherplatz");
+        Path file = directory.resolve("packs/a");
+
+        assertThat(DirectoryStore.failure("write", file, Long.MAX_VALUE, translated)
+                        .kind())
+                .isEqualTo(Kind.FULL);
+        assertThat(DirectoryStore.failure("write", file, 1, translated).kind()).isEqualTo(Kind.UNAVAILABLE);
     }
 }
