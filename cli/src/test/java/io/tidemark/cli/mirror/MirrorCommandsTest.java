@@ -45,6 +45,8 @@ class MirrorCommandsTest {
     void theRunbookKeepsTheUnmirroredRecords() {
         link("orders", "orders");
         assertThat(run(west, 0, "mirror list")).containsPattern("orders .* mirroring +yes");
+        awaitOutput(east, "doctor orders", "survives the loss of this cluster");
+        assertThat(run(west, 0, "doctor orders")).contains("survives the loss of source cluster");
         run(west, 0, "mirror pause orders");
         awaitOutput(west, "mirror describe orders", "orders-0 +paused");
         run(west, 3, "mirror describe orders --max-recovery-point 1h");

@@ -13,6 +13,7 @@ import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.sync.Drain;
 import io.tidemark.mirror.sync.LinkStep;
 import io.tidemark.mirror.sync.Links;
+import io.tidemark.mirror.sync.Receipts;
 import io.tidemark.mirror.sync.Reversal;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.v1.MirrorLink;
@@ -37,12 +38,14 @@ final class LinkSession implements AutoCloseable {
     private final ExecutorService pool = Tasks.pool("mirror-sync", PARALLEL_CALLS, 2 * TopicFollower.CHUNK);
     private final TopicFollower topics;
     private final GroupFollower groups;
+    private final Receipts receipts;
     private @Nullable SourceControl control;
 
     LinkSession(TargetCluster target, LinkDescriptions descriptions, MirrorLink link) {
         this.target = target;
         this.descriptions = descriptions;
         this.opened = link;
+        this.receipts = new Receipts(target.image().clusterId(), link.getSpec().getName());
         this.source =
                 MirrorSource.open(MirrorLinks.sourceOf(link), link.getSpec().getClientConfigsMap());
         this.topics = new TopicFollower(target, source, pool);
@@ -76,11 +79,16 @@ final class LinkSession implements AutoCloseable {
             return;
         }
         topics.syncConfigs(link, sync.followed(), report);
-        groups.sync(
-                link,
-                sync.followed(),
-                descriptions.describe(target.image(), link).getPartitionsList(),
-                report);
+        List<MirrorPartitionStatus> partitions =
+                descriptions.describe(target.image(), link).getPartitionsList();
+        groups.sync(link, sync.followed(), partitions, report);
+        if (Links.controlsSource(link)) {
+            var sourceTopics =
+                    sync.followed().stream().map(TopicSync.Pair::source).toList();
+            control()
+                    .record(receipts.due(
+                            sourceTopics, partitions, target.broker().clock().wallMs()));
+        }
     }
 
     /** Returns what the switchover waits for; empty once the promotion has begun. */

@@ -6,6 +6,7 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_UNSPECIFIED;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;
@@ -23,6 +24,7 @@ import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.Reversal;
+import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPhase;
@@ -41,9 +43,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The operations of a switch on a Tidemark source. Calls block. One thread at a time. */
+/** The administrative operations on a Tidemark source. Calls block. One thread at a time. */
 final class SourceControl implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SourceControl.class);
     private static final ReadLimits PROBE = new ReadLimits(0, 1, 1);
     private static final int CHUNK = 500;
 
@@ -177,6 +182,15 @@ final class SourceControl implements AutoCloseable {
                         match.local(),
                         Objects.requireNonNull(ends.get(match.source().getName()))));
         return reversal.request();
+    }
+
+    /** Receipts are informational: a source that is too old or refuses them is still mirrored. */
+    void record(List<BackupStatus> receipts) {
+        try {
+            admin.recordBackups(receipts);
+        } catch (TidemarkException e) {
+            LOG.debug("Failed to report recovery points to the source", e);
+        }
     }
 
     MirrorLink reverse(ReverseMirrorRequest request) {
