@@ -69,6 +69,8 @@ class CloudStoresTest {
     private List<String> artifacts(String directory) throws IOException {
         try (Stream<Path> files = Files.list(distribution.home().resolve(directory))) {
             return files.map(file -> String.valueOf(file.getFileName()).replaceFirst("-v?\\d.*", ""))
+                    // AWS and Android each have an artifact with this name.
+                    .filter(name -> !name.equals("annotations"))
                     .toList();
         }
     }
