@@ -17,7 +17,8 @@ final class Repository {
     /** Folders of the Maven modules. */
     static List<Path> modules() throws IOException {
         try (Stream<Path> children = Files.list(ROOT)) {
-            return children.filter(child -> Files.exists(child.resolve("pom.xml")) && Files.exists(child.resolve("src")))
+            return children.filter(
+                            child -> Files.exists(child.resolve("pom.xml")) && Files.exists(child.resolve("src")))
                     .sorted()
                     .toList();
         }
