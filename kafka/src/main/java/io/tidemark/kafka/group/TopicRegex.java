@@ -10,8 +10,10 @@ import org.apache.kafka.common.errors.InvalidRegularExpression;
 
 /** Compiles a subscription's RE2 expression. RE2/J matches in linear time, but does not limit the size of its program. */
 final class TopicRegex {
-    /** Also bounds the depth to which RE2/J recurses. */
     private static final int EXPANDED_MAX = 2_000;
+    // RE2/J recurses into groups and optional repetitions. These two keep it well within the smallest thread stack.
+    private static final int GROUPS_MAX = 100;
+    private static final int REPETITION_CHARS = 7;
 
     private static final Pattern COUNT = Pattern.compile("(\\)|\\\\E)?\\{(\\d{1,9})(?:,(\\d{1,9})?)?}");
 
@@ -23,6 +25,9 @@ final class TopicRegex {
             throw new InvalidRegularExpression("the regex may expand to more than " + EXPANDED_MAX
                     + " characters; shorten it or replace counts such as {100} with +");
         }
+        if (regex.chars().filter(character -> character == '(').count() > GROUPS_MAX) {
+            throw new InvalidRegularExpression("the regex has more than " + GROUPS_MAX + " groups; simplify it");
+        }
         // RE2/J's case folding does not terminate for some code points.
         if (regex.contains("\\x{") || !StandardCharsets.US_ASCII.newEncoder().canEncode(regex)) {
             throw new InvalidRegularExpression(
@@ -32,8 +37,6 @@ final class TopicRegex {
             return com.google.re2j.Pattern.compile(regex)::matches;
         } catch (PatternSyntaxException invalid) {
             throw new InvalidRegularExpression("the regex is not valid RE2 syntax: " + invalid.getMessage());
-        } catch (StackOverflowError tooDeep) {
-            throw new InvalidRegularExpression("the regex is nested too deeply; simplify it");
         }
     }
 
@@ -45,7 +48,9 @@ final class TopicRegex {
         while (count.find()) {
             int times = Math.max(1, Integer.parseInt(count.group(count.group(3) == null ? 2 : 3)));
             length += count.start() - end;
-            length = count.group(1) == null ? length + times : (length + 1) * times;
+            length = count.group(1) == null
+                    ? length + (double) REPETITION_CHARS * times
+                    : (length + REPETITION_CHARS) * times;
             end = count.end();
         }
         return length + regex.length() - end;

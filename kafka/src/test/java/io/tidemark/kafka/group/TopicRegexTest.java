@@ -25,6 +25,7 @@ class TopicRegexTest {
     @ValueSource(
             strings = {
                 "(",
+                "a{0,999}",
                 "(a)\\1",
                 "((a{1000}){1000}){1000}",
                 "((a{1,999}){999,}){0,999}",
@@ -40,10 +41,7 @@ class TopicRegexTest {
         Function<String, CompletableFuture<Boolean>> match = regex -> CompletableFuture.supplyAsync(
                 () -> TopicRegex.compile(regex).test("a"), task -> new Thread(null, task, "regex", 512 << 10).start());
         assertThat(List.of(
-                        "(".repeat(999) + "a" + ")".repeat(999),
-                        "a{0,999}",
-                        "a?".repeat(1_000),
-                        "()".repeat(999) + "a"))
+                        "(".repeat(100) + "a{0,200}" + ")*".repeat(100), "a{0,280}", "a?".repeat(1_000), "^".repeat(1_999) + "a"))
                 .allMatch(regex -> match.apply(regex).join());
     }
 }
