@@ -44,7 +44,7 @@ public final class Entries {
                     started.forEach((entry, result) -> results.put(entry, result.join()));
                     return results;
                 },
-                executor);
+                call.responseExecutor());
     }
 
     /** Kafka names a topic once, the engine once per partition. Shortened, an overlong name stays illegal but not costly. */

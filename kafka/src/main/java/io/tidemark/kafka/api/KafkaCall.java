@@ -2,6 +2,7 @@
 package io.tidemark.kafka.api;
 
 import io.tidemark.engine.request.RequestContext;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 
@@ -15,6 +16,12 @@ public interface KafkaCall {
 
     /** The connection's network thread. Its tasks must not block. */
     ScheduledExecutorService executor();
+
+    /**
+     * As {@link #executor}, but a response that a task completes is encoded and charged before the thread's next task. Build
+     * large responses here, so that those of many connections never wait on the heap together.
+     */
+    Executor responseExecutor();
 
     /** Runs the action once the response has been sent or the connection has closed; at once if that has happened. */
     void onEnd(Runnable action);

@@ -61,7 +61,7 @@ final class ClassicApis {
                 member,
                 call.version() >= CONFIRMED_ID_VERSION,
                 call.version() >= SKIP_ASSIGNMENT_VERSION);
-        return submitWaiting(call, join).thenApplyAsync(outcome -> joined(outcome, memberId), call.executor());
+        return submitWaiting(call, join).thenApplyAsync(outcome -> joined(outcome, memberId), call.responseExecutor());
     }
 
     /** Client-side assignors sort by member id, so it starts with the client's own name, as in Kafka. */
@@ -105,7 +105,7 @@ final class ClassicApis {
                 request.protocolType(),
                 request.protocolName(),
                 assignments);
-        return submitWaiting(call, sync).thenApplyAsync(ClassicApis::synced, call.executor());
+        return submitWaiting(call, sync).thenApplyAsync(ClassicApis::synced, call.responseExecutor());
     }
 
     private static SyncGroupResponseData synced(Outcome outcome) {

@@ -69,7 +69,7 @@ final class ConsumerHeartbeatApi {
                 owned(request),
                 regex -> TopicRegex.compile(regex).and(isVisible));
         return Outcome.of(request.groupId(), () -> groups.submit(context, heartbeat))
-                .thenApplyAsync(outcome -> response(outcome, memberId), call.executor());
+                .thenApplyAsync(outcome -> response(outcome, memberId), call.responseExecutor());
     }
 
     private static void validate(ConsumerGroupHeartbeatRequestData request, Predicate<String> isVisible) {

@@ -72,7 +72,7 @@ final class GroupAdminApis {
                                                     states.test(group.groupState()) && types.test(group.groupType()))
                                             .toList());
                         },
-                        call.executor());
+                        call.responseExecutor());
     }
 
     private static Predicate<String> filter(List<String> names) {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
@@ -139,6 +140,11 @@ final class Exchange implements KafkaCall {
     @Override
     public ScheduledExecutorService executor() {
         return connection.executor();
+    }
+
+    @Override
+    public Executor responseExecutor() {
+        return connection::runAndAdvance;
     }
 
     @Override

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One client's connection: admits requests as order and memory allow, and closes on bad input or a stalled peer. Runs on the
- * channel's thread, except for {@link #advanceLater}.
+ * channel's thread, except for {@link #advanceLater} and {@link #runAndAdvance}.
  */
 // A failed channel operation closes its channel, and nothing else remains to be done.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -142,6 +142,13 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
                 LOG.debug("The thread of {} has stopped", peer, stopping);
             }
         }
+    }
+
+    void runAndAdvance(Runnable task) {
+        channel.eventLoop().execute(() -> {
+            task.run();
+            advance();
+        });
     }
 
     void onOverlap() {

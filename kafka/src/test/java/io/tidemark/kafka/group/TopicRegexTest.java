@@ -41,7 +41,10 @@ class TopicRegexTest {
         Function<String, CompletableFuture<Boolean>> match = regex -> CompletableFuture.supplyAsync(
                 () -> TopicRegex.compile(regex).test("a"), task -> new Thread(null, task, "regex", 512 << 10).start());
         assertThat(List.of(
-                        "(".repeat(100) + "a{0,200}" + ")*".repeat(100), "a{0,280}", "a?".repeat(1_000), "^".repeat(1_999) + "a"))
+                        "(".repeat(100) + "a{0,200}" + ")*".repeat(100),
+                        "a{0,280}",
+                        "a?".repeat(1_000),
+                        "^".repeat(1_999) + "a"))
                 .allMatch(regex -> match.apply(regex).join());
     }
 }

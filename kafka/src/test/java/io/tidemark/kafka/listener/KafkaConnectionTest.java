@@ -9,6 +9,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.DefaultChannelId;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -298,5 +299,23 @@ class KafkaConnectionTest {
             }
             closingReturnsAllMemory();
         }
+    }
+
+    @Test
+    void aResponseBuiltOnTheResponseExecutorIsWrittenBeforeTheNextTask() {
+        EmbeddedChannel channel = send(connect(), frame(1, 12, METADATA));
+        Started request = started.get(0);
+        List<String> events = new ArrayList<>();
+        channel.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void write(ChannelHandlerContext ctx, Object frame, ChannelPromise promise) throws Exception {
+                events.add("write");
+                super.write(ctx, frame, promise);
+            }
+        });
+        request.call().responseExecutor().execute(request::respond);
+        request.call().executor().execute(() -> events.add("next task"));
+        channel.runPendingTasks();
+        assertThat(events).containsExactly("write", "next task");
     }
 }
