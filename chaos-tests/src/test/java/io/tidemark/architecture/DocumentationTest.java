@@ -3,6 +3,7 @@ package io.tidemark.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.metadata.control.TopicConfigs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,6 +45,8 @@ class DocumentationTest {
     @Test
     void everyClassThatIsNamedExists() throws IOException {
         Set<String> known = sourceNames();
+        // A config value such as CreateTime looks like a class name.
+        TopicConfigs.keys().forEach(key -> known.add(key.defaultText()));
         Set<String> missing = new TreeSet<>();
         for (Path document : documents()) {
             if (isAboutOtherLanguages(document)) {
