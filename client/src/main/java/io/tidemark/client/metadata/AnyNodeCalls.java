@@ -82,7 +82,9 @@ public final class AnyNodeCalls {
                     last = new CallFault(error, node + " returned " + error, true, false);
                     isUnsure = true;
                 } catch (ExecutionException e) {
-                    last = onFailure(node, question.what(), CallFault.of(e), isUnsure);
+                    CallFault fault = onFailure(node, question.what(), CallFault.of(e), isUnsure);
+                    // An attempt that had almost no time left must not hide the cause of the earlier failures.
+                    last = isUnsure && remainingMs < PAUSE_MS ? last : fault;
                     isUnsure = true;
                 }
             }
