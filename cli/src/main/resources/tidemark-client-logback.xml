@@ -8,6 +8,7 @@
   </appender>
   <logger name="io.netty" level="ERROR"/>
   <logger name="io.grpc" level="ERROR"/>
+  <logger name="org.apache.kafka" level="ERROR"/>
   <!-- What the client warns of is the command's to say, in one line at its end. -->
   <logger name="io.tidemark.client" level="ERROR"/>
   <!-- The cloud libraries also log the failures that they throw, including expected ones. -->
