@@ -108,8 +108,10 @@ public final class PartitionCapture {
             }
         }
         if (logStart <= offset()) {
-            boolean compacted = topic.versions().stream()
-                    .anyMatch(version -> version.settings().isCompacted());
+            // Compaction may have been enabled and disabled again between two listings.
+            boolean compacted = records.compactedEndOffset() > offset()
+                    || topic.versions().stream()
+                            .anyMatch(version -> version.settings().isCompacted());
             List<ArrivedBatch> batches = draft.append(records, compacted, nowMs);
             if (!batches.isEmpty()) {
                 output.store(timeline.id(), batches);
@@ -129,14 +131,15 @@ public final class PartitionCapture {
     }
 
     /**
-     * If a tombstone expires unread, a value that was copied earlier would return in a restore. That needs the timeline to
-     * be older than {@code delete.retention.ms}, since a tombstone outlives the values it deletes by that long.
+     * If a tombstone expires unread, a value that was copied earlier would return in a restore. After the base copy, every
+     * expired tombstone is such a one, whatever configs the backup saw. During it, the timeline has to be older than {@code
+     * delete.retention.ms}, since a tombstone outlives the values it deletes by that long.
      */
     private boolean mayHaveMissedTombstones(BackupSource.Records records, long nowMs) {
         Timeline.Resume resume = timeline.resume();
         return resume.bytes() > 0
                 && expiredEnd(records) > resume.cleanedOffset()
-                && nowMs - resume.openedMs() >= shortestDeleteRetentionMs();
+                && (resume.baseBytes() >= 0 || nowMs - resume.openedMs() >= shortestDeleteRetentionMs());
     }
 
     /** Reads to the end without storing, so that tombstones which have already expired do not stop the next copy too. */

@@ -29,6 +29,7 @@ public interface BackupSource extends AutoCloseable {
      * @param cleanedEndOffset the records that replaced any that these batches lack lie below this offset
      * @param approximateEndOffset batches below this offset may have approximate arrival times
      * @param completeUntilMs every record after these batches arrived or will arrive later than this; 0 if unknown
+     * @param compactedEndOffset how far the leader has compacted this log, under any configuration; 0 if it never has
      */
     record Records(
             List<ArrivedBatch> batches,
@@ -36,7 +37,8 @@ public interface BackupSource extends AutoCloseable {
             long highWatermark,
             long cleanedEndOffset,
             long approximateEndOffset,
-            long completeUntilMs)
+            long completeUntilMs,
+            long compactedEndOffset)
             implements Read {}
 
     /** The log no longer has the history that led to the position, as after an unclean election. */

@@ -103,7 +103,8 @@ final class LeaderReads implements AutoCloseable {
                 result.highWatermark(),
                 result.cleanedEndOffset(),
                 raw.approximateEndOffset(),
-                result.completeUntilMs());
+                result.completeUntilMs(),
+                result.compactedEndOffset());
     }
 
     private static ReadPosition toClient(Position position) {

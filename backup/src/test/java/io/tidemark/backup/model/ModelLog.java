@@ -26,6 +26,7 @@ public final class ModelLog {
     private final List<ArrivedBatch> batches = new ArrayList<>();
     private long startOffset;
     private long endOffset;
+    private long compactedEndOffset;
     private int leaderEpoch;
     private final Map<Integer, Long> epochEnds = new HashMap<>();
     private boolean offline;
@@ -75,6 +76,7 @@ public final class ModelLog {
     /** Replaces runs of overwritten records, and optionally of tombstones, by placeholders. */
     public void compact(boolean expireTombstones) {
         source.advance(1);
+        compactedEndOffset = endOffset;
         Map<String, Long> latest = new HashMap<>();
         records(batches).forEach(record -> latest.put(text(record.key()), record.offset()));
         List<ArrivedBatch> old = batches();
@@ -127,7 +129,7 @@ public final class ModelLog {
             return new BackupSource.Diverged();
         }
         if (position.offset() < startOffset) {
-            return new BackupSource.Records(List.of(), startOffset, endOffset, 0, 0, 0);
+            return new BackupSource.Records(List.of(), startOffset, endOffset, 0, 0, 0, 0);
         }
         List<ArrivedBatch> rest = batches.stream()
                 .filter(each -> RecordBatch.endOffset(each.batch()) > position.offset())
@@ -137,7 +139,8 @@ public final class ModelLog {
         long completeMs = served.size() == rest.size()
                 ? source.nowMs()
                 : served.get(served.size() - 1).arrivalMs() - 1;
-        return new BackupSource.Records(served, startOffset, endOffset, sparse ? endOffset : 0, 0, completeMs);
+        return new BackupSource.Records(
+                served, startOffset, endOffset, sparse ? endOffset : 0, 0, completeMs, compactedEndOffset);
     }
 
     private void addPlaceholder(ArrivedBatch removed, boolean expired) {

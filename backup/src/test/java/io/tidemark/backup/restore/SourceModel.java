@@ -235,11 +235,12 @@ final class SourceModel implements BackupSource {
             return new Diverged();
         }
         if (from.offset() < log.start) {
-            return new Records(List.of(), log.start, log.end, 0, 0, 0);
+            return new Records(List.of(), log.start, log.end, 0, 0, 0, 0);
         }
         List<ArrivedBatch> batches = log.batches.stream()
                 .filter(each -> RecordBatch.endOffset(each.batch()) > from.offset())
                 .toList();
-        return new Records(batches, log.start, log.end, from.offset() == 0 ? log.cleanedEnd : 0, 0, nowMs());
+        return new Records(
+                batches, log.start, log.end, from.offset() == 0 ? log.cleanedEnd : 0, 0, nowMs(), log.cleanedEnd);
     }
 }

@@ -171,6 +171,35 @@ class BackupTest {
     }
 
     @Test
+    void aKeyStaysDeletedWhenTombstoneRetentionWasLoweredOnlyBetweenTwoRuns() {
+        ModelLog users = source.define("users", 1, Map.of("cleanup.policy", "compact"));
+        users.fill(2);
+        source.backUp(store);
+        users.append("k0", null);
+        users.compact(true);
+
+        source.backUp(store);
+
+        assertThat(ModelLog.table(Stored.batches(store, "users", source.nowMs())))
+                .containsOnlyKeys("k1");
+    }
+
+    @Test
+    void compactionThatWasEnabledOnlyBetweenTwoRunsLeavesAGap() {
+        source.backUp(store);
+        orders.append("a", "1");
+        long lostMs = source.nowMs();
+        orders.append("a", "2");
+        orders.compact(false);
+
+        source.backUp(store);
+
+        assertThat(Stored.catalog(store).timelines().get(0).gaps())
+                .anyMatch(gap -> gap.affected().contains(lostMs));
+        Stored.assertEquals(store, source);
+    }
+
+    @Test
     void aTruncatedLogAndARecreatedTopicKeepTheirEarlierHistories() {
         orders.fill(5);
         Map<Long, List<ArrivedBatch>> expected = new HashMap<>();
