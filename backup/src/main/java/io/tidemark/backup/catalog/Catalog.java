@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /** The topics and timelines of a repository. It holds no chunk entries, so its size does not depend on the data. */
 public final class Catalog {
@@ -76,7 +77,7 @@ public final class Catalog {
     public SortedMap<String, TopicHistory> topicsAt(long timeMs) {
         SortedMap<String, TopicHistory> found = new TreeMap<>();
         for (TopicHistory topic : topics.values()) {
-            if (contains(lifetime(topic), timeMs)) {
+            if (mayHaveExisted(topic, timeMs)) {
                 found.merge(
                         topic.versionAt(timeMs).settings().name(),
                         topic,
@@ -86,16 +87,25 @@ public final class Catalog {
         return found;
     }
 
+    /** Whether a time lies between a topic's first record or listing and the listing that showed its deletion. */
+    public boolean mayHaveExisted(TopicHistory topic, long timeMs) {
+        return contains(lifetime(topic), timeMs);
+    }
+
     /**
      * The timeline of each partition at a time, by partition number. This includes added partitions that already had
-     * records, so the list can be longer than the partition count of the version last seen.
+     * records, so the list can be longer than the partition count of the version last seen. A new copy of a partition
+     * counts only once it has caught up with its predecessor.
      */
     public List<Timeline> timelinesAt(TopicHistory topic, long timeMs) {
         int count = topic.versionAt(timeMs).settings().partitionCount();
         List<Timeline> chosen = new ArrayList<>();
         for (List<Timeline> history : partitions(topic)) {
             chosen.add(history.stream()
-                    .reduce((older, newer) -> newer.fromMs() <= timeMs ? newer : older)
+                    .reduce((older, newer) ->
+                            newer.fromMs() <= timeMs && newer.completeUntilMs() >= older.completeUntilMs()
+                                    ? newer
+                                    : older)
                     .orElseThrow());
             if (existsFromMs(topic, history) <= timeMs) {
                 count = Math.max(count, chosen.size());
@@ -120,12 +130,17 @@ public final class Catalog {
 
     /** The points in time at which at least one of these topics existed, and all that existed are restorable. */
     public List<Window> windows(Collection<TopicHistory> wanted) {
+        return windows(wanted, name -> true);
+    }
+
+    /** Like {@link #windows(Collection)}, but a topic counts only while it has one of these names. */
+    public List<Window> windows(Collection<TopicHistory> wanted, Predicate<String> names) {
         List<Window> exact = new ArrayList<>();
         List<Window> holes = new ArrayList<>();
         for (TopicHistory topic : wanted) {
             List<Window> own = windows(topic);
-            exact.addAll(own);
-            holes.addAll(Window.subtract(lifetime(topic), own));
+            exact.addAll(Window.subtract(own, lifetime(topic, names.negate())));
+            holes.addAll(Window.subtract(lifetime(topic, names), own));
         }
         return Window.subtract(exact, holes);
     }
@@ -159,6 +174,10 @@ public final class Catalog {
     }
 
     private List<Window> lifetime(TopicHistory topic) {
+        return lifetime(topic, name -> true);
+    }
+
+    private List<Window> lifetime(TopicHistory topic, Predicate<String> names) {
         List<TopicHistory.Version> versions = topic.versions();
         long createdMs = partitions(topic).stream()
                 .mapToLong(history -> existsFromMs(topic, history))
@@ -166,7 +185,8 @@ public final class Catalog {
                 .orElse(0);
         List<Window> alive = new ArrayList<>();
         for (int i = 0; i < versions.size(); i++) {
-            if (!versions.get(i).deleted()) {
+            if (!versions.get(i).deleted()
+                    && names.test(versions.get(i).settings().name())) {
                 alive.add(new Window(
                         i == 0 ? createdMs : versions.get(i).seenMs(),
                         i + 1 < versions.size() ? versions.get(i + 1).seenMs() - 1 : Long.MAX_VALUE));

@@ -28,7 +28,7 @@ public final class RestorePlanner {
         this.target = target;
         this.options = options;
         this.findings = new PlanFindings(options);
-        this.selection = new SourceSelection(backup.catalog(), options, findings);
+        this.selection = new SourceSelection(backup, options, findings);
     }
 
     /** Returns the plan. An interrupted restore to the last restorable point keeps that point while the backup grows. */

@@ -29,14 +29,16 @@ final class SourceSelection {
     private static final long LAG_WARNING_MS = 60_000;
 
     private final Catalog catalog;
+    private final NameHolders holders;
     private final RestoreOptions options;
     private final PlanFindings findings;
 
     /** A topic of the backup, of which the records that arrived by {@code untilMs} are read. */
     record Source(UUID id, TopicSettings settings, List<Timeline> timelines, long untilMs) {}
 
-    SourceSelection(Catalog catalog, RestoreOptions options, PlanFindings findings) {
-        this.catalog = catalog;
+    SourceSelection(BackupContents backup, RestoreOptions options, PlanFindings findings) {
+        this.catalog = backup.catalog();
+        this.holders = new NameHolders(backup, options, findings);
         this.options = options;
         this.findings = findings;
     }
@@ -54,13 +56,14 @@ final class SourceSelection {
         if (options.has(Flag.ALLOW_GAPS)) {
             return lastSeenMs;
         }
-        List<Window> records = catalog.windows(wanted);
+        List<Window> records = catalog.windows(wanted, options::selects);
         if (!options.has(Flag.SKIP_GROUPS)) {
             catalog.topics().stream()
                     .filter(topic -> topic.name().equals(TopicSettings.GROUP_OFFSETS))
                     .forEach(wanted::add);
         }
-        List<Window> withGroups = catalog.windows(wanted);
+        List<Window> withGroups =
+                catalog.windows(wanted, name -> options.selects(name) || name.equals(TopicSettings.GROUP_OFFSETS));
         return records.stream()
                 .flatMapToLong(
                         window -> lastUpTo(withGroups, window.lastMs()).stream().filter(window::contains))
@@ -77,12 +80,13 @@ final class SourceSelection {
         SortedMap<String, Source> sources = new TreeMap<>();
         Set<UUID> taken = new TreeSet<>();
         for (long atMs : options.byRecordTime() ? List.of(timeMs, horizonMs) : List.of(timeMs)) {
-            catalog.topicsAt(atMs).forEach((name, topic) -> {
+            holders.at(atMs).forEach((name, holder) -> {
+                TopicHistory topic = holder.topic();
                 if (options.selects(name)
                         && !isAbandoned(topic, atMs)
                         && !sources.containsKey(name)
                         && taken.add(topic.id())) {
-                    sources.put(name, source(topic, topic.versionAt(atMs).settings(), timeMs, horizonMs));
+                    sources.put(name, source(topic, holder.settings(), timeMs, horizonMs));
                 }
             });
         }
@@ -149,10 +153,12 @@ final class SourceSelection {
                             .orElse("") + ". Run 'tidemark backup list' to see its contents.");
         }
         for (TopicHistory topic : candidates) {
-            if (ids.contains(topic.id()) || names.contains(topic.name())) {
+            String name = topic.versionAt(timeMs).settings().name();
+            if (ids.contains(topic.id())
+                    || names.contains(topic.name())
+                    || (names.contains(name) && catalog.mayHaveExisted(topic, timeMs))) {
                 continue;
             }
-            String name = topic.versionAt(timeMs).settings().name();
             String text = options.selects(name)
                     ? "Topic " + name + " is not in the backup at " + Times.format(timeMs) + "; "
                             + coverage(topic, timeMs) + "."
