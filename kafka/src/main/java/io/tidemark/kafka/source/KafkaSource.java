@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -137,7 +138,7 @@ final class KafkaSource implements MirrorSource {
         }
         try {
             if (admin == null) {
-                admin = Admin.create(config);
+                admin = LimitedAdmin.create(new AdminClientConfig(config));
             }
             return admin;
         } catch (KafkaException failure) {
