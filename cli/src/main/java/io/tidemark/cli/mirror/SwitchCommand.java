@@ -71,7 +71,7 @@ abstract class SwitchCommand extends LinkCommand {
             return ExitCode.OK;
         }
         terminal.progress("Waiting for the " + operation + ". It continues if this command is interrupted.");
-        MirrorDescription after = mirrors.awaitSwitch(name, Duration.ofMillis(timeoutMs));
+        MirrorDescription after = mirrors.awaitSwitch(name, request.getKind(), Duration.ofMillis(timeoutMs));
         terminal.clearProgress();
         long elapsedMs = (System.nanoTime() - startNanos) / 1_000_000;
         if (output.isJson()) {

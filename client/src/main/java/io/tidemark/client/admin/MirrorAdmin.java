@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.admin;
 
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILBACK;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
@@ -184,6 +185,30 @@ public final class MirrorAdmin {
         }
     }
 
+    /** Like {@link #awaitSwitch(String, Duration)}, but fails if a failover has superseded the switchover or failback. */
+    public MirrorDescription awaitSwitch(String name, MirrorSwitch kind, Duration timeout) {
+        MirrorDescription mirror = awaitSwitch(name, timeout);
+        requireNotSuperseded(name, kind, mirror.getLink().getPhase());
+        return mirror;
+    }
+
+    static void requireNotSuperseded(String name, MirrorSwitch kind, MirrorPhase phase) {
+        boolean superseded =
+                switch (phase) {
+                    case MIRROR_PHASE_FAILED_OVER -> kind == MIRROR_SWITCH_SWITCHOVER || kind == MIRROR_SWITCH_FAILBACK;
+                    case MIRROR_PHASE_FAILED_BACK -> kind == MIRROR_SWITCH_SWITCHOVER;
+                    default -> false;
+                };
+        if (superseded) {
+            throw new TidemarkException(
+                    ERROR_CODE_INVALID_REQUEST,
+                    "a failover of mirror " + name
+                            + " superseded this switch, so some records may exist only on the old source;"
+                            + " check `tidemark mirror describe " + name + "`",
+                    Outcome.UNKNOWN);
+        }
+    }
+
     /** Moves writes to this cluster without loss, reverses the link, and waits for both. */
     public MirrorDescription switchover(String name) {
         return run(name, MIRROR_SWITCH_SWITCHOVER);
@@ -221,7 +246,7 @@ public final class MirrorAdmin {
                 .setKind(kind)
                 .setExecute(true)
                 .build());
-        return awaitSwitch(name, Duration.ofMillis(timeoutMs));
+        return awaitSwitch(name, kind, Duration.ofMillis(timeoutMs));
     }
 
     private Optional<MirrorDescription> find(String name) {
