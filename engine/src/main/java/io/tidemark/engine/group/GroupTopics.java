@@ -12,8 +12,14 @@ import java.util.UUID;
  *
  * @param byName live topics by name
  * @param known ids of all topics, also those that are deleted and can be had back
+ * @param held ids of the topics whose offsets must not expire, because their mirror cannot refresh them
  */
-public record GroupTopics(SortedMap<String, GroupTopic> byName, SortedSet<UUID> known) {
+public record GroupTopics(SortedMap<String, GroupTopic> byName, SortedSet<UUID> known, SortedSet<UUID> held) {
+    /** Topics whose offsets all expire normally. */
+    public GroupTopics(SortedMap<String, GroupTopic> byName, SortedSet<UUID> known) {
+        this(byName, known, new TreeSet<>());
+    }
+
     /** The partitions of a topic; none when there is no such topic. */
     SortedSet<PartitionKey> partitionsOf(String name) {
         SortedSet<PartitionKey> partitions = new TreeSet<>();

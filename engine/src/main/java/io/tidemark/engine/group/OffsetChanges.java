@@ -90,7 +90,7 @@ final class OffsetChanges {
 
     /**
      * Removes what nobody will miss: offsets of a group that has had no members for so long (KIP-211), and of topics that
-     * are gone. While there is a member, the offsets of topics that exist stay.
+     * are gone. While there is a member, the offsets of topics that exist stay. Those of held topics are renewed.
      */
     static void expire(GroupDraft draft, GroupTopics topics, long retentionMs, long wallMs) {
         Group group = draft.group();
@@ -102,7 +102,13 @@ final class OffsetChanges {
             long sinceMs = !group.hasMembers()
                     ? Math.max(emptySinceMs, offset.commitTimestampMs())
                     : offset.commitTimestampMs();
-            if (!isUsed && wallMs - sinceMs >= retentionMs) {
+            if (!isUsed && topics.held().contains(key.topicId()) && wallMs - sinceMs >= retentionMs / 2) {
+                // Merely skipping it would let it expire right after a failover, before its consumers have moved.
+                draft.emit(new GroupRecord.Offset(
+                        group.groupId(),
+                        key,
+                        new CommittedOffset(offset.offset(), offset.leaderEpoch(), offset.metadata(), wallMs)));
+            } else if (!isUsed && wallMs - sinceMs >= retentionMs) {
                 draft.emit(new GroupRecord.Offset(group.groupId(), key, null));
             }
         });

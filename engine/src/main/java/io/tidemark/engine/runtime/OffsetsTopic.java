@@ -6,6 +6,7 @@ import io.tidemark.engine.group.GroupTopics;
 import io.tidemark.metadata.command.ClusterCommand.CreateTopic;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import java.nio.charset.StandardCharsets;
@@ -67,7 +68,7 @@ public final class OffsetsTopic {
                 byName.put(name, new GroupTopic(topicId, racks(image, topic)));
             }
         });
-        return new GroupTopics(byName, new TreeSet<>(image.topics().keySet()));
+        return new GroupTopics(byName, new TreeSet<>(image.topics().keySet()), MirrorLinks.interruptedTopics(image));
     }
 
     private static List<SortedSet<String>> racks(ClusterImage image, TopicImage topic) {

@@ -7,7 +7,9 @@ import io.tidemark.metadata.image.PartitionKey;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +32,21 @@ class MirroredCommitTest {
         commit(7, 3, -1);
         assertThat(commit(9, CommittedOffset.MIRRORED, 6)).isEqualTo(7);
         assertThat(commit(9, CommittedOffset.MIRRORED, 7)).isEqualTo(9);
+    }
+
+    @Test
+    void outlastsAnOutageOfTheLinkAndExpiresOnlyLongAfterTheFailover() {
+        commit(5, CommittedOffset.MIRRORED, -1);
+        TreeSet<UUID> ids = new TreeSet<>(Set.of(KEY.topicId()));
+        for (long wallMs = 0; wallMs <= 1_040; wallMs += 10) {
+            OffsetChanges.expire(draft, new GroupTopics(new TreeMap<>(), ids, ids), 100, wallMs);
+        }
+        GroupTopics promoted = new GroupTopics(new TreeMap<>(), ids);
+        OffsetChanges.expire(draft, promoted, 100, 1_090);
+        assertThat(draft.group().offsets())
+                .containsEntry(KEY, new CommittedOffset(5, CommittedOffset.MIRRORED, "", 1_000));
+        OffsetChanges.expire(draft, promoted, 100, 1_100);
+        assertThat(draft.group().offsets()).isEmpty();
     }
 
     private long commit(long offset, int leaderEpoch, long replacesUpTo) {

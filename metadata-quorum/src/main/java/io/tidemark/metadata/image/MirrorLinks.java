@@ -3,12 +3,18 @@ package io.tidemark.metadata.image;
 
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_DRAINING;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
+import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_DELETED;
+import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_RECREATED;
 
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionRecord;
+import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorReport;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The metadata tables of mirror links, and the relation between a link and its topics. */
@@ -73,6 +79,26 @@ public final class MirrorLinks {
     /** Whether the link's partitions should fetch from the source. */
     public static boolean isCopying(MirrorLink link) {
         return isFollowing(link) && !link.getPaused();
+    }
+
+    /** The mirror topics that are not being synchronized: their link is paused, failing or switching, or their source topic is gone. */
+    public static SortedSet<UUID> interruptedTopics(ClusterImage image) {
+        SortedSet<UUID> interrupted = new TreeSet<>();
+        image.rows(TABLE).forEach((name, link) -> {
+            MirrorReport report = image.rows(REPORTS).getOrDefault(name, MirrorReport.getDefaultInstance());
+            boolean all = link.getPaused()
+                    || link.getPhase() != MIRROR_PHASE_MIRRORING
+                    || !report.getError().isEmpty();
+            List<String> lost = report.getProblemsList().stream()
+                    .filter(problem -> problem.getKind() == MIRROR_PROBLEM_KIND_SOURCE_DELETED
+                            || problem.getKind() == MIRROR_PROBLEM_KIND_SOURCE_RECREATED)
+                    .map(MirrorProblem::getSubject)
+                    .toList();
+            topicsOf(image, name).stream()
+                    .filter(topic -> TopicStates.isCopy(topic.state()) && (all || lost.contains(topic.name())))
+                    .forEach(topic -> interrupted.add(topic.topicId()));
+        });
+        return interrupted;
     }
 
     /** The configured addresses of the source, followed by those of its known brokers. */

@@ -91,6 +91,15 @@ public final class GroupSync {
                         .setMetadata(source.metadata())
                         .setMirrorReplacesUpTo(Math.min(fork, offset))
                         .build());
+            } else if (present != null && present.getMirrored() && present.getCommitTimestampMs() < refreshBeforeMs) {
+                // The partition is not copying, but a failover still needs the last mirrored offset.
+                commits.add(OffsetToCommit.newBuilder()
+                        .setTopicId(present.getTopicId())
+                        .setPartition(present.getPartition())
+                        .setOffset(present.getOffset())
+                        .setMetadata(present.getMetadata())
+                        .setMirrorReplacesUpTo(-1)
+                        .build());
             }
         }
         return new Commits(commits, usedLocally);

@@ -9,6 +9,7 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.SourceOffset;
 import io.tidemark.v1.CommittedOffset;
@@ -16,6 +17,8 @@ import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.MirrorPartitionState;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorProblem;
+import io.tidemark.v1.MirrorReport;
+import io.tidemark.v1.MirrorSwitch;
 import io.tidemark.v1.OffsetToCommit;
 import io.tidemark.v1.TopicStatus;
 import java.util.List;
@@ -96,7 +99,8 @@ class LinkSyncTest {
     void localCommitsLocalMembersAndStoppedPartitionsAreLeftAlone() {
         assertThat(commits(3, atFive(false, 0), MIRROR_PARTITION_STATE_COPYING)).isEmpty();
         assertThat(commits(8, atFive(false, 0), MIRROR_PARTITION_STATE_COPYING)).isEmpty();
-        assertThat(commits(8, atFive(true, 0), MIRROR_PARTITION_STATE_STOPPED)).isEmpty();
+        assertThat(commits(8, atFive(true, 100), MIRROR_PARTITION_STATE_STOPPED))
+                .isEmpty();
         DescribeGroupResponse.Builder active = atFive(true, 0);
         active.addMembersBuilder();
         assertThat(commits(8, active, MIRROR_PARTITION_STATE_COPYING)).isEmpty();
@@ -106,6 +110,43 @@ class LinkSyncTest {
     void anExpressionThatBacktracksTooMuchIsReported() {
         assertThatThrownBy(() -> new NameFilter(List.of("(.*a){20}b")).selects("a".repeat(200)))
                 .hasMessageContaining("too expensive");
+    }
+
+    @Test
+    void anExpressionThatCanLoopWithoutReadingTheNameIsRefused() {
+        for (String endless : List.of(
+                "(((){9999}){9999}){9999}",
+                "t" + "(a?|b?)".repeat(60) + "x",
+                "^?".repeat(60) + "(?!)",
+                "(?x)(((){1 9999}){1 9999}){1 9999}")) {
+            assertThatThrownBy(() -> new NameFilter(List.of(endless))).hasMessageContaining("too complex");
+        }
+        String usual = "(?!tmp-)(eu|us)\\.(" + "orders|".repeat(300) + "x)-[0-9a-f]{32}(-\\d{1,5})?.*";
+        assertThat(new NameFilter(List.of(usual)).selects("eu.x-" + "a".repeat(32)))
+                .isTrue();
+    }
+
+    @Test
+    void theOffsetOfAPartitionThatIsNotCopyingIsRefreshedButNotMoved() {
+        assertThat(commits(8, atFive(true, 99), MIRROR_PARTITION_STATE_STOPPED)).containsExactly(5L);
+    }
+
+    @Test
+    void aTopicIsInterruptedWhileItsLinkIsDownPausedOrPromoting() {
+        assertThat(MirrorLinks.interruptedTopics(west.image)).isEmpty();
+        west.apply(Links.change(west.link()).setReport(MirrorReport.newBuilder().setError("unreachable")));
+        assertThat(MirrorLinks.interruptedTopics(west.image))
+                .containsExactly(west.topic("a.t").topicId());
+        List<MirrorProblem> deleted =
+                TopicSync.of(west.image, west.link(), List.of()).problems();
+        west.apply(Links.change(west.link()).setReport(MirrorReport.newBuilder().addAllProblems(deleted)));
+        assertThat(MirrorLinks.interruptedTopics(west.image)).hasSize(1);
+        west.apply(Links.replace(west.link(), west.link().toBuilder().setPaused(true)));
+        assertThat(MirrorLinks.interruptedTopics(west.image)).hasSize(1);
+        west.start(MirrorSwitch.MIRROR_SWITCH_FAILOVER);
+        assertThat(MirrorLinks.interruptedTopics(west.image)).hasSize(1);
+        west.fork("a.t", 0);
+        assertThat(MirrorLinks.interruptedTopics(west.image)).isEmpty();
     }
 
     private DescribeGroupResponse.Builder atFive(boolean mirrored, long committedMs) {
