@@ -7,6 +7,7 @@ import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHED_OVER;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHING_OVER;
 import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_RECREATED;
 
+import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.mirror.source.MirrorSource;
@@ -20,6 +21,7 @@ import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorReport;
+import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
 import java.util.List;
 import java.util.Map;
@@ -123,9 +125,22 @@ final class LinkSession implements AutoCloseable {
         if (!groups.sync(link, sync.followed(), partitions, report)) {
             return "group offsets that cannot be copied; see the mirror's problems";
         }
+        if (controlled
+                && !link.getSpec().getSkipGroups()
+                && !Drain.coordinatorsWereStable(
+                        offsetsPartitions(current), offsetsPartitions(control().topics(link)))) {
+            return "every partition of the source's " + OffsetsTopic.NAME + " to have a stable leader";
+        }
         target.submit(Links.replace(
                 link, link.toBuilder().setPhase(MIRROR_PHASE_SWITCHING_OVER).setSourceFenced(controlled)));
         return "";
+    }
+
+    private static List<PartitionRecord> offsetsPartitions(List<TopicDescription> topics) {
+        return topics.stream()
+                .filter(topic -> topic.getName().equals(OffsetsTopic.NAME))
+                .flatMap(topic -> topic.getPartitionsList().stream())
+                .toList();
     }
 
     private void fence(MirrorLink link) {

@@ -4,6 +4,7 @@ package io.tidemark.mirror.sync;
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING;
 
 import io.tidemark.v1.MirrorPartitionStatus;
+import io.tidemark.v1.PartitionRecord;
 import java.util.List;
 import java.util.Map;
 
@@ -19,6 +20,21 @@ public final class Drain {
                         + topic.getValue().indexOf(-1L) + " to confirm its log end")
                 .findFirst()
                 .orElse("");
+    }
+
+    /**
+     * Whether a listing of the source's groups can be trusted. It omits the groups whose coordinator is offline or moving.
+     *
+     * @param before the partitions of the source's offsets topic before the listing
+     * @param after the same partitions afterwards
+     */
+    public static boolean coordinatorsWereStable(List<PartitionRecord> before, List<PartitionRecord> after) {
+        return after.stream().allMatch(partition -> partition.getLeader() >= 0)
+                && leaderEpochs(before).equals(leaderEpochs(after));
+    }
+
+    private static List<Integer> leaderEpochs(List<PartitionRecord> partitions) {
+        return partitions.stream().map(PartitionRecord::getLeaderEpoch).toList();
     }
 
     /** What the switchover is waiting for; empty if every partition has committed exactly the source's log. */

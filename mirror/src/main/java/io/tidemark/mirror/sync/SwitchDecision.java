@@ -118,10 +118,12 @@ public final class SwitchDecision {
                     .max()
                     .orElse(0);
             plan.addWarnings(
-                    partitions.stream().anyMatch(partition -> partition.getRecoveryPointMs() < 0)
-                            ? "The recovery point of some partitions is unknown; any number of their records may be missing here."
-                            : "Records that the source acknowledged in the last " + lossMs
-                                    + " ms may be missing here.");
+                    partitions.isEmpty()
+                            ? "No topic has been copied, so all of the source's records are missing here."
+                            : partitions.stream().anyMatch(partition -> partition.getRecoveryPointMs() < 0)
+                                    ? "The recovery point of some partitions is unknown; any number of their records may be missing here."
+                                    : "Records that the source acknowledged in the last " + lossMs
+                                            + " ms may be missing here.");
             plan.addWarnings(
                     "Producers that still reach the source can write there until it is read-only. Redirect or stop them.");
         }

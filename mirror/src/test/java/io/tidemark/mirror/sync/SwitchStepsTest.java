@@ -13,10 +13,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorSwitch;
 import io.tidemark.v1.MirrorTail;
+import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.ReverseMirrorRequest;
+import io.tidemark.v1.SwitchMirrorRequest;
 import io.tidemark.v1.TopicStatus;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +103,29 @@ class SwitchStepsTest {
         for (List<Long> ends : List.of(List.of(-1L), List.of(6L), List.of(8L), List.of(7L, 0L))) {
             assertThat(Drain.waitingFor(Map.of("t", ends), copied)).isNotEmpty();
         }
+    }
+
+    @Test
+    void aFailoverBeforeAnyTopicWasCopiedPromisesNoRecoveryPoint() {
+        SwitchDecision failover = new SwitchDecision(
+                west.image,
+                MirrorDescription.newBuilder().setLink(west.link()).build(),
+                SwitchMirrorRequest.newBuilder().setKind(MIRROR_SWITCH_FAILOVER).build());
+        assertThat(failover.plan().getWarnings(0)).contains("No topic has been copied");
+    }
+
+    @Test
+    void aDrainWaitsWhileAGroupCoordinatorOfTheSourceIsOfflineOrMoving() {
+        List<PartitionRecord> first =
+                List.of(PartitionRecord.newBuilder().setLeader(1).build());
+        List<PartitionRecord> moved = List.of(
+                PartitionRecord.newBuilder().setLeader(2).setLeaderEpoch(1).build());
+        List<PartitionRecord> offline = List.of(
+                PartitionRecord.newBuilder().setLeader(PartitionImage.NO_LEADER).build());
+        assertThat(Drain.coordinatorsWereStable(List.of(), List.of())).isTrue();
+        assertThat(Drain.coordinatorsWereStable(first, first)).isTrue();
+        assertThat(Drain.coordinatorsWereStable(first, moved)).isFalse();
+        assertThat(Drain.coordinatorsWereStable(offline, offline)).isFalse();
     }
 
     private static ReverseMirrorRequest switchOver(MetadataSite target, MetadataSite source, long sourceEnd) {
