@@ -27,11 +27,13 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -39,6 +41,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -47,6 +50,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
@@ -316,5 +320,33 @@ class KafkaDataTest {
                                 Errors.MESSAGE_TOO_LARGE);
             }
         }
+    }
+
+    @Test
+    @Tag("full")
+    void otherConnectionsAreServedWhileManyBatchesOfOneRequestAreDecompressed() throws Exception {
+        int batches = 2_000;
+        var request = KafkaSocket.produceRequest(
+                        topic,
+                        MemoryRecords.withRecords(Compression.zstd().build(), new SimpleRecord(1, new byte[1 << 20])))
+                .setTimeoutMs(90_000);
+        request.topicData()
+                .forEach(data -> data.setPartitionData(
+                        Collections.nCopies(batches, data.partitionData().get(0))));
+        broker.send(frame(11, request));
+        // Connections take the network threads in turn, so one of these shares the writer's.
+        for (int i = 0; i < 2 * Runtime.getRuntime().availableProcessors(); i++) {
+            try (KafkaSocket other = new KafkaSocket(cluster.kafkaBootstrap())) {
+                await(() -> other.list(7, topic, -1).offset() > 0);
+                assertThat(other.list(7, topic, -1).offset()).isLessThan(batches);
+            }
+        }
+        assertThat(broker.receive(11, new ProduceResponseData())
+                        .responses()
+                        .iterator()
+                        .next()
+                        .partitionResponses())
+                .extracting(result -> result.baseOffset())
+                .isEqualTo(LongStream.range(0, batches).boxed().toList());
     }
 }

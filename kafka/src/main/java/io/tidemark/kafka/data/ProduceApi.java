@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 final class ProduceApi {
     private static final int TIMEOUT_MAX_MS = 300_000;
     private static final long BACK_OFF_MAX_MS = 64;
+    /** Validation decompresses, so a small request can be much work. After this long, other connections get the thread. */
+    private static final long TURN_MS = 20;
 
     /** Further errors of a response have only a code, so that a response cannot be much larger than its request. */
     private static final int MESSAGES_MAX = 64;
@@ -142,8 +144,9 @@ final class ProduceApi {
 
         private void submitAll(long backOffMs) {
             long delayMs = backOffMs;
+            long turnEndMs = clock.monotonicMs() + TURN_MS;
             while (!unsent.isEmpty()) {
-                if (!submit(unsent.element())) {
+                if (clock.monotonicMs() > turnEndMs || !submit(unsent.element())) {
                     long nextMs = Math.min(BACK_OFF_MAX_MS, 2 * delayMs);
                     watch(Calls.after(call, delayMs).thenRun(() -> submitAll(nextMs)));
                     return;
