@@ -14,6 +14,9 @@ final class WeighingReader extends ByteBufferAccessor {
     /** An element, and what a handler typically builds from it. */
     private static final int ELEMENT_BYTES = 256;
 
+    /** Kafka's keyed collections take quadratic time for repeated keys. This is above the partitions of a topic. */
+    private static final int ELEMENTS_MAX = 16_384;
+
     private final long limitBytes;
     private long weightBytes;
     private int lastLength;
@@ -42,6 +45,10 @@ final class WeighingReader extends ByteBufferAccessor {
 
     @Override
     public int remaining() {
+        if (lastLength > ELEMENTS_MAX) {
+            throw new IllegalArgumentException(
+                    "an array has " + lastLength + " elements and the limit is " + ELEMENTS_MAX + "; split it");
+        }
         charge((long) lastLength * ELEMENT_BYTES);
         lastLength = 0;
         return super.remaining();

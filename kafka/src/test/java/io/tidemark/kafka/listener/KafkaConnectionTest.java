@@ -2,6 +2,7 @@
 package io.tidemark.kafka.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -317,5 +318,16 @@ class KafkaConnectionTest {
         request.call().executor().execute(() -> events.add("next task"));
         channel.runPendingTasks();
         assertThat(events).containsExactly("write", "next task");
+    }
+
+    @Test
+    void anArrayOfRepeatedKeysIsLimitedOnAnyHeap() {
+        int topics = 100_000;
+        byte[] empty = frame(1, 3, new ProduceRequestData());
+        // Six zero bytes are a topic with an empty name and no partitions.
+        ByteBuffer frame = ByteBuffer.wrap(Arrays.copyOfRange(empty, 4, empty.length + 6 * topics))
+                .putInt(empty.length - 8, topics);
+        assertThatThrownBy(() -> WireCodec.parse(apis.find(ApiKeys.PRODUCE.id, (short) 3), frame, Long.MAX_VALUE))
+                .hasMessageContaining("100000 elements");
     }
 }
