@@ -38,11 +38,15 @@ public final class BatchSubset {
 
     /** As {@link #of}, reading only the header of {@code batch} and holding one record at a time. */
     static ByteBuffer rebuild(ByteBuffer batch, Iterable<RecordView> kept, long deleteHorizonMs) {
+        return rebuild(batch, kept, deleteHorizonMs, FIRST_CAPACITY_BYTES);
+    }
+
+    static ByteBuffer rebuild(ByteBuffer batch, Iterable<RecordView> kept, long deleteHorizonMs, int plainCapacity) {
         int count = 0;
         long baseTimestampMs = deleteHorizonMs >= 0 ? deleteHorizonMs : RecordBatch.baseTimestampMs(batch);
         boolean logAppendTime = RecordBatch.isLogAppendTime(batch);
         long maxTimestampMs = logAppendTime ? RecordBatch.maxTimestampMs(batch) : NO_TIME;
-        GrowingBytes plain = new GrowingBytes(FIRST_CAPACITY_BYTES);
+        GrowingBytes plain = new GrowingBytes(plainCapacity);
         plain.reserve(RecordBatch.HEADER_BYTES);
         plain.advance(RecordBatch.HEADER_BYTES);
         for (RecordView record : kept) {
@@ -67,6 +71,21 @@ public final class BatchSubset {
         return made;
     }
 
+    /** The capacity with which a rebuild of any of the batch's records, under its own base timestamp, never has to grow. */
+    static int plainCapacity(ByteBuffer batch) {
+        long bytes = RecordBatch.HEADER_BYTES + Varint.MAX_VARLONG_BYTES;
+        for (RecordView record : BatchRecords.of(batch)) {
+            int bodyBytes = bodyBytes(record.fields(), record.timestampMs() - RecordBatch.baseTimestampMs(batch), (int)
+                    (record.offset() - RecordBatch.baseOffset(batch)));
+            bytes += Varint.sizeOf(bodyBytes) + bodyBytes;
+        }
+        return Math.toIntExact(bytes);
+    }
+
+    private static int bodyBytes(ByteBuffer fields, long timestampDelta, int offsetDelta) {
+        return 1 + Varint.sizeOf(timestampDelta) + Varint.sizeOf(offsetDelta) + fields.remaining();
+    }
+
     private static Compression codecOf(ByteBuffer batch) {
         Compression codec = Compression.ofId(RecordBatch.codecId(batch));
         if (codec == null) {
@@ -89,7 +108,7 @@ public final class BatchSubset {
 
     private static void write(GrowingBytes plain, RecordView record, long timestampDelta, int offsetDelta) {
         ByteBuffer fields = record.fields();
-        int bodyBytes = 1 + Varint.sizeOf(timestampDelta) + Varint.sizeOf(offsetDelta) + fields.remaining();
+        int bodyBytes = bodyBytes(fields, timestampDelta, offsetDelta);
         plain.reserve(bodyBytes + Varint.MAX_VARINT_BYTES);
         plain.writeVarint(bodyBytes);
         plain.write(0);

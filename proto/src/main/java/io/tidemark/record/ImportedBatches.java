@@ -96,9 +96,15 @@ public final class ImportedBatches {
                 () -> StreamSupport.stream(BatchRecords.of(batch).spliterator(), false)
                         .filter(record -> record.offset() >= offset)
                         .iterator();
-        ByteBuffer clipped = BatchSubset.rebuild(header, kept, BatchSubset.deleteHorizonMs(batch));
+        ByteBuffer clipped =
+                BatchSubset.rebuild(header, kept, BatchSubset.deleteHorizonMs(batch), BatchSubset.plainCapacity(batch));
         RecordBatch.setProducer(clipped, RecordBatch.NO_PRODUCER_ID, (short) -1, -1);
         return clipped;
+    }
+
+    /** An estimate of the heap that {@link #clip} needs: the rebuilt records, their copy, and the buffers of a codec. */
+    public static long clipHeapBytes(ByteBuffer batch) {
+        return (RecordBatch.codecId(batch) == Compression.NONE.id() ? 2L : 4L) * BatchSubset.plainCapacity(batch);
     }
 
     /** The records of a valid batch below {@code endOffset}, which must lie above its base, and up to a timestamp. */

@@ -85,9 +85,13 @@ final class ImportCall implements ProduceReply {
     }
 
     private void validate(ImportRequest request, ByteBuffer batches) {
+        long requestBytes = lease.bytes();
         List<StampedBatch> run;
         try {
-            run = ImportLayout.of(request, batches, path.memory().limits().decompressedBytes());
+            run = ImportLayout.of(request, batches, path.memory().limits().decompressedBytes(), this::reserve);
+        } catch (RejectedExecutionException noMemory) {
+            refuse(path.overloaded(NO_MEMORY));
+            return;
         } catch (CorruptBatchException invalid) {
             refuse(new Refusal(
                     BatchErrors.errorCode(invalid.fault().kind()),
@@ -98,8 +102,16 @@ final class ImportCall implements ProduceReply {
                     ErrorCode.ERROR_CODE_UNKNOWN_SERVER_ERROR, "failed to validate the batches: " + failure));
             return;
         }
+        // Of the memory for clipping, only the result remains.
+        lease.shrinkTo(requestBytes + (run.isEmpty() ? 0 : run.get(0).batch().remaining()));
         if (holdOrRefuse(request, run.size())) {
             submit((host, nowMs) -> host.importBatches(this, token -> toInput(token, request, run, nowMs), nowMs));
+        }
+    }
+
+    private void reserve(long moreBytes) {
+        if (!lease.tryHold(lease.bytes() + moreBytes)) {
+            throw new RejectedExecutionException(NO_MEMORY);
         }
     }
 

@@ -14,6 +14,7 @@ import io.tidemark.v1.ImportRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /** Turns the batches of an import into a valid run without gaps from the expected end, because followers refuse gaps. */
 final class ImportLayout {
@@ -44,8 +45,12 @@ final class ImportLayout {
         return count;
     }
 
-    /** @throws CorruptBatchException if the request or one of its batches is invalid */
-    static List<StampedBatch> of(ImportRequest request, ByteBuffer batches, int decompressedMaxBytes) {
+    /**
+     * @param reserve gets the heap that clipping needs, before the one batch that spans the expected end is clipped; may throw
+     * @throws CorruptBatchException if the request or one of its batches is invalid
+     */
+    static List<StampedBatch> of(
+            ImportRequest request, ByteBuffer batches, int decompressedMaxBytes, LongConsumer reserve) {
         long fillTo = Math.max(request.getEndOffset(), request.getLogStartOffset());
         require(
                 request.getExpectedEndOffset() >= 0 && request.getEndOffset() >= 0 && request.getLogStartOffset() >= 0,
@@ -55,12 +60,12 @@ final class ImportLayout {
                         || (!batches.hasRemaining() && fillTo == 0 && request.getCompleteUntilMs() == 0),
                 "an import that changes the partition needs expected_end_offset");
         ImportLayout layout = new ImportLayout(request);
-        layout.addAll(Batches.split(batches), decompressedMaxBytes);
+        layout.addAll(Batches.split(batches), decompressedMaxBytes, reserve);
         layout.fill(fillTo, EARLIEST);
         return layout.run;
     }
 
-    private void addAll(List<ByteBuffer> batches, int decompressedMaxBytes) {
+    private void addAll(List<ByteBuffer> batches, int decompressedMaxBytes, LongConsumer reserve) {
         int times = request.getArrivalTimesMsCount();
         require(
                 times == 0 || times == batches.size(),
@@ -79,6 +84,9 @@ final class ImportLayout {
             if (previousEnd > endOffset) {
                 long stamp = times == 0 ? ArrivalStamp.NONE : stamp(request.getArrivalTimesMs(i), baseOffset);
                 fill(baseOffset, stamp);
+                if (baseOffset < endOffset) {
+                    reserve.accept(ImportedBatches.clipHeapBytes(batch));
+                }
                 run.add(new StampedBatch(ImportedBatches.clip(batch, endOffset), stamp));
                 endOffset = previousEnd;
             }

@@ -110,7 +110,7 @@ class ImportLayoutTest {
     }
 
     private static List<StampedBatch> layOut(ImportRequest.Builder request) {
-        return ImportLayout.of(request.build(), FieldBytes.inPlace(request.getBatches()), 1 << 20);
+        return ImportLayout.of(request.build(), FieldBytes.inPlace(request.getBatches()), 1 << 20, bytes -> {});
     }
 
     private static void refused(ImportRequest.Builder request, String reason) {
