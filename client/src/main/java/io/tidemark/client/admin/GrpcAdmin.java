@@ -112,12 +112,12 @@ final class GrpcAdmin implements Admin {
     @Override
     public TopicDescription createTopic(CreateTopicRequest topic, TopicStatus status) {
         String what = "create topic " + topic.getName();
-        byte[] topicId = new byte[16];
-        new SecureRandom().nextBytes(topicId);
+        byte[] token = new byte[16];
+        new SecureRandom().nextBytes(token);
         CreateTopicInStateRequest request = CreateTopicInStateRequest.newBuilder()
                 .setTopic(topic)
                 .setStatus(status)
-                .setTopicId(ByteString.copyFrom(topicId))
+                .setRetryToken(ByteString.copyFrom(token))
                 .build();
         CreateTopicResponse response = ask(
                         what,

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
@@ -23,12 +25,16 @@ import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.testkit.EmbeddedCluster;
+import io.tidemark.v1.AdminServiceGrpc;
+import io.tidemark.v1.CreateTopicInStateRequest;
 import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.DeleteTopicRequest;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.Reassignment;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
+import io.tidemark.v1.TopicStateServiceGrpc;
 import io.tidemark.v1.TopicStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -265,6 +271,41 @@ class ImportTest {
                 }
                 assertThat(read.status()).as(read.message()).isEqualTo(Status.OK);
             }
+        }
+    }
+
+    @Test
+    void aRetriedCreationSucceedsButNeverRevivesTheIdOfAPurgedTopic() {
+        ManagedChannel channel = ManagedChannelBuilder.forTarget(
+                        cluster.bootstrapServers().split(",", -1)[0])
+                .usePlaintext()
+                .build();
+        try {
+            var topics = TopicStateServiceGrpc.newBlockingStub(channel);
+            CreateTopicInStateRequest request = CreateTopicInStateRequest.newBuilder()
+                    .setTopic(CreateTopicRequest.newBuilder()
+                            .setName("again")
+                            .setPartitionCount(1)
+                            .putConfigs("delete.grace.ms", "0"))
+                    .setRetryToken(ByteString.copyFromUtf8("0123456789abcdef"))
+                    .build();
+            ByteString first = topics.createTopicInState(request).getTopic().getTopicId();
+            assertThat(topics.createTopicInState(request).getTopic().getTopicId())
+                    .hasSize(16)
+                    .isEqualTo(first);
+            assertThat(topics.createTopicInState(
+                                    request.toBuilder().clearRetryToken().build())
+                            .getError())
+                    .isEqualTo(ErrorCode.ERROR_CODE_TOPIC_ALREADY_EXISTS);
+
+            AdminServiceGrpc.newBlockingStub(channel)
+                    .deleteTopic(
+                            DeleteTopicRequest.newBuilder().setTopicId(first).build());
+            assertThat(topics.createTopicInState(request).getTopic().getTopicId())
+                    .hasSize(16)
+                    .isNotEqualTo(first);
+        } finally {
+            channel.shutdownNow();
         }
     }
 }

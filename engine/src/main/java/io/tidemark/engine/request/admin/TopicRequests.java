@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -57,14 +58,17 @@ public final class TopicRequests {
 
     /** Creates a topic, or only validates the request. */
     public CompletionStage<CreateTopicResponse> createTopic(RequestContext context, CreateTopicRequest request) {
-        return createTopic(context, request, () -> creation.toCommand(request));
+        return createTopic(context, request, () -> creation.toCommand(request), CompletableFuture::completedFuture);
     }
 
     CompletionStage<CreateTopicResponse> createTopic(
-            RequestContext context, CreateTopicRequest request, Supplier<ClusterCommand> command) {
+            RequestContext context,
+            CreateTopicRequest request,
+            Supplier<ClusterCommand> command,
+            Function<CommandAnswer, CompletionStage<CommandAnswer>> revise) {
         authorizer.require(context, Permission.TOPIC_CREATE, request.getName());
         ControlLimits.check(request.getConfigsCount(), ControlLimits.CONFIGS_MAX, "configs");
-        return create(request, command).thenApply(answer -> {
+        return create(request, command).thenCompose(revise).thenApply(answer -> {
             CreateTopicResponse.Builder response =
                     CreateTopicResponse.newBuilder().setError(answer.error()).setErrorMessage(answer.message());
             UUID topicId = answer.topicId();

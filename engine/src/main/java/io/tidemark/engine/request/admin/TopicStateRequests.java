@@ -22,9 +22,12 @@ import io.tidemark.v1.AlterTopicsResponse;
 import io.tidemark.v1.CreateTopicInStateRequest;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.CreateTopicResponse;
+import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TopicAlteration;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Creates topics in a state, and changes states, holds and names. See {@link AdminRequests}. */
@@ -47,14 +50,33 @@ public final class TopicStateRequests {
     public CompletionStage<CreateTopicResponse> createTopicInState(
             RequestContext context, CreateTopicInStateRequest request) {
         ControlLimits.check(request.getStatus().getSerializedSize(), REQUEST_MAX_BYTES, "bytes of status");
-        UUID id = request.getTopicId().isEmpty() ? UUID.randomUUID() : Uuids.of(request.getTopicId());
-        if (id.equals(Uuids.NONE)) {
-            throw RejectedRequestException.invalid("INVALID_TOPIC_ID", "a topic id must have 16 bytes, not all zero");
+        UUID token = request.getRetryToken().isEmpty() ? UUID.randomUUID() : Uuids.of(request.getRetryToken());
+        if (token.equals(Uuids.NONE)) {
+            throw RejectedRequestException.invalid(
+                    "INVALID_RETRY_TOKEN", "retry_token must have 16 bytes, not all zero");
         }
+        // Half of the id identifies a retry. The rest is fresh, since an offline broker may hold the log of a purged
+        // id.
+        long mark = UUID.nameUUIDFromBytes(token.toString().getBytes(StandardCharsets.UTF_8))
+                .getMostSignificantBits();
+        UUID id = new UUID(mark, UUID.randomUUID().getLeastSignificantBits());
         return topics.createTopic(
                 context,
                 request.getTopic(),
-                () -> new TopicStateCommands.Create(withDefaults(request.getTopic(), id), request.getStatus(), 0));
+                () -> new TopicStateCommands.Create(withDefaults(request.getTopic(), id), request.getStatus(), 0),
+                answer -> acceptRetry(answer, request.getTopic().getName(), mark));
+    }
+
+    private CompletionStage<CommandAnswer> acceptRetry(CommandAnswer answer, String name, long mark) {
+        if (answer.error() != ErrorCode.ERROR_CODE_TOPIC_ALREADY_EXISTS) {
+            return CompletableFuture.completedFuture(answer);
+        }
+        return backend.progress().reached(answer.index()).thenApply(image -> {
+            UUID id = image.topicIds().get(name);
+            return id != null && id.getMostSignificantBits() == mark
+                    ? new CommandAnswer(ErrorCode.ERROR_CODE_UNSPECIFIED, "", answer.index(), -1, id, List.of(), -1)
+                    : answer;
+        });
     }
 
     /** Completes a request with this broker's defaults, such as the replication factor. */
