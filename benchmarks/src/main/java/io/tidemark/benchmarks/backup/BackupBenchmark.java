@@ -66,8 +66,8 @@ public final class BackupBenchmark implements Callable<Integer> {
                 cluster.start();
                 try (Orders orders = new Orders(cluster.bootstrap())) {
                     warmUp(cluster, orders, each, directory.resolve("warm-up"));
-                    System.out.print(throughput(cluster, orders, each, directory.resolve("once")));
-                    System.out.println(recoveryPoint(cluster, orders, each, directory.resolve("follow")));
+                    String rates = throughput(cluster, orders, each, directory.resolve("once"));
+                    System.out.println(rates + recoveryPoint(cluster, orders, each, directory.resolve("follow")));
                 }
             } finally {
                 TemporaryDirectory.delete(directory);
