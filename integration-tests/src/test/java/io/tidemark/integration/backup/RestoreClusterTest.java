@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("full")
 class RestoreClusterTest {
     private static final Map<String, String> SETTINGS =
-            Map.of("offsets.topic.num.partitions", "1", "log.retention.check.interval.ms", "50");
+            Map.of("offsets.topic.num.partitions", "1", "log.retention.check.interval.ms", "100");
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final int RECORDS = 4_000;
 
