@@ -242,6 +242,8 @@ class KafkaGroupsTest {
             for (var member : List.of(classic, modern)) {
                 member.subscribe(List.of("t"));
                 await(() -> owned(member) == 1);
+                // Otherwise committed() reuses the response to the initial fetch, which precedes the commit.
+                offsets.keySet().forEach(member::position);
                 member.commitSync(offsets);
             }
             var before = List.of(classic.groupMetadata(), modern.groupMetadata());
