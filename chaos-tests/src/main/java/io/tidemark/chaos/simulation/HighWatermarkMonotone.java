@@ -39,6 +39,6 @@ final class HighWatermarkMonotone implements Invariant {
     private static boolean mayHaveMissedTombstones(ReplicaStep step, ReplicaState before) {
         return step.now().logStartOffset() >= before.logStartOffset()
                 && !step.isLeader()
-                && before.logEndOffset() < step.truth().originals().compactedEndOffset();
+                && before.logEndOffset() < step.truth().originals().expiryEndOffset();
     }
 }

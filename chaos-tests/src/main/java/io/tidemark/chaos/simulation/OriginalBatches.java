@@ -4,7 +4,9 @@ package io.tidemark.chaos.simulation;
 import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.CompactionReport;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.BatchSubset;
+import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,6 +25,7 @@ final class OriginalBatches {
     private final Map<Integer, NavigableMap<Long, ByteBuffer>> batches = new TreeMap<>();
 
     private long compactedEndOffset;
+    private long importedMarkEndOffset;
 
     /** Compacts a log after saving the batches that it may rewrite. */
     CompactionReport compact(PartitionLog log, CompactionPolicy policy, long nowMs, long upperOffset)
@@ -40,6 +43,17 @@ final class OriginalBatches {
     /** The highest offset up to which any replica has compacted; 0 if none has. */
     long compactedEndOffset() {
         return compactedEndOffset;
+    }
+
+    void onAppended(ByteBuffer batch, long stamp) {
+        if (ArrivalStamp.isImported(stamp) && CompactedBatches.hasExpiredTombstones(batch)) {
+            importedMarkEndOffset = Math.max(importedMarkEndOffset, RecordBatch.endOffset(batch));
+        }
+    }
+
+    /** The offset below which tombstones may have expired, here or at the source of an import. */
+    long expiryEndOffset() {
+        return Math.max(compactedEndOffset, importedMarkEndOffset);
     }
 
     /** Like {@link PartitionLog#scan}, with the original batches in place of the compacted ones. */

@@ -82,6 +82,7 @@ final class SimLog implements PartitionLog {
         requireSpace("append refused by a full disk");
         stored.append(batch, previousEndOffset, stamp);
         world.reached("effect AppendBatch");
+        originals.onAppended(batch, stamp);
         if (OriginalBatches.isRewritten(batch)) {
             world.reached("follower copies a compacted batch");
         }
