@@ -28,13 +28,15 @@ public final class Copiers implements AutoCloseable {
     private static final long METRICS_MS = 200;
     private static final long IDLE_MS = 1_000;
     private static final long CLOSE_MS = 5_000;
+    private static final int STATUS_REQUESTS_MAX = 256;
 
     private final BrokerContext broker;
     private final CopyMetrics metrics;
 
-    /** Holds at most one entry for each fetch, import, checkpoint and status request in flight, and one for images. */
+    /** Holds at most one entry for each fetch, import and checkpoint in flight, one for images, and the status requests. */
     private final BlockingQueue<Runnable> inbox = new LinkedBlockingQueue<>();
 
+    private final BoundedQueries statusRequests = new BoundedQueries(inbox::add, STATUS_REQUESTS_MAX);
     private final AtomicReference<ClusterImage> newImage = new AtomicReference<>();
     private final ExecutorService closer = Executors.newCachedThreadPool(new NamedThreads("mirror-close"));
     private final Thread thread;
@@ -68,16 +70,15 @@ public final class Copiers implements AutoCloseable {
         }
     }
 
-    /** The status of each mirror partition that this broker leads. Fails if the copier does not respond in five seconds. */
+    /** The status of each mirror partition that this broker leads. Fails after five seconds, or if too many requests wait. */
     public CompletableFuture<List<CopyStatus>> statuses() {
         return closed
                 ? CompletableFuture.completedFuture(List.of())
-                : CompletableFuture.supplyAsync(
-                                () -> {
-                                    applyImage();
-                                    return loop.statuses();
-                                },
-                                inbox::add)
+                : statusRequests
+                        .submit(() -> {
+                            applyImage();
+                            return loop.statuses();
+                        })
                         .orTimeout(CLOSE_MS, TimeUnit.MILLISECONDS);
     }
 
