@@ -37,6 +37,9 @@ final class PartitionCopier {
     private long respondedMs;
     private boolean behind = true;
 
+    /** A new source leader can report a high watermark below acknowledged records, so the recovery point uses the highest. */
+    private long highestSourceEndOffset;
+
     /** The checkpoint that further imports wait for. Saved progress is not among its changes. */
     private long requiredSequence;
 
@@ -58,6 +61,7 @@ final class PartitionCopier {
         this.recoveryPoint = new RecoveryPoint(checkpoint.row().getCompleteUntilMs());
         this.sourceEndOffset =
                 checkpoint.row().hasSourceEndOffset() ? checkpoint.row().getSourceEndOffset() : -1;
+        this.highestSourceEndOffset = sourceEndOffset;
     }
 
     CopyTask task() {
@@ -185,7 +189,8 @@ final class PartitionCopier {
         alone = false;
         respondedMs = clock.monotonicMs();
         sourceStartOffset = Math.max(sourceStartOffset, records.logStartOffset());
-        sourceEndOffset = Math.max(sourceEndOffset, records.highWatermark());
+        sourceEndOffset = Math.max(queue.endOffset(), records.highWatermark());
+        highestSourceEndOffset = Math.max(highestSourceEndOffset, sourceEndOffset);
         SourceRead.History history = records.history();
         long sequence = checkpoint.row().getSequence();
         int accepted = accept(batches, history, answered.sentWallMs());
@@ -194,7 +199,7 @@ final class PartitionCopier {
         }
         enqueue(records, batches.subList(0, accepted), answered.buffer());
         if (history == null) {
-            recoveryPoint.mark(sourceEndOffset, answered.sentWallMs());
+            recoveryPoint.mark(highestSourceEndOffset, answered.sentWallMs());
         } else if (history.completeUntilMs() > 0 && accepted == batches.size()) {
             // The cap keeps a source whose clock is ahead from hiding an outage.
             recoveryPoint.mark(queue.endOffset(), Math.min(history.completeUntilMs(), clock.wallMs()));

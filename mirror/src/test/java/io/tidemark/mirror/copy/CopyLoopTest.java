@@ -105,6 +105,27 @@ class CopyLoopTest {
     }
 
     @Test
+    void theLagFollowsASourceThatIsTruncatedAboveTheCopiedOffset() {
+        source.append(1_000, 430);
+        rig.configure(false, 10_000);
+        rig.run(1_000);
+        assertThat(rig.status().sourceEndOffset()).isEqualTo(1_000);
+
+        source.electUncleanly(200);
+        rig.configure(false, 0);
+        rig.run(31_000);
+        rig.assertCopied();
+        assertThat(rig.status().lagRecords()).isZero();
+        // Without history, a lower high watermark does not prove that the copy is complete.
+        assertThat(rig.recoveryPointMs()).isEqualTo(-1);
+
+        rig.sourceFailure = SourceRead.Cause.UNAVAILABLE;
+        rig.changeTargetLeader();
+        rig.run(1_000);
+        assertThat(rig.status().lagRecords()).isZero();
+    }
+
+    @Test
     void onlyANewSourceEpochWaitsForTheQuorum() {
         copy(10);
         rig.quorumDown = true;
