@@ -91,13 +91,17 @@ final class CopyMetrics {
         return status == null ? Double.NaN : gauge.value().applyAsDouble(status);
     }
 
-    void refresh(CopyLoop loop) {
+    void onStatuses(List<CopyStatus> reported) {
         Map<PartitionKey, CopyStatus> current = new HashMap<>();
-        for (CopyStatus status : loop.statuses()) {
+        for (CopyStatus status : reported) {
             current.put(status.partition(), status);
             warn(statuses.get(status.partition()), status);
         }
         statuses = current;
+    }
+
+    void refresh(CopyLoop loop) {
+        onStatuses(loop.statuses());
         bufferedBytes.set(loop.bufferedBytes());
         Map<String, Long> totals = loop.fetchedBytes();
         totals.forEach((link, total) -> Counter.builder("tidemark.mirror.fetched.bytes")
