@@ -113,7 +113,7 @@
             <id>stores</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeGroupIds>com.google.code.findbugs,com.google.code.gson,com.google.errorprone,com.google.guava,com.google.j2objc,commons-codec,io.grpc,org.jspecify,org.slf4j</excludeGroupIds>
+              <excludeGroupIds>com.google.code.findbugs,com.google.code.gson,com.google.errorprone,com.google.guava,com.google.j2objc,commons-codec,io.grpc,io.netty,org.jspecify,org.slf4j</excludeGroupIds>
               <outputDirectory>${project.build.directory}/stores</outputDirectory>
             </configuration>
           </execution>
