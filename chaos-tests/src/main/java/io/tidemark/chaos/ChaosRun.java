@@ -168,7 +168,7 @@ public final class ChaosRun implements ObservedRun {
             throws InterruptedException {
         if (backup != null) {
             backup.check(history, TOPIC, CleanupWorkload.COMPACTED, recorder.nowNanos())
-                    .forEach(line -> note("RestoreEqualsHistory", line));
+                    .forEach(line -> note(ExternalEvidence.RESTORE_EQUALS_HISTORY, line));
         }
     }
 

@@ -33,12 +33,16 @@ final class ExternalEvidence {
     /** Judged from the files of the stopped nodes. */
     static final String COMPACTION_KEEPS_LATEST_VALUES = "CompactionKeepsLatestValues";
 
+    /** Judged from a restore of the backup that ran beside the workload. */
+    static final String RESTORE_EQUALS_HISTORY = "RestoreEqualsHistory";
+
     private static final Set<String> SAFETY = safety();
 
     private ExternalEvidence() {}
 
     private static Set<String> safety() {
-        Set<String> names = new TreeSet<>(Set.of(LOGS_CAN_BE_READ, COMPACTION_KEEPS_LATEST_VALUES));
+        Set<String> names =
+                new TreeSet<>(Set.of(LOGS_CAN_BE_READ, COMPACTION_KEEPS_LATEST_VALUES, RESTORE_EQUALS_HISTORY));
         RunInvariant.all().forEach(invariant -> names.add(invariant.name()));
         return Set.copyOf(names);
     }
