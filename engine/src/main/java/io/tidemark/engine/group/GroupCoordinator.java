@@ -85,9 +85,25 @@ public final class GroupCoordinator {
                 GroupDraft draft = writes.draft(group.groupId());
                 draft.reassignIfStale(topics, time.wallMs());
                 hasDeferredAssignments |= carryOut(draft, time, out) != GroupError.NONE;
+                storeClamped(group.groupId(), time, out);
             }
             writes.flush(out);
         }
+    }
+
+    /** The clamp must be stored, because a later switchover replaces the forks. */
+    private void storeClamped(String groupId, GroupTime time, Consumer<GroupEffect> out) {
+        GroupDraft draft = writes.draft(groupId);
+        draft.allowSplit();
+        OffsetChanges.clampToForks(draft, topics);
+        carryOut(draft, time, out);
+    }
+
+    /** Readers see the clamp before it is stored. It follows from committed metadata, so it is never taken back. */
+    private Group clamped(Group group) {
+        GroupDraft view = new GroupDraft(group, any -> true);
+        OffsetChanges.clampToForks(view, topics);
+        return view.group();
     }
 
     /** A client asks something; answered by {@link Answer} with the token, once. */
@@ -158,6 +174,11 @@ public final class GroupCoordinator {
         GroupReply reply = decide(draft, request, time.wallMs());
         GroupError refusal = carryOut(draft, time, out);
         if (refusal == GroupError.NONE) {
+            if (request instanceof GroupRequest.Commit commit
+                    && !commit.replacesUpTo().isEmpty()) {
+                // A mirror's commit can arrive after the promotion.
+                storeClamped(request.groupId(), time, out);
+            }
             writes.answer(new Answer(token, reply), out);
         } else {
             fail(token, refusal, out);
@@ -294,10 +315,11 @@ public final class GroupCoordinator {
     private GroupReply answerTo(GroupRequest question) {
         Groups groups = writes.committed();
         if (question instanceof GroupRequest.DescribeAll) {
-            return new Described(List.copyOf(groups.byId().values()));
+            return new Described(
+                    groups.byId().values().stream().map(this::clamped).toList());
         }
         Group group = groups.byId().get(question.groupId());
-        return group == null ? Membership.failed(GroupError.GROUP_NOT_FOUND) : new Described(List.of(group));
+        return group == null ? Membership.failed(GroupError.GROUP_NOT_FOUND) : new Described(List.of(clamped(group)));
     }
 
     /** Time has passed. */

@@ -4,6 +4,7 @@ package io.tidemark.engine.group;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 
@@ -13,11 +14,16 @@ import java.util.UUID;
  * @param byName live topics by name
  * @param known ids of all topics, also those that are deleted and can be had back
  * @param held ids of the topics whose offsets must not expire, because their mirror cannot refresh them
+ * @param forks the fork offsets of promoted partitions, which no mirrored offset may exceed
  */
-public record GroupTopics(SortedMap<String, GroupTopic> byName, SortedSet<UUID> known, SortedSet<UUID> held) {
-    /** Topics whose offsets all expire normally. */
+public record GroupTopics(
+        SortedMap<String, GroupTopic> byName,
+        SortedSet<UUID> known,
+        SortedSet<UUID> held,
+        SortedMap<PartitionKey, Long> forks) {
+    /** Topics without mirrors. */
     public GroupTopics(SortedMap<String, GroupTopic> byName, SortedSet<UUID> known) {
-        this(byName, known, new TreeSet<>());
+        this(byName, known, new TreeSet<>(), new TreeMap<>());
     }
 
     /** The partitions of a topic; none when there is no such topic. */

@@ -40,6 +40,24 @@ final class OffsetChanges {
         return new PerPartition(errors);
     }
 
+    /** Lowers mirrored offsets to the fork. An unclean election can leave them above it, where they would skip new records. */
+    static void clampToForks(GroupDraft draft, GroupTopics topics) {
+        if (topics.forks().isEmpty()) {
+            return;
+        }
+        Group group = draft.group();
+        group.offsets().forEach((key, offset) -> {
+            long fork = topics.forks().getOrDefault(key, Long.MAX_VALUE);
+            if (offset.isMirrored() && offset.offset() > fork) {
+                draft.emit(new GroupRecord.Offset(
+                        group.groupId(),
+                        key,
+                        new CommittedOffset(
+                                fork, offset.leaderEpoch(), offset.metadata(), offset.commitTimestampMs())));
+            }
+        });
+    }
+
     /** Stores the offsets of a Kafka client that has passed its protocol's checks. */
     static void store(GroupDraft draft, KafkaGroupRequest.CommitOffsets request) {
         request.offsets()

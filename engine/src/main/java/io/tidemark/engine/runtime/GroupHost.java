@@ -145,6 +145,12 @@ public final class GroupHost implements ImageListener {
     }
 
     private void tick() {
+        refreshTopics();
+        hosted.values().forEach(HostedGroups::tick);
+        growth.tick(parts.clock().monotonicMs());
+    }
+
+    private void refreshTopics() {
         if (hasNewImage) {
             hasNewImage = false;
             GroupTopics readable = OffsetsTopic.readable(metadata.image());
@@ -153,8 +159,6 @@ public final class GroupHost implements ImageListener {
                 hosted.values().forEach(groups -> groups.onTopics(readable));
             }
         }
-        hosted.values().forEach(HostedGroups::tick);
-        growth.tick(parts.clock().monotonicMs());
     }
 
     /** Hands a request to the group's coordinator, if that is here; the answer comes once, on the group thread. */
@@ -165,6 +169,10 @@ public final class GroupHost implements ImageListener {
             if (groups == null) {
                 counted.accept(HostedGroups.notCoordinator());
             } else {
+                if (request instanceof GroupRequest.Describe) {
+                    // Offsets must reflect a fork that was recorded since the last tick.
+                    refreshTopics();
+                }
                 groups.onRequest(request, counted);
             }
         });

@@ -68,7 +68,11 @@ public final class OffsetsTopic {
                 byName.put(name, new GroupTopic(topicId, racks(image, topic)));
             }
         });
-        return new GroupTopics(byName, new TreeSet<>(image.topics().keySet()), MirrorLinks.interruptedTopics(image));
+        return new GroupTopics(
+                byName,
+                new TreeSet<>(image.topics().keySet()),
+                MirrorLinks.interruptedTopics(image),
+                MirrorLinks.promotedForks(image));
     }
 
     private static List<SortedSet<String>> racks(ClusterImage image, TopicImage topic) {

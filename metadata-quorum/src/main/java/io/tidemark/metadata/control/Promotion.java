@@ -40,7 +40,11 @@ final class Promotion {
         while (status.getForkOffsetsCount() < topic.partitions().size()) {
             status.addForkOffsets(-1);
         }
-        current.forEach(fork -> status.setForkOffsets(fork.getPartition(), fork.getOffset()));
+        while (status.getForkEpochsCount() < topic.partitions().size()) {
+            status.addForkEpochs(-1);
+        }
+        current.forEach(fork -> status.setForkOffsets(fork.getPartition(), fork.getOffset())
+                .setForkEpochs(fork.getPartition(), fork.getLeaderEpoch()));
         if (!status.getForkOffsetsList().contains(-1L)) {
             status.clearState();
         }

@@ -86,9 +86,10 @@ final class TopicAlterations {
         }
         boolean entersState = status.getState() != topic.status().getState();
         if (entersState && TopicStates.isCopy(status.getState())) {
-            status.clearForkOffsets();
+            status.clearForkOffsets().clearForkEpochs().clearSourceForkEpochs();
             if (status.getState() == TOPIC_STATE_MIRROR) {
-                status.addAllForkOffsets(alteration.getForkOffsetsList());
+                status.addAllForkOffsets(alteration.getForkOffsetsList())
+                        .addAllSourceForkEpochs(alteration.getSourceForkEpochsList());
             }
         }
         if (alteration.hasOwner()) {
@@ -123,6 +124,9 @@ final class TopicAlterations {
         }
         if (alteration.getForkOffsetsCount() > before.partitions().size()) {
             return "there are more fork offsets than partitions";
+        }
+        if (alteration.getSourceForkEpochsCount() > alteration.getForkOffsetsCount()) {
+            return "there are more fork epochs than fork offsets";
         }
         if (after.state() == TOPIC_STATE_PROMOTING
                 && before.state() != TOPIC_STATE_PROMOTING

@@ -12,7 +12,9 @@ import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorReport;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +101,19 @@ public final class MirrorLinks {
                     .forEach(topic -> interrupted.add(topic.topicId()));
         });
         return interrupted;
+    }
+
+    /** The fork offsets of the partitions that were promoted here. A reversed link copies beyond its fork, so it has none. */
+    public static SortedMap<PartitionKey, Long> promotedForks(ClusterImage image) {
+        SortedMap<PartitionKey, Long> forks = new TreeMap<>();
+        for (TopicImage topic : image.topics().values()) {
+            for (int number = 0; number < topic.status().getForkEpochsCount(); number++) {
+                if (topic.forkOffset(number) >= 0) {
+                    forks.put(new PartitionKey(topic.topicId(), number), topic.forkOffset(number));
+                }
+            }
+        }
+        return forks;
     }
 
     /** The configured addresses of the source, followed by those of its known brokers. */

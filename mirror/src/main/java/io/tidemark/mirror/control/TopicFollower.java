@@ -66,6 +66,7 @@ final class TopicFollower {
                             .setTopicId(Uuids.toBytes(topic.topicId()))
                             .setExpectedOwner(topic.status().getOwner())
                             .setState(TOPIC_STATE_MIRROR)
+                            .addAllSourceForkEpochs(topic.status().getSourceForkEpochsList())
                             .addAllForkOffsets(topic.status().getForkOffsetsList())));
         }
         sync.missing().forEach((name, topic) -> apply(link, name, creation(link, name, topic))

@@ -17,4 +17,15 @@ public record CopyTask(
         int leaderEpoch,
         String owner,
         SourcePartition source,
-        long tombstoneRetentionMs) {}
+        long tombstoneRetentionMs,
+        Fork fork) {
+    /**
+     * Where a switchover turned the local log into a mirror.
+     *
+     * @param sourceEpoch the source's records below the offset have at most this epoch, and its later writes a higher one
+     */
+    public record Fork(long offset, int sourceEpoch) {
+        /** For a log that was copied from its start. */
+        public static final Fork NONE = new Fork(-1, Checkpoint.NO_EPOCH);
+    }
+}

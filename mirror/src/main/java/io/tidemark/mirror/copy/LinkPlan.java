@@ -71,10 +71,17 @@ public record LinkPlan(String name, Source source, boolean paused, long throttle
                         partition.leaderEpoch(),
                         topic.status().getOwner(),
                         new SourcePartition(origin.getTopic(), sourceId, number),
-                        retentionMs));
+                        retentionMs,
+                        fork(topic, number)));
             }
         }
         return tasks;
+    }
+
+    private static CopyTask.Fork fork(TopicImage topic, int partition) {
+        return partition < topic.status().getSourceForkEpochsCount()
+                ? new CopyTask.Fork(topic.forkOffset(partition), topic.status().getSourceForkEpochs(partition))
+                : CopyTask.Fork.NONE;
     }
 
     private static long tombstoneRetentionMs(ClusterImage image, TopicImage topic) {

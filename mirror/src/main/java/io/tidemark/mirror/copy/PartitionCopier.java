@@ -51,8 +51,12 @@ final class PartitionCopier {
     /** Batches below this offset are imported one by one, so that all before a rejected one are copied. */
     private long suspectEndOffset;
 
+    /** An upper bound on the source's epochs below the fork. */
+    private int forkEpoch;
+
     PartitionCopier(CopyTask task, @Nullable MirrorPartitionRecord stored, CopyLimits limits, Clock clock) {
         this.task = task;
+        this.forkEpoch = task.fork().sourceEpoch();
         this.limits = limits;
         this.clock = clock;
         this.respondedMs = clock.monotonicMs();
@@ -97,7 +101,14 @@ final class PartitionCopier {
 
     SourceFetch.Position startFetch(Flight started) {
         flight = started;
-        return new SourceFetch.Position(task.source(), queue.endOffset(), checkpoint.epochAt(queue.endOffset() - 1));
+        int lastEpoch = endsWithOwnRecord() ? forkEpoch : checkpoint.epochAt(queue.endOffset() - 1);
+        return new SourceFetch.Position(task.source(), queue.endOffset(), lastEpoch);
+    }
+
+    /** Whether the last record predates a switchover, so that its exact epoch in the source is unknown. */
+    private boolean endsWithOwnRecord() {
+        long last = queue.endOffset() - 1;
+        return last >= 0 && last < task.fork().offset() && checkpoint.epochAt(last) == Checkpoint.NO_EPOCH;
     }
 
     void abandonFetch() {
@@ -118,8 +129,7 @@ final class PartitionCopier {
         if (read instanceof SourceRead.Failed failed) {
             onFailed(failed);
         } else if (read instanceof SourceRead.Diverged diverged) {
-            checkpoint.stop(TRUNCATED + ": " + task.source() + " lost its records from offset " + diverged.endOffset()
-                    + " or earlier, and they were copied up to " + queue.endOffset() + REMEDY);
+            onDiverged(diverged);
         } else if (read instanceof SourceRead.BelowStart below) {
             skipTo(below.logStartOffset(), answered);
         } else if (read instanceof SourceRead.Records records) {
@@ -127,6 +137,19 @@ final class PartitionCopier {
             // An open Kafka transaction withholds records below the high watermark, and needs a long poll too.
             behind = responseBytes > 0 && queue.endOffset() < records.highWatermark();
         }
+    }
+
+    private void onDiverged(SourceRead.Diverged diverged) {
+        if (endsWithOwnRecord()
+                && diverged.endOffset() >= queue.endOffset()
+                && diverged.epoch() >= 0
+                && diverged.epoch() < forkEpoch) {
+            // Nothing is lost: the source only forgets epochs that have no records.
+            forkEpoch = diverged.epoch();
+            return;
+        }
+        checkpoint.stop(TRUNCATED + ": " + task.source() + " lost its records from offset " + diverged.endOffset()
+                + " or earlier, and they were copied up to " + queue.endOffset() + REMEDY);
     }
 
     private void onFailed(SourceRead.Failed failed) {

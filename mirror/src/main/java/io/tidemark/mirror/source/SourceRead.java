@@ -22,8 +22,13 @@ public sealed interface SourceRead {
     /** The offset is below the source's log start. */
     record BelowStart(long logStartOffset) implements SourceRead {}
 
-    /** The source no longer has the records before the offset; the logs agree up to {@code endOffset} at most. */
-    record Diverged(long endOffset) implements SourceRead {}
+    /** The source lacks the position's epoch or records. Its nearest {@code epoch} ends at {@code endOffset}. */
+    record Diverged(long endOffset, int epoch) implements SourceRead {
+        /** Without the source's epoch that ends at the offset. */
+        public Diverged(long endOffset) {
+            this(endOffset, -1);
+        }
+    }
 
     /** Nothing was read. */
     record Failed(Cause cause, String message) implements SourceRead {}

@@ -74,6 +74,7 @@ public final class Reversal {
                     .setState(TOPIC_STATE_MIRROR)
                     .setOwner(promoted.status().getOwner())
                     .addAllForkOffsets(sourceEnds)
+                    .addAllSourceForkEpochs(promoted.status().getForkEpochsList())
                     .addOriginsBuilder()
                     .setClusterId(image.clusterId())
                     .setTopicId(Uuids.toBytes(promoted.topicId()))
@@ -108,7 +109,7 @@ public final class Reversal {
 
     /** An upper estimate of the final request's size, from a preview that was built before the switch began. */
     public static long sizeBoundBytes(ClusterImage image, MirrorLink link, ReverseMirrorRequest preview) {
-        // A topic that continues as the mirror also carries an owner, an origin and fork offsets.
+        // A topic that continues as the mirror also carries an owner, an origin and forks.
         long perTopic = 32L
                 + image.clusterId().length()
                 + link.getSpec().getName().length()
@@ -116,7 +117,7 @@ public final class Reversal {
         return 2_048
                 + preview.getSerializedSize()
                 + Links.topicsOf(image, link).stream()
-                        .mapToLong(topic -> perTopic + 9L * topic.partitions().size())
+                        .mapToLong(topic -> perTopic + 14L * topic.partitions().size())
                         .sum();
     }
 

@@ -52,7 +52,9 @@ public final class FetchWire {
 
     private static SourceRead read(SourceFetch.Position position, FetchedPartition read) {
         if (read.hasDivergingEpoch()) {
-            return new SourceRead.Diverged(read.getDivergingEpoch().getEndOffset());
+            return new SourceRead.Diverged(
+                    read.getDivergingEpoch().getEndOffset(),
+                    read.getDivergingEpoch().getLeaderEpoch());
         }
         return switch (read.getError()) {
             case ERROR_CODE_UNSPECIFIED -> records(read);

@@ -36,6 +36,7 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
     final List<ModelLog> sources;
     final List<ModelLog> targets;
     SourceRead.@Nullable Cause sourceFailure;
+    CopyTask.Fork fork = CopyTask.Fork.NONE;
     int sourceLeader;
     int frozenBroker = -2;
     boolean keepsHistory;
@@ -64,7 +65,8 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
                         leaderEpoch,
                         "mirror:m",
                         new SourcePartition("t", TOPIC, number),
-                        TOMBSTONE_RETENTION_MS))
+                        TOMBSTONE_RETENTION_MS,
+                        number == 0 ? fork : CopyTask.Fork.NONE))
                 .toList();
         loop.assign(List.of(new LinkPlan(
                 "m",

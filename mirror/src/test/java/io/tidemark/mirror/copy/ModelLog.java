@@ -4,6 +4,7 @@ package io.tidemark.mirror.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.engine.replication.EpochHistory;
 import io.tidemark.mirror.source.SourceFetch;
 import io.tidemark.mirror.source.SourceRead;
 import io.tidemark.record.BatchBuilder;
@@ -18,6 +19,7 @@ import io.tidemark.v1.ImportResponse;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A partition's committed batches in memory, readable as a source and writable as a mirror. */
@@ -54,15 +56,14 @@ final class ModelLog {
     }
 
     SourceRead read(SourceFetch.Position position, int maxBytes, boolean first, SourceRead.@Nullable History history) {
-        long epochEnd = batches.stream()
-                .filter(batch -> RecordBatch.leaderEpoch(batch) > position.lastEpoch())
-                .mapToLong(RecordBatch::baseOffset)
-                .findFirst()
-                .orElse(end);
         if (position.offset() < start) {
             return new SourceRead.BelowStart(start);
-        } else if (position.lastEpoch() >= 0 && epochEnd < position.offset()) {
-            return new SourceRead.Diverged(epochEnd);
+        }
+        if (position.lastEpoch() >= 0) {
+            EpochHistory.End known = Objects.requireNonNull(epochs().endOffsetFor(position.lastEpoch(), end));
+            if (known.leaderEpoch() < position.lastEpoch() || known.endOffset() < position.offset()) {
+                return new SourceRead.Diverged(known.endOffset(), known.leaderEpoch());
+            }
         }
         ByteString found = ByteString.EMPTY;
         for (ByteBuffer batch : batches) {
@@ -74,6 +75,20 @@ final class ModelLog {
             }
         }
         return new SourceRead.Records(ByteBuffer.wrap(found.toByteArray()), start, end, history);
+    }
+
+    private EpochHistory epochs() {
+        EpochHistory epochs = new EpochHistory();
+        for (ByteBuffer batch : batches) {
+            if (RecordBatch.leaderEpoch(batch) > epochs.latest().orElse(-1)) {
+                epochs.assign(RecordBatch.leaderEpoch(batch), RecordBatch.baseOffset(batch));
+            }
+        }
+        if (epoch > epochs.latest().orElse(-1)) {
+            epochs.assign(epoch, end);
+        }
+        epochs.truncateFromStart(start);
+        return epochs;
     }
 
     ImportResponse write(ImportRequest request) {

@@ -42,7 +42,7 @@ class CopyMetricsTest {
     void leadOnePartition() {
         var source = new LinkPlan.Source(SourceAddress.parse("source:1", Map.of()), "source");
         var partition = new SourcePartition("orders", new UUID(2, 2), 3);
-        var task = new CopyTask(KEY, "east.orders", 0, "mirror:dr", partition, Long.MAX_VALUE);
+        var task = new CopyTask(KEY, "east.orders", 0, "mirror:dr", partition, Long.MAX_VALUE, CopyTask.Fork.NONE);
         metrics.assign(List.of(new LinkPlan("dr", source, false, 0, List.of(task))));
     }
 

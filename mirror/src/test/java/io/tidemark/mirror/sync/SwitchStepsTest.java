@@ -13,7 +13,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.mirror.copy.CopyTask;
+import io.tidemark.mirror.copy.LinkPlan;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorSwitch;
@@ -35,6 +38,24 @@ class SwitchStepsTest {
         east.create("t", TopicStatus.getDefaultInstance());
         west.linkTo(east, "");
         west.follow(east);
+    }
+
+    @Test
+    void theReversedCopierGetsTheEpochBeforeTheFirstWritableOne() {
+        switchOver(west, east, 7);
+        int writable = west.topic("t").partitions().get(0).leaderEpoch();
+        assertThat(LinkPlan.of(east.image, 1).get(0).tasks().get(0).fork())
+                .isEqualTo(new CopyTask.Fork(7, writable - 1));
+    }
+
+    @Test
+    void onlyThePromotedSideLimitsMirroredOffsets() {
+        switchOver(west, east, 7);
+        west.enter(MIRROR_PHASE_SWITCHED_OVER);
+        assertThat(MirrorLinks.promotedForks(west.image).values()).containsExactly(7L);
+        assertThat(MirrorLinks.promotedForks(east.image)).isEmpty();
+        switchOver(east, west, 7);
+        assertThat(MirrorLinks.promotedForks(west.image)).isEmpty();
     }
 
     @Test
