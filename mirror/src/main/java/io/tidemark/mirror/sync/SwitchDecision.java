@@ -48,9 +48,9 @@ public final class SwitchDecision {
         this.change = Links.change(link);
         plan.setMirror(mirror);
         switch (request.getKind()) {
-            case MIRROR_SWITCH_SWITCHOVER -> switchover();
+            case MIRROR_SWITCH_SWITCHOVER -> switchover(image);
             case MIRROR_SWITCH_FAILOVER -> failover();
-            case MIRROR_SWITCH_FAILBACK -> failback();
+            case MIRROR_SWITCH_FAILBACK -> failback(image);
             case MIRROR_SWITCH_RESYNC -> resync(image);
             default -> throw new LinkException("the kind of switch is missing or unknown");
         }
@@ -66,7 +66,7 @@ public final class SwitchDecision {
         return change.build();
     }
 
-    private void switchover() {
+    private void switchover(ClusterImage image) {
         if (hasStarted(MIRROR_PHASE_DRAINING, MIRROR_PHASE_SWITCHING_OVER, MIRROR_PHASE_SWITCHED_OVER)) {
             return;
         }
@@ -90,6 +90,7 @@ public final class SwitchDecision {
         plan.addSteps("Make " + topics() + " writable on this cluster.");
         if (controlled && !request.getOptions().getNoReverse()) {
             plan.addSteps("Reverse the link, so that " + source() + " mirrors this cluster.");
+            warnOfOtherTopics(image);
         }
         plan.addWarnings("Stop the source's consumers first; offsets that they commit later are not copied.");
         if (link.getSpec().getThrottleBytesPerS() > 0) {
@@ -131,7 +132,7 @@ public final class SwitchDecision {
         enter(MIRROR_PHASE_FAILING_OVER);
     }
 
-    private void failback() {
+    private void failback(ClusterImage image) {
         if (hasStarted(MIRROR_PHASE_FAILING_BACK, MIRROR_PHASE_FAILED_BACK)) {
             plan.addAllTails(link.getTailsList());
             return;
@@ -146,7 +147,30 @@ public final class SwitchDecision {
         plan.addWarnings("The old source needs disk space for a second copy until you delete the diverged topics.");
         plan.addWarnings("Writes stay on this cluster. To move them back, then run `tidemark mirror switchover "
                 + link.getSpec().getName() + "` on " + source() + ".");
+        warnOfOtherTopics(image);
         enter(MIRROR_PHASE_FAILING_BACK);
+    }
+
+    /** The reversed link keeps the filter, which can also select this cluster's own topics. */
+    private void warnOfOtherTopics(ClusterImage image) {
+        NameFilter filter = new NameFilter(link.getSpec().getTopicsList());
+        String prefix = link.getSpec().getPrefix();
+        SortedSet<String> others = new TreeSet<>();
+        for (TopicImage topic : image.topics().values()) {
+            String name = topic.name();
+            if (!topic.isDeleted()
+                    && topic.status().getOriginsCount() == 0
+                    && !name.startsWith("__")
+                    && name.startsWith(prefix)
+                    && filter.selects(name.substring(prefix.length()))) {
+                others.add(name);
+            }
+        }
+        if (!others.isEmpty()) {
+            plan.addWarnings("The reversed link also copies this cluster's own " + others.first()
+                    + (others.size() > 1 ? " and " + (others.size() - 1) + " more" : "")
+                    + ". A later switchover makes every copied topic read-only here.");
+        }
     }
 
     private void resync(ClusterImage image) {

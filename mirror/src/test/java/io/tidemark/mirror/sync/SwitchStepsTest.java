@@ -59,6 +59,20 @@ class SwitchStepsTest {
     }
 
     @Test
+    void thePlanNamesLocalTopicsThatTheReversedLinkWouldCopy() {
+        west.create("local", TopicStatus.getDefaultInstance());
+
+        var decision = new SwitchDecision(
+                west.image,
+                MirrorDescription.newBuilder().setLink(west.link()).build(),
+                SwitchMirrorRequest.newBuilder()
+                        .setKind(MIRROR_SWITCH_SWITCHOVER)
+                        .build());
+
+        assertThat(decision.plan().getWarningsList()).anyMatch(line -> line.contains("this cluster's own local. "));
+    }
+
+    @Test
     void aSwitchoverResumesAfterEachStep() {
         ReverseMirrorRequest request = switchOver(west, east, 7);
         assertResumesAt(west, MIRROR_SWITCH_SWITCHOVER, LinkStep.REVERSE);
