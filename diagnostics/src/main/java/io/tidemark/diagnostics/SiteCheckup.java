@@ -26,6 +26,8 @@ final class SiteCheckup {
     /** Several times the interval between receipts. */
     static final long BEHIND_MS = 300_000;
 
+    private static final String DIVERGED_OWNER = "diverged";
+
     private final DescribeBackupsResponse recorded;
     private final Map<ByteString, MirrorReceipt> receipts = new HashMap<>();
     private final Map<String, MirrorLink> links = new HashMap<>();
@@ -107,6 +109,14 @@ final class SiteCheckup {
     }
 
     private Finding asSource(TopicDescription topic) {
+        // Its last receipt predates the failover, and so the records that only this topic has.
+        if (topic.getStatus().getOwner().equals(DIVERGED_OWNER)) {
+            return new Finding(
+                    FindingCode.TOPIC_NOT_MIRRORED,
+                    Resource.topic(topic.getName()),
+                    "was set aside by a failback or resync, and may hold the only copy of its last records",
+                    "copy the records that you need, then delete the topic");
+        }
         MirrorReceipt receipt = receipts.get(topic.getTopicId());
         if (receipt == null) {
             return new Finding(

@@ -36,6 +36,13 @@ class SiteCheckupTest {
     }
 
     @Test
+    void aReceiptDoesNotCoverATopicThatAFailbackSetAside() {
+        recorded.addStatusesBuilder().getMirrorBuilder().setTimeMs(NOW_MS);
+        topic.getStatusBuilder().setState(TopicState.TOPIC_STATE_READ_ONLY).setOwner("diverged");
+        assertThat(codes()).containsExactly(TOPIC_NOT_MIRRORED);
+    }
+
+    @Test
     void aMirrorTopicIsAsSafeAsItsWorstPartition() {
         topic.getStatusBuilder().setState(TopicState.TOPIC_STATE_MIRROR);
         assertThat(codes()).containsExactly(TOPIC_MIRROR_BEHIND);
