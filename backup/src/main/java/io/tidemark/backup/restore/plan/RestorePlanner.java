@@ -57,7 +57,9 @@ public final class RestorePlanner {
         long timeMs = options.timeMs().orElseGet(latestPointMs::getAsLong);
         List<Source> sources = selection.topics(timeMs, latestPointMs.orElse(timeMs));
         Optional<Source> groupLog = sources.isEmpty() ? Optional.empty() : selection.groupOffsets(timeMs);
-        checkNamesInOptions(sources);
+        if (!sources.isEmpty() || findings.problems().isEmpty()) {
+            checkNamesInOptions(sources);
+        }
         Map<Integer, LogRange> ranges = new RangeScan(backup, options, findings, timeMs)
                 .run(Stream.concat(sources.stream(), groupLog.stream()).toList());
 
