@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("full")
 class SpringBootExampleTest {
-    private static final List<String> MODULES = List.of("proto", "metadata-quorum", "engine", "client", "testkit");
+    private static final List<String> MODULES =
+            List.of("proto", "metadata-quorum", "engine", "client", "mirror", "kafka", "testkit");
 
     private final String version = "0-test-" + UUID.randomUUID();
     /** Surefire sets this property. */
