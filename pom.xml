@@ -13,11 +13,14 @@
 
   <modules>
     <module>proto</module>
+    <module>pki</module>
+    <module>tls</module>
     <module>style</module>
     <module>metadata-quorum</module>
     <module>engine</module>
     <module>client</module>
     <module>diagnostics</module>
+    <module>console</module>
     <module>backup</module>
     <module>backup-stores</module>
     <module>mirror</module>
@@ -49,6 +52,8 @@
     <micrometer.version>1.17.2</micrometer.version>
     <picocli.version>4.7.7</picocli.version>
     <gson.version>2.13.2</gson.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <nimbus.version>10.10</nimbus.version>
     <tink.version>1.24.0</tink.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <pcollections.version>5.0.0</pcollections.version>
@@ -103,12 +108,17 @@
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-diagnostics</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-console</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-tls</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-pki</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-backup-stores</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-mirror</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-kafka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-charts</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
+      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId><version>${ratis.version}</version></dependency>

@@ -29,6 +29,9 @@
       <groupId>io.tidemark</groupId><artifactId>tidemark-backup-stores</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-pki</artifactId></dependency>
+    <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-console</artifactId></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><scope>runtime</scope></dependency>
   </dependencies>
 
   <build>

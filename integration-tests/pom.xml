@@ -11,5 +11,6 @@
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-kafka</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-diagnostics</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-console</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

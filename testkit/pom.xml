@@ -15,6 +15,7 @@
     </dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-metadata-quorum</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-pki</artifactId></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -26,8 +26,14 @@ public final class FeatureLevel {
     /** Kafka endpoints in the image, Kafka groups in the offsets topic, and the topic configs added with them. */
     public static final int KAFKA_PROTOCOL = 5;
 
+    /** Users, ACLs and quotas in the image. */
+    public static final int SECURITY = 6;
+
+    /** Leader-loss drills and their receipts. */
+    public static final int DRILLS = 6;
+
     /** The highest level that this software supports. */
-    public static final int LATEST = TOPIC_STATES;
+    public static final int LATEST = SECURITY;
 
     private FeatureLevel() {}
 
