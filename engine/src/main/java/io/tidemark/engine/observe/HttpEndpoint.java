@@ -5,14 +5,14 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The node's HTTP endpoint: {@code /metrics} for Prometheus, {@code /ready} for probes, {@code /state} for tools. */
+/** The node's HTTP endpoint: {@code /metrics} for Prometheus, {@code /ready} and {@code /in-sync} for probes, {@code /state} for tools. */
 public final class HttpEndpoint implements AutoCloseable {
     /**
      * What the endpoint shows; each is asked on a request's thread and may wait a little.
@@ -21,10 +21,20 @@ public final class HttpEndpoint implements AutoCloseable {
      * @param notReady why the node is not ready, in one line; empty when it is
      * @param state the node's state as JSON
      */
-    public record Pages(Supplier<String> metrics, Supplier<String> notReady, Supplier<String> state) {}
+    public record Pages(Supplier<String> metrics, Supplier<String> notReady, Supplier<String> state) {
+        /** The pages by path. */
+        public Map<String, Supplier<HttpPage>> routes() {
+            return Map.of(
+                    "/metrics", () -> HttpPage.text(200, HttpPage.PROMETHEUS, metrics.get()),
+                    "/state", () -> HttpPage.text(200, HttpPage.JSON, state.get()),
+                    "/ready", () -> HttpPage.probe("ready", notReady.get()));
+        }
+    }
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpEndpoint.class);
-    private static final String PLAIN = "text/plain; charset=utf-8";
+
+    /** Enough that probes get a response while two scrapes wait for a stalled shard. */
+    private static final int THREADS = 4;
 
     private final HttpServer server;
     private final ExecutorService threads;
@@ -36,28 +46,20 @@ public final class HttpEndpoint implements AutoCloseable {
 
     /** Starts to listen. */
     public static HttpEndpoint start(InetSocketAddress address, Pages pages) throws IOException {
+        return start(address, pages.routes());
+    }
+
+    /** Serves the given pages by path. Each is created on a request's thread and may block briefly. */
+    public static HttpEndpoint start(InetSocketAddress address, Map<String, Supplier<HttpPage>> routes)
+            throws IOException {
         HttpServer server = HttpServer.create(address, 16);
-        ExecutorService threads = Executors.newFixedThreadPool(2, work -> {
+        ExecutorService threads = Executors.newFixedThreadPool(THREADS, work -> {
             Thread thread = new Thread(work, "tidemark-http");
             thread.setDaemon(true);
             return thread;
         });
         server.setExecutor(threads);
-        serve(
-                server,
-                "/metrics",
-                () -> new Answer(
-                        200,
-                        "text/plain; version=0.0.4; charset=utf-8",
-                        pages.metrics().get()));
-        serve(
-                server,
-                "/state",
-                () -> new Answer(200, "application/json", pages.state().get()));
-        serve(server, "/ready", () -> {
-            String reason = pages.notReady().get();
-            return reason.isEmpty() ? new Answer(200, PLAIN, "ready\n") : new Answer(503, PLAIN, reason + "\n");
-        });
+        routes.forEach((path, page) -> server.createContext(path, exchange -> send(exchange, create(path, page))));
         server.start();
         return new HttpEndpoint(server, threads);
     }
@@ -67,28 +69,21 @@ public final class HttpEndpoint implements AutoCloseable {
         return server.getAddress();
     }
 
-    private record Answer(int status, String contentType, String text) {}
-
-    private static void serve(HttpServer server, String path, Supplier<Answer> page) {
-        server.createContext(path, exchange -> send(exchange, made(path, page)));
-    }
-
-    private static Answer made(String path, Supplier<Answer> page) {
+    private static HttpPage create(String path, Supplier<HttpPage> page) {
         try {
             return page.get();
         } catch (RuntimeException fault) {
             LOG.error("Failed to serve {}", path, fault);
-            return new Answer(500, PLAIN, path + " is unavailable: " + fault + "\n");
+            return HttpPage.text(500, HttpPage.PLAIN, path + " is unavailable: " + fault + "\n");
         }
     }
 
-    private static void send(HttpExchange exchange, Answer answer) throws IOException {
-        byte[] body = answer.text().getBytes(StandardCharsets.UTF_8);
-        try (exchange) {
-            exchange.getResponseHeaders().set("Content-Type", answer.contentType());
-            exchange.sendResponseHeaders(answer.status(), body.length);
-            exchange.getResponseBody().write(body);
-        }
+    /** If the body throws, the server drops the connection without the last chunk, so a partial page never looks complete. */
+    private static void send(HttpExchange exchange, HttpPage page) throws IOException {
+        exchange.getResponseHeaders().set("Content-Type", page.contentType());
+        exchange.sendResponseHeaders(page.status(), page.lengthBytes());
+        page.body().writeTo(exchange.getResponseBody());
+        exchange.close();
     }
 
     @Override
