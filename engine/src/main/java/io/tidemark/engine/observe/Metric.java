@@ -1,0 +1,347 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.observe;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
+import java.util.List;
+import java.util.function.DoubleSupplier;
+
+/**
+ * Every metric of a node. The reference page is generated from this list, and the alert rules and the dashboard are checked
+ * against it. The name decides the type: {@code _total} is a counter, {@code _latency_seconds} a histogram, the rest are gauges.
+ */
+public enum Metric {
+    CLUSTER_PARTITIONS(Section.CLUSTER, "tidemark_cluster_partitions", "Partitions of all topics"),
+    CLUSTER_PARTITIONS_LEADERLESS(
+            Section.CLUSTER,
+            "tidemark_cluster_partitions_leaderless",
+            "Partitions without a leader, which Kafka calls offline"),
+    CLUSTER_PARTITIONS_UNDER_REPLICATED(
+            Section.CLUSTER,
+            "tidemark_cluster_partitions_under_replicated",
+            "Partitions with fewer in-sync replicas than their replication factor"),
+    CLUSTER_PARTITIONS_AT_MIN_ISR(
+            Section.CLUSTER,
+            "tidemark_cluster_partitions_at_min_isr",
+            "Partitions with exactly min.insync.replicas in sync: one more failure stops acks=all writes"),
+    CLUSTER_PARTITIONS_UNDER_MIN_ISR(
+            Section.CLUSTER,
+            "tidemark_cluster_partitions_under_min_isr",
+            "Partitions that reject acks=all writes, including leaderless ones"),
+    CLUSTER_PARTITIONS_REASSIGNING(
+            Section.CLUSTER, "tidemark_cluster_partitions_reassigning", "Partitions with a reassignment in progress"),
+    PARTITIONS_RACK_BROKEN(
+            Section.CLUSTER,
+            "tidemark_partitions_rack_broken",
+            "Partitions whose replicas span fewer racks than they could"),
+    BROKERS(Section.CLUSTER, "tidemark_brokers", "Registered brokers"),
+    BROKERS_FENCED(Section.CLUSTER, "tidemark_brokers_fenced", "Brokers that are stopped or have lost their lease"),
+    BROKERS_DEMOTED(
+            Section.CLUSTER,
+            "tidemark_brokers_demoted",
+            "Brokers that are demoted or on probation after a gray failure"),
+    LEADER_ELECTIONS(
+            Section.CLUSTER,
+            "tidemark_leader_elections_total",
+            "Partition leader elections: planned (shutdown, drain, rebalance, reassignment), unplanned or unclean",
+            "kind"),
+    TOPIC_BACKUP_AGE_SECONDS(
+            Section.CLUSTER,
+            "tidemark_topic_backup_age_seconds",
+            "Age of the last restorable point; absent without a backup",
+            "topic"),
+    TOPIC_RESTORE_DRILL_PASSED(
+            Section.CLUSTER,
+            "tidemark_topic_restore_drill_passed",
+            "1 if the last restore drill passed, 0 if it failed",
+            "topic"),
+
+    CONTROLLER_ACTIVE(
+            Section.QUORUM, "tidemark_controller_active", "1 on the active controller, 0 on the other quorum nodes"),
+    QUORUM_TERM(
+            Section.QUORUM, "tidemark_quorum_term", "Raft term, which grows with each attempt to elect a controller"),
+    QUORUM_VOTERS(Section.QUORUM, "tidemark_quorum_voters", "Voters of the quorum"),
+    QUORUM_VOTER_LAG_ENTRIES(
+            Section.QUORUM,
+            "tidemark_quorum_voter_lag_entries",
+            "Metadata log entries that a voter has not stored",
+            "voter"),
+    QUORUM_VOTER_SILENCE_SECONDS(
+            Section.QUORUM,
+            "tidemark_quorum_voter_silence_seconds",
+            "Time since a voter last responded to the controller",
+            "voter"),
+
+    NODE_READY(Section.NODE, "tidemark_node_ready", "1 while /ready returns 200"),
+    METADATA_INDEX(Section.NODE, "tidemark_metadata_index", "Last metadata log index in this node's image"),
+    BROKER_LEASE_VALID(
+            Section.NODE, "tidemark_broker_lease_valid", "1 while the broker holds a lease from the controller"),
+    BROKER_STORAGE_STALLED(
+            Section.NODE,
+            "tidemark_broker_storage_stalled",
+            "1 while the broker's disk or one of its shards is stalled"),
+    DISK_FREE_BYTES(Section.NODE, "tidemark_disk_free_bytes", "Usable space on the file system of log.dirs"),
+    DISK_SIZE_BYTES(Section.NODE, "tidemark_disk_size_bytes", "Size of that file system"),
+    MEMORY_POOL_USED_BYTES(Section.NODE, "tidemark_memory_pool_used_bytes", "Use of a memory budget", "pool"),
+    MEMORY_POOL_CAPACITY_BYTES(Section.NODE, "tidemark_memory_pool_capacity_bytes", "Size of a memory budget", "pool"),
+    SCRAPE_SOURCE_UP(
+            Section.NODE,
+            "tidemark_scrape_source_up",
+            "0 if a source (cluster, quorum, disk, replicas, groups) failed or timed out, so its metrics are absent",
+            "source"),
+    SCRAPE_OMITTED(
+            Section.NODE,
+            "tidemark_scrape_omitted",
+            "Replicas, subscriptions or backups left out by metrics.detail.limit",
+            "kind"),
+
+    PARTITIONS(Section.BROKER, "tidemark_partitions", "Replicas on this broker"),
+    PARTITIONS_LED(Section.BROKER, "tidemark_partitions_led", "Partitions that this broker leads"),
+    PARTITIONS_UNDER_REPLICATED(
+            Section.BROKER,
+            "tidemark_partitions_under_replicated",
+            "Partitions led here with a replica outside the ISR"),
+    PARTITIONS_UNDER_MIN_ISR(
+            Section.BROKER,
+            "tidemark_partitions_under_min_isr",
+            "Partitions led here with fewer than min.insync.replicas in sync"),
+    PARTITIONS_LEADERLESS(
+            Section.BROKER, "tidemark_partitions_leaderless", "Local replicas whose partition has no leader"),
+    PARTITIONS_OFFLINE(Section.BROKER, "tidemark_partitions_offline", "Local replicas whose log has failed"),
+    PARTITIONS_SIZE_BYTES(
+            Section.BROKER, "tidemark_partitions_size_bytes", "Size of the live batches of all local replicas"),
+    REPLICA_MAX_LAG_RECORDS(
+            Section.BROKER,
+            "tidemark_replica_max_lag_records",
+            "A follower's largest lag in the partitions led here",
+            "replica"),
+    REPLICA_MAX_LAG_SECONDS(
+            Section.BROKER,
+            "tidemark_replica_max_lag_seconds",
+            "The longest time since a follower was caught up in a partition led here",
+            "replica"),
+    ELECTIONS_SEEN(Section.BROKER, "tidemark_elections_seen_total", "Leader changes of partitions with a replica here"),
+    ISR_SHRINKS(Section.BROKER, "tidemark_isr_shrinks_total", "ISR shrinks of partitions led here"),
+    ISR_EXPANDS(Section.BROKER, "tidemark_isr_expands_total", "ISR expansions of partitions led here"),
+    PARTITIONS_WENT_OFFLINE(Section.BROKER, "tidemark_partitions_went_offline_total", "Local replicas taken offline"),
+    LOG_DAMAGE_FOUND(
+            Section.BROKER,
+            "tidemark_log_damage_found_total",
+            "Corrupt logs found by the scrubber, a read or recovery"),
+
+    LOG_START_OFFSET(Section.REPLICA, "tidemark_log_start_offset", "First offset of the log", "partition", "topic"),
+    LOG_END_OFFSET(Section.REPLICA, "tidemark_log_end_offset", "Offset after the last record", "partition", "topic"),
+    HIGH_WATERMARK(Section.REPLICA, "tidemark_high_watermark", "First uncommitted offset", "partition", "topic"),
+    LOG_SIZE_BYTES(Section.REPLICA, "tidemark_log_size_bytes", "Size of the live batches", "partition", "topic"),
+    REPLICA_LAG_RECORDS(
+            Section.REPLICA,
+            "tidemark_replica_lag_records",
+            "Offsets that a follower lacks",
+            "partition",
+            "replica",
+            "topic"),
+    REPLICA_LAG_SECONDS(
+            Section.REPLICA,
+            "tidemark_replica_lag_seconds",
+            "Time since a follower was last caught up",
+            "partition",
+            "replica",
+            "topic"),
+
+    GROUP_LAG_RECORDS(
+            Section.GROUP,
+            "tidemark_group_lag_records",
+            "Retained offsets from the committed offset to the high watermark, summed over partitions",
+            "group",
+            "topic"),
+    GROUP_LAG_SECONDS(
+            Section.GROUP,
+            "tidemark_group_lag_seconds",
+            "Time since the oldest of those records arrived at its leader; 0 without lag",
+            "group",
+            "topic"),
+    GROUP_MEMBERS(Section.GROUP, "tidemark_group_members", "Members of a group that has a lag series", "group"),
+
+    PRODUCE_BYTES(Section.REQUEST, "tidemark_produce_bytes_total", "Batch bytes from producers"),
+    FETCH_BYTES(Section.REQUEST, "tidemark_fetch_bytes_total", "Batch bytes to consumers"),
+    LOG_APPENDED_BYTES(Section.REQUEST, "tidemark_log_appended_bytes_total", "Bytes appended as leader or follower"),
+    PRODUCE_LATENCY_SECONDS(
+            Section.REQUEST, "tidemark_produce_latency_seconds", "Time from receiving a batch to responding"),
+    FETCH_LATENCY_SECONDS(
+            Section.REQUEST,
+            "tidemark_fetch_latency_seconds",
+            "Time from receiving a fetch to responding, including the long poll"),
+    REQUESTS_OVERLOADED(
+            Section.REQUEST,
+            "tidemark_requests_overloaded_total",
+            "Requests rejected by a full queue or memory budget"),
+    REQUEST_ERRORS(
+            Section.REQUEST,
+            "tidemark_request_errors_total",
+            "Errors returned over grpc or kafka, one for each failed call or partition",
+            "api",
+            "code",
+            "protocol"),
+
+    TLS_CERTIFICATE_EXPIRY(
+            Section.SECURITY,
+            "tidemark_tls_certificate_expiry_timestamp_seconds",
+            "Unix time at which a certificate in use expires",
+            "certificate"),
+    TLS_RELOAD_FAILURES(
+            Section.SECURITY,
+            "tidemark_tls_reload_failures_total",
+            "Failed attempts to load changed certificate or key files"),
+    AUTHENTICATION_FAILURES(Section.SECURITY, "tidemark_authentication_failures_total", "Rejected logins", "listener"),
+    AUTHORIZATION_DENIALS(
+            Section.SECURITY, "tidemark_authorization_denials_total", "Operations that the ACLs do not allow"),
+    AUDIT_EVENTS_DROPPED(
+            Section.SECURITY, "tidemark_audit_events_dropped_total", "Events that were left out of the audit log"),
+    QUOTA_THROTTLE_TIME(
+            Section.SECURITY, "tidemark_quota_throttle_seconds_total", "Delay imposed on clients by quotas", "quota"),
+
+    MIRROR_LINK_RECOVERY_POINT_SECONDS(
+            Section.MIRROR,
+            "tidemark_mirror_link_recovery_point_seconds",
+            "The largest recovery point of the link's partitions led here",
+            "link"),
+    MIRROR_LINK_PARTITIONS_STOPPED(
+            Section.MIRROR,
+            "tidemark_mirror_link_partitions_stopped",
+            "The link's partitions led here that need an operator to continue",
+            "link"),
+    MIRROR_RECOVERY_POINT_SECONDS(
+            Section.MIRROR,
+            "tidemark_mirror_recovery_point_seconds",
+            "Seconds of source writes that a failover could lose; +Inf until the copy has caught up once",
+            "link",
+            "partition",
+            "topic"),
+    MIRROR_LAG_RECORDS(
+            Section.MIRROR,
+            "tidemark_mirror_lag_records",
+            "Offsets not yet copied, as of the source's last response",
+            "link",
+            "partition",
+            "topic"),
+    MIRROR_SKIPPED_RECORDS(
+            Section.MIRROR,
+            "tidemark_mirror_skipped_records",
+            "Offsets that the source deleted before they were copied, in the last 32 gaps",
+            "link",
+            "partition",
+            "topic"),
+    MIRROR_STOPPED(
+            Section.MIRROR,
+            "tidemark_mirror_stopped",
+            "1 if the partition needs an operator to continue",
+            "link",
+            "partition",
+            "topic"),
+    MIRROR_FETCHED_BYTES(
+            Section.MIRROR, "tidemark_mirror_fetched_bytes_total", "Bytes fetched from the source", "link"),
+    MIRROR_BUFFERED_BYTES(
+            Section.MIRROR,
+            "tidemark_mirror_buffered_bytes",
+            "Memory of batches that are requested or fetched and not yet committed");
+
+    /** The sections of the reference page. */
+    public enum Section {
+        CLUSTER,
+        QUORUM,
+        NODE,
+        BROKER,
+        REPLICA,
+        GROUP,
+        REQUEST,
+        SECURITY,
+        MIRROR
+    }
+
+    private final Section section;
+    private final String exportedName;
+    private final String help;
+
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
+    private final List<String> labels;
+
+    Metric(Section section, String exportedName, String help, String... labels) {
+        this.section = section;
+        this.exportedName = exportedName;
+        this.help = help;
+        this.labels = List.of(labels);
+    }
+
+    /** Where the reference page lists it. */
+    public Section section() {
+        return section;
+    }
+
+    /** The name in Prometheus. */
+    public String exportedName() {
+        return exportedName;
+    }
+
+    /** One line of plain text. */
+    public String help() {
+        return help;
+    }
+
+    /** The label names, in the order in which values are passed. */
+    public List<String> labels() {
+        return labels;
+    }
+
+    /** The Prometheus type. */
+    public String type() {
+        if (exportedName.endsWith("_total")) {
+            return "counter";
+        }
+        return exportedName.endsWith("_latency_seconds") ? "histogram" : "gauge";
+    }
+
+    /** The name in Micrometer, which adds the suffixes of counters and timers itself. */
+    public String meterName() {
+        return exportedName.replaceFirst("(_total|(?<=_latency)_seconds)$", "").replace('_', '.');
+    }
+
+    /** Finds or registers a counter. It is never removed, so the label values must come from a bounded set. */
+    public Counter counter(MeterRegistry registry, String... labelValues) {
+        return Counter.builder(meterName())
+                .description(help)
+                .tags(tags(labelValues))
+                .register(registry);
+    }
+
+    /** Registers a gauge. The supplier must not block; while it returns NaN, the series is absent. */
+    public void gauge(MeterRegistry registry, DoubleSupplier value, String... labelValues) {
+        Gauge.builder(meterName(), value::getAsDouble)
+                .description(help)
+                .tags(tags(labelValues))
+                .register(registry);
+    }
+
+    /** A gauge whose series change over time. */
+    public MultiGauge multiGauge(MeterRegistry registry) {
+        return MultiGauge.builder(meterName()).description(help).register(registry);
+    }
+
+    /** Pairs the label names with these values. */
+    public Tags tags(String... labelValues) {
+        checkLabels(labelValues);
+        Tags tags = Tags.empty();
+        for (int i = 0; i < labelValues.length; i++) {
+            tags = tags.and(labels.get(i), labelValues[i]);
+        }
+        return tags;
+    }
+
+    void checkLabels(String... labelValues) {
+        if (labelValues.length != labels.size()) {
+            throw new IllegalArgumentException(exportedName + " needs values for the labels " + labels);
+        }
+    }
+}
