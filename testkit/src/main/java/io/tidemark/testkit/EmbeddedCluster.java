@@ -28,6 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An in-process cluster for tests. Each node is a real broker and voter on loopback ports, with its logs in a temporary
@@ -55,6 +56,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     private final SortedMap<Integer, NodeConfig> configs = new TreeMap<>();
     private final SortedMap<Integer, Node> running = new TreeMap<>();
     private final List<String> faults = new CopyOnWriteArrayList<>();
+    private volatile @Nullable ClusterSecurity security;
 
     private EmbeddedCluster(Path directory) {
         this.directory = directory;
@@ -81,6 +83,20 @@ public final class EmbeddedCluster implements AutoCloseable {
      * @throws IllegalStateException if a setting is invalid or the cluster does not start
      */
     public static EmbeddedCluster of(int nodes, Map<String, String> settings) {
+        return launch(nodes, settings, false);
+    }
+
+    /** Like {@link #of(int)}, with TLS, required authentication and enforced ACLs. See {@link #security}. */
+    public static EmbeddedCluster secure(int nodes) {
+        return secure(nodes, Map.of());
+    }
+
+    /** Starts a secured cluster with additional settings for every node, which override the generated security settings. */
+    public static EmbeddedCluster secure(int nodes, Map<String, String> settings) {
+        return launch(nodes, settings, true);
+    }
+
+    private static EmbeddedCluster launch(int nodes, Map<String, String> settings, boolean isSecure) {
         if (nodes < 1) {
             throw new IllegalArgumentException("a cluster of " + nodes + " nodes is not possible; ask for 1 or more");
         }
@@ -92,6 +108,9 @@ public final class EmbeddedCluster implements AutoCloseable {
             throw new UncheckedIOException("no directory for a cluster", refused);
         }
         try {
+            if (isSecure) {
+                cluster.security = new ClusterSecurity(cluster, cluster.directory.resolve("certs"), nodes);
+            }
             cluster.format(nodes, settings);
             for (int nodeId : cluster.nodeIds()) {
                 cluster.start(nodeId);
@@ -113,6 +132,9 @@ public final class EmbeddedCluster implements AutoCloseable {
         for (int id = 1; id <= nodes; id++) {
             Path home = directory.resolve("node-" + id);
             Map<String, String> all = new TreeMap<>(settings);
+            if (security != null) {
+                security.nodeSettings(id).forEach(all::putIfAbsent);
+            }
             all.put("node.id", String.valueOf(id));
             all.put("log.dirs", home.toString());
             all.put("listeners", "127.0.0.1:" + ports.get(2 * id - 1));
@@ -154,9 +176,23 @@ public final class EmbeddedCluster implements AutoCloseable {
                 .collect(Collectors.joining(","));
     }
 
-    /** Configuration of a client of this cluster. */
+    /** Configuration of a client of this cluster; on a secured cluster, of the super user. */
     public ClientConfig clientConfig() {
-        return ClientConfig.of(bootstrapServers());
+        return security == null
+                ? ClientConfig.of(bootstrapServers())
+                : security.certificateConfig(ClusterSecurity.ADMIN);
+    }
+
+    /**
+     * The cluster's certificates, and configurations for other users.
+     *
+     * @throws IllegalStateException if the cluster is not secured
+     */
+    public ClusterSecurity security() {
+        if (security == null) {
+            throw new IllegalStateException("the cluster is not secured: start it with EmbeddedCluster.secure");
+        }
+        return security;
     }
 
     /**
