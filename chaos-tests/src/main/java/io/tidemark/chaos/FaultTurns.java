@@ -49,8 +49,9 @@ final class FaultTurns {
         return Optional.ofNullable(further.poll());
     }
 
-    /** When no planned fault is begun any more. */
+    /** No planned fault starts after this time. Each may take a minute, as a restart does on two saturated cores. */
     private Duration latest() {
-        return load.plus(load.compareTo(LEAST_OVERTIME) > 0 ? load : LEAST_OVERTIME);
+        return load.plus(Collections.max(List.of(
+                load, LEAST_OVERTIME, Duration.ofMinutes(faults.planned().size()))));
     }
 }

@@ -124,10 +124,11 @@ class PlannedFaultsTest {
         }
         assertThat(taken).isEqualTo(faults.planned());
         assertThat(turns.next(Duration.ofSeconds(61))).isEmpty();
-        // Two slow recoveries, 90 s each, may come before the last fault.
-        assertThat(new FaultTurns(faults, MINUTE, new Random(1)).next(Duration.ofSeconds(239)))
+        // The minute of load, and one for each fault.
+        assertThat(faults.planned()).hasSize(7);
+        assertThat(new FaultTurns(faults, MINUTE, new Random(1)).next(Duration.ofSeconds(479)))
                 .isPresent();
-        assertThat(new FaultTurns(faults, MINUTE, new Random(1)).next(Duration.ofSeconds(241)))
+        assertThat(new FaultTurns(faults, MINUTE, new Random(1)).next(Duration.ofSeconds(481)))
                 .isEmpty();
     }
 

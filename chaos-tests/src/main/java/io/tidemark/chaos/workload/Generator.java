@@ -9,10 +9,11 @@ import java.util.concurrent.atomic.AtomicLong;
 /** What one client does next. Values are drawn from a counter that all generators share, so each is unique. */
 final class Generator {
     private static final int MOST_SENDS = 6;
-    /** Bursts make longer batches, and keep up the write rate where round trips are slow. */
+    /** Bursts make longer batches. */
     private static final int BURST_ONE_IN = 8;
 
     private static final int MOST_BURST_SENDS = 48;
+    private static final int VALUE_INTERVAL_MS = 15;
     private static final int REASSIGN_ONE_IN = 64;
     /** The last partition is trimmed again and again and is to be empty most of the time. */
     private static final int LAST_ONE_IN = 4;
@@ -27,11 +28,12 @@ final class Generator {
         this.partitionCount = partitionCount;
     }
 
-    /** Some values for some partitions; low partitions are hot. */
-    List<Step.Sent> sends() {
+    /** Values for random partitions. More are due after a slow operation, so that a slow machine sees enough writes. */
+    List<Step.Sent> sends(long sinceLastOperationMs) {
         List<Step.Sent> sends = new ArrayList<>();
         int count = 1 + random.nextInt(random.nextInt(BURST_ONE_IN) == 0 ? MOST_BURST_SENDS : MOST_SENDS);
-        for (int i = 0; i < count; i++) {
+        long due = Math.min(MOST_BURST_SENDS, sinceLastOperationMs / VALUE_INTERVAL_MS);
+        for (int i = 0; i < Math.max(count, due); i++) {
             sends.add(new Step.Sent(partition(), nextValue.getAndIncrement(), -1, Outcome.INFO));
         }
         return sends;

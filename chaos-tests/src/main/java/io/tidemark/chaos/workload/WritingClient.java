@@ -36,9 +36,10 @@ final class WritingClient implements Runnable {
         long lastNanos = System.nanoTime();
         while (!context.isStopping()) {
             long nowNanos = System.nanoTime();
-            boolean dies = generator.isTimeToCrash((nowNanos - lastNanos) / 1_000_000, CRASH_MEAN_MS);
+            long elapsedMs = (nowNanos - lastNanos) / 1_000_000;
+            boolean dies = generator.isTimeToCrash(elapsedMs, CRASH_MEAN_MS);
             lastNanos = nowNanos;
-            if (send(dies) == Outcome.INFO) {
+            if (send(generator.sends(elapsedMs), dies) == Outcome.INFO) {
                 comeBackAsAnother();
             }
             context.pause(generator.pauseNanos(pauseMeanMs));
@@ -46,8 +47,7 @@ final class WritingClient implements Runnable {
         context.abandoned().add(producer);
     }
 
-    private Outcome send(boolean dies) {
-        List<Step.Sent> asked = generator.sends();
+    private Outcome send(List<Step.Sent> asked, boolean dies) {
         Invocation invocation = context.recorder().invoke(process, Function.SEND, List.copyOf(asked));
         List<CompletableFuture<Long>> futures = new ArrayList<>();
         for (Step.Sent send : asked) {
