@@ -7,7 +7,6 @@ import io.tidemark.engine.group.GroupError;
 import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupSettings;
-import io.tidemark.engine.group.GroupSizes;
 import io.tidemark.engine.group.GroupTopics;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.metadata.client.ImageListener;
@@ -25,8 +24,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,8 +36,6 @@ import org.slf4j.LoggerFactory;
 public final class GroupHost implements ImageListener {
     private static final Logger LOG = LoggerFactory.getLogger(GroupHost.class);
     private static final int TICK_MS = 50;
-    private static final int REQUESTS_MAX = 20_000;
-    private static final int SMALL_REQUEST_BYTES = 512;
     private static final long CREATE_TIMEOUT_MS = 10_000;
 
     private final Settings settings;
@@ -49,9 +44,8 @@ public final class GroupHost implements ImageListener {
     private final OffsetsTopicGrowth growth;
     private final ScheduledExecutorService thread;
     private final SortedMap<PartitionKey, HostedGroups> hosted = new TreeMap<>();
-    private final AtomicInteger requests = new AtomicInteger();
-    private final AtomicLong requestBytes = new AtomicLong();
     private final long limitBytes = MemoryLimits.ofJvm().groupBytes();
+    private final PendingGroupRequests pending = new PendingGroupRequests(limitBytes);
     private final GroupBudget budget;
     private final AtomicBoolean isCreating = new AtomicBoolean();
     private GroupTopics topics = OffsetsTopic.readable(ClusterImage.EMPTY);
@@ -164,7 +158,7 @@ public final class GroupHost implements ImageListener {
     /** Hands a request to the group's coordinator, if that is here; the answer comes once, on the group thread. */
     public void request(GroupRequest request, Consumer<GroupReply> reply) {
         PartitionKey key = partitionOf(request.groupId());
-        submit(GroupSizes.of(request), reply, counted -> {
+        submit(request, reply, counted -> {
             HostedGroups groups = key == null ? null : hosted.get(key);
             if (groups == null) {
                 counted.accept(HostedGroups.notCoordinator());
@@ -198,22 +192,22 @@ public final class GroupHost implements ImageListener {
         }
     }
 
-    private void submit(long sizeBytes, Consumer<GroupReply> reply, Consumer<Consumer<GroupReply>> work) {
-        // Small requests always pass, so that large ones cannot starve heartbeats.
-        boolean isOverBudget = requestBytes.getAndAdd(sizeBytes) > limitBytes && sizeBytes > SMALL_REQUEST_BYTES;
-        if (requests.incrementAndGet() > REQUESTS_MAX || isOverBudget) {
-            requestBytes.addAndGet(-sizeBytes);
-            requests.decrementAndGet();
+    private void submit(GroupRequest request, Consumer<GroupReply> reply, Consumer<Consumer<GroupReply>> work) {
+        PendingGroupRequests.Charge charge = pending.admit(request);
+        if (charge == null) {
             reply.accept(
                     new GroupReply.Failed(GroupError.COORDINATOR_NOT_AVAILABLE, "too many group requests are pending"));
             return;
         }
         Consumer<GroupReply> counted = answer -> {
-            requestBytes.addAndGet(-sizeBytes);
-            requests.decrementAndGet();
+            charge.onAnswered();
             reply.accept(answer);
         };
-        if (!execute(() -> work.accept(counted))) {
+        boolean isQueued = execute(() -> {
+            work.accept(counted);
+            charge.onHandled();
+        });
+        if (!isQueued) {
             counted.accept(HostedGroups.notCoordinator());
         }
     }
