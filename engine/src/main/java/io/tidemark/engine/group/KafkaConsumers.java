@@ -44,6 +44,16 @@ final class KafkaConsumers {
                     wallMs);
             return new GroupReply.Reconciled(caller.epoch(), null);
         }
+        Member member;
+        try {
+            member = updated(
+                    caller.epoch() == 0 ? NEW : group.members().getOrDefault(memberId, NEW),
+                    request,
+                    topics,
+                    isMatched);
+        } catch (CostlyRegexException costly) {
+            return new GroupReply.Failed(GroupError.INVALID_REQUEST, String.valueOf(costly.getMessage()));
+        }
         CurrentAssignment before = group.current(memberId);
         if (before.isAway()) {
             // Kafka clients keep their member id when they rejoin.
@@ -51,8 +61,6 @@ final class KafkaConsumers {
         }
         SortedSet<PartitionKey> owned = request.owned();
         long applied = owned != null && Collections.disjoint(owned, before.revoking()) ? before.version() : NO_VERSION;
-        Member member = updated(
-                caller.epoch() == 0 ? NEW : group.members().getOrDefault(memberId, NEW), request, topics, isMatched);
         GroupReply reply = membership.heartbeat(
                 draft,
                 new GroupRequest.Heartbeat(group.groupId(), memberId, caller.epoch(), member, applied, applied, 0),

@@ -24,6 +24,18 @@ class KafkaConsumersTest {
     }
 
     @Test
+    void aCostlyRegexFailsOnlyItsMember() {
+        join("c", "");
+        var usual = heartbeat(new Identity("costly", "", 0), ".*", new TreeSet<>());
+        var costly = new KafkaGroupRequest.ConsumerHeartbeat(
+                "g", usual.caller(), usual.update(), usual.owned(), regex -> topic -> {
+                    throw new CostlyRegexException("too slow");
+                });
+        assertThat(rig.call(costly)).isEqualTo(new GroupReply.Failed(GroupError.INVALID_REQUEST, "too slow"));
+        assertThat(rig.call(heartbeat(new Identity("c", "", 1), null, null))).isEqualTo(new Reconciled(1, null));
+    }
+
+    @Test
     void aStaticMemberIsReplacedOnlyAfterItLeft() {
         Reconciled first = join("old", "pod");
         assertThat(rig.error(heartbeat(new Identity("new", "pod", 0), "a.*", new TreeSet<>())))

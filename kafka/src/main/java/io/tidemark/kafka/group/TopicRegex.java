@@ -2,7 +2,11 @@
 package io.tidemark.kafka.group;
 
 import com.google.re2j.PatternSyntaxException;
+import io.tidemark.engine.group.CostlyRegexException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,6 +15,7 @@ import org.apache.kafka.common.errors.InvalidRegularExpression;
 /** Compiles a subscription's RE2 expression. RE2/J matches in linear time, but does not limit the size of its program. */
 final class TopicRegex {
     private static final int EXPANDED_MAX = 2_000;
+    private static final int MATCHING_MAX_MS = 1_000;
     // RE2/J recurses into groups and optional repetitions. These two keep it well within the smallest thread stack.
     private static final int GROUPS_MAX = 100;
     private static final int REPETITION_CHARS = 7;
@@ -19,8 +24,27 @@ final class TopicRegex {
 
     private TopicRegex() {}
 
-    /** Returns a test that matches whole topic names, or throws {@link InvalidRegularExpression}. */
+    /**
+     * Returns a test that matches whole topic names, or throws {@link InvalidRegularExpression}. The test is for one pass over the
+     * topics on the calling thread. All groups share that thread, so the pass has a limit on its CPU time.
+     */
     static Predicate<String> compile(String regex) {
+        return compile(regex, ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime);
+    }
+
+    static Predicate<String> compile(String regex, LongSupplier cpuNanos) {
+        Predicate<String> matches = parse(regex);
+        long limitNanos = cpuNanos.getAsLong() + TimeUnit.MILLISECONDS.toNanos(MATCHING_MAX_MS);
+        return topic -> {
+            if (cpuNanos.getAsLong() > limitNanos) {
+                throw new CostlyRegexException("matching the regex against all topics takes more than "
+                        + MATCHING_MAX_MS + " ms of CPU time; start it with a literal prefix or subscribe by name");
+            }
+            return matches.test(topic);
+        };
+    }
+
+    private static Predicate<String> parse(String regex) {
         if (regex.length() > EXPANDED_MAX || expandedLength(regex) > EXPANDED_MAX) {
             throw new InvalidRegularExpression("the regex may expand to more than " + EXPANDED_MAX
                     + " characters; shorten it or replace counts such as {100} with +");

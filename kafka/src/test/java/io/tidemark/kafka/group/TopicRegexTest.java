@@ -4,9 +4,11 @@ package io.tidemark.kafka.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.engine.group.CostlyRegexException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.apache.kafka.common.errors.InvalidRegularExpression;
 import org.junit.jupiter.api.Test;
@@ -19,6 +21,16 @@ class TopicRegexTest {
         assertThat(TopicRegex.compile("logs-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"))
                 .accepts("logs-" + new UUID(1, 2))
                 .rejects("logs-", "old-logs-" + new UUID(1, 2));
+    }
+
+    @Test
+    void matchingGivesUpAfterOneSecondOfCpuTime() {
+        AtomicLong cpuNanos = new AtomicLong(5_000_000_000L);
+        var regex = TopicRegex.compile("a.*", cpuNanos::get);
+        cpuNanos.addAndGet(1_000_000_000);
+        assertThat(regex).accepts("ab");
+        cpuNanos.incrementAndGet();
+        assertThatThrownBy(() -> regex.test("ab")).isInstanceOf(CostlyRegexException.class);
     }
 
     @ParameterizedTest
