@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.tls;
+
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The certificate of a file that expires first.
+ *
+ * @param role {@code node}, {@code node_ca} or {@code client_ca}
+ * @param subject its distinguished name
+ * @param notAfter when it expires
+ */
+public record CertificateExpiry(String role, String subject, Instant notAfter) {
+    static CertificateExpiry earliest(String role, List<X509Certificate> certificates) {
+        X509Certificate first = Collections.min(certificates, Comparator.comparing(X509Certificate::getNotAfter));
+        return new CertificateExpiry(
+                role,
+                first.getSubjectX500Principal().getName(),
+                first.getNotAfter().toInstant());
+    }
+}

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.tls;
+
+import io.netty.handler.ssl.SslContext;
+import java.nio.file.Path;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * TLS for a client. Each new connection checks the files for changes, and unusable new files leave the previous ones in use.
+ * Thread-safe; holds nothing that must be closed.
+ */
+public final class ClientTls {
+    private final Reloading<Material> material;
+
+    private record Material(Optional<KeyMaterial> key, Trust trust, Contexts contexts) {}
+
+    private record Trust(Authorities servers, boolean verifiesHost) implements TrustPolicy {}
+
+    private ClientTls(Reloading<Material> material) {
+        this.material = material;
+    }
+
+    /**
+     * Loads and checks PEM files.
+     *
+     * @param ca the CAs to trust; null for the JVM's trust store
+     * @param certificate the client's certificate; null for none
+     * @param key its private key; null if that is in the certificate's file
+     * @param keyPassword decrypts the key
+     * @param verifyHost whether a server's certificate must name the host that was dialed
+     */
+    public static ClientTls load(
+            @Nullable Path ca,
+            @Nullable Path certificate,
+            @Nullable Path key,
+            @Nullable String keyPassword,
+            boolean verifyHost)
+            throws TlsException {
+        if (certificate == null && key != null) {
+            throw new TlsException("the private key " + key + " has no certificate; set ssl.certificate.location");
+        }
+        Reloading.Loader<Material> loader = () -> {
+            Optional<KeyMaterial> identity = certificate == null
+                    ? Optional.empty()
+                    : Optional.of(KeyMaterial.load(certificate, key == null ? certificate : key, keyPassword));
+            Trust trust = new Trust(Authorities.load(ca), verifyHost);
+            return new Material(identity, trust, Contexts.forClient(identity, trust));
+        };
+        return new ClientTls(new Reloading<>(loader, ca, certificate, key));
+    }
+
+    /** For {@code NettyChannelBuilder.sslContext}. */
+    public SslContext grpcContext() {
+        return new CurrentContext(() -> material.reload().contexts().grpc());
+    }
+
+    /** For other protocols on Netty. */
+    public SslContext context() {
+        return new CurrentContext(() -> material.reload().contexts().general());
+    }
+
+    /** For the JDK's HTTPS clients. A bare socket verifies host names only with the endpoint identification algorithm HTTPS. */
+    public SSLContext jdkContext() {
+        return Contexts.forJdk(new CurrentKey(() -> material.reload().key()), new CurrentTrust(() -> material.reload()
+                .trust()));
+    }
+}

@@ -1,0 +1,250 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.tls;
+
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** TLS for all ports and outgoing connections of a node. Starts no thread until one is needed. Thread-safe. */
+public final class NodeTls implements NodeDialer, AutoCloseable {
+    /** The time that a peer has to complete its handshake. */
+    public static final long HANDSHAKE_TIMEOUT_MS = 10_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
+    /** A peer that has stopped reading must not delay the release of its buffers. */
+    private static final long CLOSE_TIMEOUT_MS = 200;
+
+    private static final int QUEUED_HANDSHAKES_MAX = 1_024;
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final Reloading<NodeMaterial> material;
+    private final TlsMode mode;
+    private final boolean plaintextClients;
+    private final Set<Runnable> watched = ConcurrentHashMap.newKeySet();
+    private final AtomicLong plaintextConnections = new AtomicLong();
+    private final AtomicLong handshakeFailures = new AtomicLong();
+    private final AtomicLong nextWarningNanos = new AtomicLong(System.nanoTime());
+    private final ScheduledExecutorService reloader =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("tidemark-tls-reload", true));
+    private final ExecutorService handshakes = new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(QUEUED_HANDSHAKES_MAX),
+            new DefaultThreadFactory("tidemark-tls-handshake", true));
+
+    private NodeTls(Reloading<NodeMaterial> material, TlsMode mode, boolean plaintextClients) {
+        this.material = material;
+        this.mode = mode;
+        this.plaintextClients = plaintextClients;
+    }
+
+    /**
+     * Loads the files, and checks that other nodes will accept them.
+     *
+     * @param hosts the names and addresses under which other nodes reach this one
+     */
+    public static NodeTls load(NodeFiles files, int nodeId, Set<String> hosts, TlsMode mode, boolean plaintextClients)
+            throws TlsException {
+        return new NodeTls(
+                new Reloading<>(
+                        () -> NodeMaterial.load(files, nodeId, hosts),
+                        files.certificate(),
+                        files.key(),
+                        files.nodeCa(),
+                        files.clientCa()),
+                mode,
+                plaintextClients);
+    }
+
+    /** Whether a connection's first byte is that of a TLS handshake. */
+    public static boolean startsHandshake(int firstByte) {
+        return firstByte == TlsRecords.HANDSHAKE;
+    }
+
+    /** How this node communicates with other nodes. */
+    public TlsMode mode() {
+        return mode;
+    }
+
+    /** Whether clients may connect without TLS. */
+    public boolean allowsPlaintextClients() {
+        return plaintextClients;
+    }
+
+    @Override
+    public NettyChannelBuilder secure(NettyChannelBuilder channel) {
+        return mode.dialsTls()
+                ? channel.useTransportSecurity()
+                        .sslContext(new CurrentContext(
+                                () -> material.current().client().grpc()))
+                : channel.usePlaintext();
+    }
+
+    /** A handler for an accepted connection. Its handshake is computed on a separate thread; a client certificate is optional. */
+    public SslHandler newServerHandler(ByteBufAllocator allocator) {
+        return withTimeouts(material.current().server().general().newHandler(allocator, handshakes));
+    }
+
+    /** A handler that negotiates HTTP/2, and computes its handshake on the connection's thread. */
+    public SslHandler newGrpcServerHandler(ByteBufAllocator allocator) {
+        return withTimeouts(material.current().server().grpc().newHandler(allocator));
+    }
+
+    private static SslHandler withTimeouts(SslHandler handler) {
+        handler.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT_MS);
+        handler.setCloseNotifyFlushTimeoutMillis(CLOSE_TIMEOUT_MS);
+        return handler;
+    }
+
+    /** Counts an accepted plaintext connection until it closes. */
+    public void onPlaintext(Channel connection) {
+        plaintextConnections.incrementAndGet();
+        Future<?> unused = connection.closeFuture().addListener(closed -> plaintextConnections.decrementAndGet());
+    }
+
+    /** The open connections that were passed to {@link #onPlaintext}. */
+    public long plaintextConnections() {
+        return plaintextConnections.get();
+    }
+
+    /** Computes handshakes for ports whose own threads must not stall. Rejects tasks when 1,024 are queued. */
+    public Executor handshakeExecutor() {
+        return handshakes;
+    }
+
+    /** Presents this node's current certificate. */
+    public X509ExtendedKeyManager keys() {
+        return new CurrentKey(() -> Optional.of(material.current().key()));
+    }
+
+    /** Trusts the nodes of this cluster and no user. */
+    public X509ExtendedTrustManager nodeTrust() {
+        return new CurrentTrust(() -> material.current().trust().nodesOnly());
+    }
+
+    /**
+     * Verifies the peer of an accepted connection against the current CAs. Call it once after each handshake: a resumed session
+     * has not been verified otherwise.
+     */
+    public TlsPeer identify(SSLSession session) throws CertificateException {
+        try {
+            Certificate[] chain = session.getPeerCertificates();
+            return material.current().trust().identify(Arrays.copyOf(chain, chain.length, X509Certificate[].class));
+        } catch (SSLPeerUnverifiedException noCertificate) {
+            return TlsPeer.ANONYMOUS;
+        }
+    }
+
+    /**
+     * Closes a connection if a CA is removed and its peer can no longer be verified.
+     *
+     * @param peer the result of {@link #identify}
+     * @param close called on any thread
+     * @return must be run when the connection has closed
+     */
+    public Runnable watch(SSLSession session, TlsPeer peer, Runnable close) {
+        Runnable check = () -> {
+            try {
+                if (identify(session).nodeId() != peer.nodeId()) {
+                    close.run();
+                }
+            } catch (CertificateException distrusted) {
+                close.run();
+            }
+        };
+        watched.add(check);
+        // A reload may have happened since the peer was identified.
+        check.run();
+        return () -> watched.remove(check);
+    }
+
+    /** Calls {@link #reload} periodically, until this is closed. */
+    public void reloadEvery(long intervalMs) {
+        Future<?> unused = reloader.scheduleWithFixedDelay(this::reload, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
+    }
+
+    /** Applies changed files, unless one of them is unusable. */
+    public synchronized void reload() {
+        NodeTrust previous = material.current().trust();
+        if (!material.reload().trust().includes(previous)) {
+            watched.forEach(Runnable::run);
+        }
+    }
+
+    /** Why the files on disk are not in use; empty if they are. */
+    public String reloadError() {
+        return material.error();
+    }
+
+    /** The number of failed reloads. It grows with every attempt until the files are corrected. */
+    public long reloadFailures() {
+        return material.failures();
+    }
+
+    /** Counts a failed handshake of an accepted connection, and logs at most one every ten seconds. */
+    public void onHandshakeFailed(Object peerAddress, Throwable cause) {
+        long count = handshakeFailures.incrementAndGet();
+        long now = System.nanoTime();
+        long next = nextWarningNanos.get();
+        if (now - next >= 0 && nextWarningNanos.compareAndSet(next, now + WARNING_INTERVAL_NANOS)) {
+            LOG.warn(
+                    "The TLS handshake with {} failed ({} so far): {}",
+                    peerAddress,
+                    count,
+                    TlsFailures.describe(cause));
+        }
+    }
+
+    /** The number of calls of {@link #onHandshakeFailed}. */
+    public long handshakeFailures() {
+        return handshakeFailures.get();
+    }
+
+    /** The expiry of each file in use, starting with the node's certificate. A reload does not change the order. */
+    public List<CertificateExpiry> expiries() {
+        NodeMaterial current = material.current();
+        List<CertificateExpiry> expiries = new ArrayList<>();
+        expiries.add(CertificateExpiry.earliest("node", current.key().chain()));
+        expiries.add(
+                CertificateExpiry.earliest("node_ca", current.trust().servers().certificates()));
+        Authorities clients = current.trust().clients();
+        if (clients != null) {
+            expiries.add(CertificateExpiry.earliest("client_ca", clients.certificates()));
+        }
+        return expiries;
+    }
+
+    @Override
+    public void close() {
+        reloader.shutdown();
+        handshakes.shutdown();
+    }
+}

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.tls;
+
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+
+/** Decides which peers may complete a handshake. Immutable. */
+interface TrustPolicy {
+    /** The CAs that issue the certificates of servers. */
+    Authorities servers();
+
+    default boolean verifiesHost() {
+        return true;
+    }
+
+    /** A further check of a server whose chain and host name are valid. */
+    default void checkServer(X509Certificate certificate) throws CertificateException {}
+
+    /** Verifies the chain of a peer that has connected. */
+    default TlsPeer identify(X509Certificate[] chain) throws CertificateException {
+        throw new CertificateException("a client accepts no connections");
+    }
+}
