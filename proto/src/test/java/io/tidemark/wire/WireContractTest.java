@@ -52,6 +52,7 @@ class WireContractTest {
             TopicAdmin.getDescriptor(),
             TopicStateOuterClass.getDescriptor(),
             Produce.getDescriptor(),
+            io.tidemark.v1.Node.getDescriptor(),
             Transfer.getDescriptor(),
             Replica.getDescriptor());
 

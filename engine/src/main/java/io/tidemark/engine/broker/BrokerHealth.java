@@ -11,6 +11,7 @@ import io.tidemark.metadata.control.HealthGrade;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;
+import io.tidemark.tls.NodeDialer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -26,11 +27,11 @@ final class BrokerHealth implements ImageListener {
     private final PeerProbeClient peers;
     private final HealthChecks checks;
 
-    BrokerHealth(NodeConfig config, Path dataDirectory, List<Progress> workers) {
+    BrokerHealth(NodeConfig config, Path dataDirectory, List<Progress> workers, NodeDialer dialer) {
         long timeoutMs = config.number(ConfigKey.BROKER_STALL_TIMEOUT_MS);
         brokerId = config.nodeId();
         disk = new DiskProbe(dataDirectory, new NamedThreads("tidemark-disk-probe"));
-        peers = new PeerProbeClient(2 * timeoutMs);
+        peers = new PeerProbeClient(2 * timeoutMs, dialer);
         checks = new HealthChecks(brokerId, timeoutMs, workers, disk::start, peers);
     }
 

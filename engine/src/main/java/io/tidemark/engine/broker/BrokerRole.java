@@ -131,7 +131,8 @@ final class BrokerRole {
                         parts.fatal()),
                 directory.path(),
                 parts.loops());
-        health = new BrokerHealth(config, directory.path(), engine.workers());
+        health = new BrokerHealth(
+                config, directory.path(), engine.workers(), parts.loops().dialer());
         groups = new GroupHost(
                 new GroupHost.Settings(
                         config.groups(), (int) config.number(ConfigKey.OFFSETS_TOPIC_NUM_PARTITIONS), (int)

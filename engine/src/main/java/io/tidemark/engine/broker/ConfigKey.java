@@ -216,6 +216,8 @@ final class ConfigKey {
             "After unclean shutdowns, how long the controller waits for all eligible leader replicas to"
                     + " report their logs before it elects the most complete one. Read by voters.");
 
+    static final TlsKeys TLS = new TlsKeys(ALL);
+
     static {
         KafkaProperties.addHints(ALL);
     }

@@ -82,7 +82,7 @@ final class KafkaProperties {
 
     static void addHints(Settings settings) {
         settings.hint(
-                "clients and brokers share one plaintext listener; remove it",
+                "clients and brokers share one listener; remove it",
                 "inter.broker.listener.name",
                 "listener.security.protocol.map");
         settings.hint("the quorum's address is controller.listener; remove it", "controller.listener.names");
@@ -104,12 +104,18 @@ final class KafkaProperties {
         settings.hint("transactions are not supported; remove it", "transaction.");
         settings.hint("share groups are not supported; remove it", "share.");
         settings.hint(
-                "TLS, authentication and ACLs are not supported",
-                "ssl.",
-                "sasl.",
-                "security.",
-                "authorizer.",
-                "super.users");
+                "TLS uses PEM files: set ssl.certificate.location, ssl.key.location and ssl.ca.location",
+                "ssl.keystore.",
+                "ssl.truststore.",
+                "ssl.key.password");
+        settings.hint("set ssl.client.ca.location to accept client certificates", "ssl.client.auth");
+        settings.hint(
+                "nodes use TLS 1.2 or 1.3 and always verify host names; remove it",
+                "ssl.protocol",
+                "ssl.enabled.protocols",
+                "ssl.cipher.suites",
+                "ssl.endpoint.identification.algorithm");
+        settings.hint("authentication and ACLs are not supported", "sasl.", "security.", "authorizer.", "super.users");
         settings.hint("the metadata log is stored under log.dirs; remove it", "metadata.log.dir");
         settings.hint("set compression.type on the producer", "compression.type");
         settings.hint("use `tidemark config set durability=flushed` to fsync before acknowledging", "log.flush.");

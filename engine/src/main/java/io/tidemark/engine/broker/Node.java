@@ -2,6 +2,8 @@
 package io.tidemark.engine.broker;
 
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;
+import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.observe.HttpEndpoint;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.FatalListener;
@@ -19,6 +21,7 @@ import io.tidemark.metadata.ratis.QuorumNodeConfig;
 import io.tidemark.metadata.ratis.QuorumStartException;
 import io.tidemark.metadata.remote.QuorumForwarder;
 import io.tidemark.metadata.remote.RemoteMetadataClient;
+import io.tidemark.tls.NodeTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -40,9 +43,8 @@ public final class Node {
     private final FatalListener fatal;
     private final Closing closing = new Closing();
     private final CountDownLatch stopped = new CountDownLatch(1);
-    /** Half the processors: the other half fetches from leaders, forces logs to disk, and does what the network's threads leave. */
-    private final EventLoops loops =
-            new EventLoops(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+
+    private final EventLoops loops;
 
     private final NodePages pages = new NodePages();
     private final MetadataClient metadata;
@@ -68,6 +70,11 @@ public final class Node {
         this.fatal = fatal;
         try {
             closing.add("pages", pages);
+            // Half the processors: the others fetch from leaders, fsync logs and run busy shards.
+            loops = new EventLoops(
+                    Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
+                    NodeMemory.of(MemoryLimits.ofJvm()),
+                    startTls());
             closing.add("network", loops);
             directory = openDirectory();
             closing.add("directory lock", DirectoryLock.take(directory.path()));
@@ -75,7 +82,8 @@ public final class Node {
             quorum = config.hasQuorumRole() ? startQuorum() : null;
             metadata = RemoteMetadataClient.connect(
                     directory.clusterId(),
-                    config.voters().stream().map(VoterAddress::grpc).toList());
+                    config.voters().stream().map(VoterAddress::grpc).toList(),
+                    loops.dialer());
             closing.add("metadata client", metadata);
             broker = config.hasBrokerRole() ? brokerRole() : null;
             server = startServer();
@@ -89,6 +97,15 @@ public final class Node {
         }
         enableHandover();
         server.setServing(true);
+    }
+
+    private @Nullable NodeTls startTls() throws StartupException {
+        NodeTls tls = ConfigKey.TLS.load(config);
+        if (tls != null) {
+            closing.add("TLS", tls);
+            tls.reloadEvery(ConfigKey.TLS.reloadIntervalMs(config));
+        }
+        return tls;
     }
 
     private void enableHandover() {
@@ -119,6 +136,7 @@ public final class Node {
                         config.number(ConfigKey.QUORUM_ELECTION_TIMEOUT_MAX_MS))
                 .withSessionTimeout(config.sessionTimeoutMs())
                 .withLogComparisonWait((int) config.number(ConfigKey.ELECTION_LOG_COMPARISON_WAIT_MS))
+                .withTls(loops.tls())
                 .withFatalHandler(fatal::onFatal);
         Endpoint listen = config.raftListener();
         try {
@@ -162,7 +180,7 @@ public final class Node {
     }
 
     private QuorumForwarder startForwarder() {
-        QuorumForwarder forwarder = new QuorumForwarder(directory.clusterId(), config::voters);
+        QuorumForwarder forwarder = new QuorumForwarder(directory.clusterId(), config::voters, loops.dialer());
         closing.add("quorum forwarder", forwarder);
         return forwarder;
     }

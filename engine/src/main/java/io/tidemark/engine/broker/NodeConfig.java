@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -85,6 +86,7 @@ public final class NodeConfig {
 
     private void check() throws ConfigException {
         KafkaSettings.check(this);
+        ConfigKey.TLS.check(this);
         require(
                 2 * heartbeatIntervalMs() <= sessionTimeoutMs(),
                 "broker.heartbeat.interval.ms must be at most half of broker.session.timeout.ms");
@@ -158,6 +160,13 @@ public final class NodeConfig {
 
     List<VoterAddress> voters() {
         return get(ConfigKey.CONTROLLER_QUORUM_VOTERS);
+    }
+
+    /** This node among the voters; empty without the quorum role. */
+    Optional<VoterAddress> voter() {
+        return voters().stream()
+                .filter(voter -> hasQuorumRole() && voter.nodeId() == nodeId())
+                .findFirst();
     }
 
     /** Where the Raft listener binds; null for the address among the voters. */

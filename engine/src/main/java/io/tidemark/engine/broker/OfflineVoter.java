@@ -6,6 +6,7 @@ import io.tidemark.metadata.ratis.FormattedDirectory;
 import io.tidemark.metadata.ratis.QuorumNodeConfig;
 import io.tidemark.metadata.ratis.QuorumRebuild;
 import io.tidemark.metadata.ratis.QuorumStartException;
+import io.tidemark.tls.NodeTls;
 import java.io.IOException;
 import java.util.Set;
 
@@ -30,8 +31,10 @@ public final class OfflineVoter {
                 : config.clusterId();
         FormattedDirectory directory = DirectoryFormat.open(config.dataDirectory(), clusterId, config.nodeId());
         DirectoryLock lock = DirectoryLock.take(directory.path());
-        try (lock) {
-            QuorumRebuild rebuild = QuorumRebuild.prepare(QuorumNodeConfig.of(directory, config.voters()), surviving);
+        try (lock;
+                NodeTls tls = ConfigKey.TLS.load(config)) {
+            QuorumRebuild rebuild = QuorumRebuild.prepare(
+                    QuorumNodeConfig.of(directory, config.voters()).withTls(tls), surviving);
             if (commit) {
                 rebuild.commit();
             }

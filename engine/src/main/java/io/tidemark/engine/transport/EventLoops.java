@@ -2,7 +2,6 @@
 package io.tidemark.engine.transport;
 
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -25,11 +24,14 @@ import io.tidemark.engine.transport.connection.ConnectionGate;
 import io.tidemark.engine.transport.connection.ConnectionLimits;
 import io.tidemark.engine.transport.connection.RoutingGroup;
 import io.tidemark.metadata.image.Endpoint;
+import io.tidemark.tls.NodeDialer;
+import io.tidemark.tls.NodeTls;
 import io.tidemark.wire.ConnectionKind;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The network threads of a node: some serve clients and followers, one fetches from leaders, and one serves the quorum's
@@ -41,6 +43,7 @@ public final class EventLoops implements Helpers, AutoCloseable {
     private final boolean epoll = Epoll.isAvailable();
     private final EventLoopGroup accepting = group("tidemark-accept", 1);
     private final NodeMemory memory;
+    private final @Nullable NodeTls tls;
     private final ConnectionLimits connections;
     private final EventLoopGroup serving;
     private final EventLoopGroup fetching = group("tidemark-fetch", 1);
@@ -54,11 +57,27 @@ public final class EventLoops implements Helpers, AutoCloseable {
 
     /** With explicit budgets for everything that these threads receive and send. */
     public EventLoops(int servingThreads, NodeMemory memory) {
+        this(servingThreads, memory, null);
+    }
+
+    /** With TLS for all connections, or with plaintext for null. */
+    public EventLoops(int servingThreads, NodeMemory memory, @Nullable NodeTls tls) {
+        this.tls = tls;
         this.memory = memory;
-        connections = new ConnectionLimits(memory.limits());
+        connections = new ConnectionLimits(memory.limits(), tls != null);
         serving = group("tidemark-net", servingThreads);
         serving.forEach(loops::add);
         fetching.forEach(loops::add);
+    }
+
+    /** Null if the node has no certificate. */
+    public @Nullable NodeTls tls() {
+        return tls;
+    }
+
+    /** Connects to other nodes as this node. */
+    public NodeDialer dialer() {
+        return NodeDialer.orPlaintext(tls);
     }
 
     /** The node's budgets. */
@@ -77,7 +96,7 @@ public final class EventLoops implements Helpers, AutoCloseable {
         return NettyServerBuilder.forAddress(address)
                 .channelFactory(() -> {
                     ServerChannel listener = epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel();
-                    listener.pipeline().addLast(new ConnectionGate(memory, connections, maxMessageBytes));
+                    listener.pipeline().addLast(new ConnectionGate(memory, connections, maxMessageBytes, tls));
                     return listener;
                 })
                 .maxInboundMessageSize(maxMessageBytes)
@@ -105,10 +124,9 @@ public final class EventLoops implements Helpers, AutoCloseable {
 
     /** A channel for fetches to another broker. */
     ManagedChannel channelTo(Endpoint endpoint, int maxMessageBytes) {
-        return NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
+        return dialer().channelTo(endpoint.host(), endpoint.port())
                 .channelType(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
                 .eventLoopGroup(fetching)
-                .usePlaintext()
                 .directExecutor()
                 .flowControlWindow(memory.limits().windowBytes())
                 .maxInboundMessageSize(maxMessageBytes)

@@ -13,6 +13,7 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.runtime.NamedThreads;
+import io.tidemark.tls.NodeTls;
 import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.wire.BoundedRequests;
 import java.io.IOException;
@@ -71,10 +72,18 @@ public final class GrpcServer implements AutoCloseable {
         ExecutorService pool = Executors.newFixedThreadPool(2, new NamedThreads("tidemark-admin"));
         NettyServerBuilder builder = loops.serverAt(
                         address, Math.max(2 * maxBatchBytes, MESSAGE_MIN_BYTES) + SLACK_BYTES)
-                .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION)
-                .intercept(new FaultInterceptor())
+                .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION);
+        // The interceptor that is added last runs first.
+        NodeTls tls = loops.tls();
+        if (tls != null) {
+            builder.intercept(new NodeCalls(tls.mode()));
+        }
+        builder.intercept(new FaultInterceptor())
                 .intercept(new CallLimits(loops.memory()))
                 .intercept(new CallContext(Authorizer.ALLOW_ALL));
+        if (tls != null && !tls.allowsPlaintextClients()) {
+            builder.intercept(new PlaintextRefusal(tls));
+        }
         List<BindableService> all = new ArrayList<>(services.direct());
         all.addAll(services.pooled());
         all.addAll(List.of(health.getHealthService(), ProtoReflectionServiceV1.newInstance(), legacyReflection()));

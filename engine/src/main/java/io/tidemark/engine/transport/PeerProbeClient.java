@@ -6,7 +6,6 @@ import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthGrpc;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
@@ -14,6 +13,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tidemark.engine.health.PeerProbe;
 import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.tls.NodeDialer;
 import io.tidemark.wire.ConnectionKind;
 import java.util.HashMap;
 import java.util.Map;
@@ -28,6 +28,7 @@ public final class PeerProbeClient implements PeerProbe, AutoCloseable {
     private static final long IDLE_SECONDS = 60;
 
     private final long timeoutMs;
+    private final NodeDialer dialer;
 
     @SuppressWarnings("deprecation") // The replacement does not exist in Netty 4.1, which the testkit supports.
     private final EventLoopGroup loop = new NioEventLoopGroup(1, new DefaultThreadFactory("tidemark-peer-probe", true));
@@ -41,6 +42,12 @@ public final class PeerProbeClient implements PeerProbe, AutoCloseable {
 
     /** A client that abandons a probe, and its connection, after {@code timeoutMs}. */
     public PeerProbeClient(long timeoutMs) {
+        this(timeoutMs, NodeDialer.PLAINTEXT);
+    }
+
+    /** With the node's transport security. */
+    public PeerProbeClient(long timeoutMs, NodeDialer dialer) {
+        this.dialer = dialer;
         this.timeoutMs = timeoutMs;
     }
 
@@ -68,11 +75,10 @@ public final class PeerProbeClient implements PeerProbe, AutoCloseable {
             }
             known.channel().shutdownNow();
         }
-        ManagedChannel channel = NettyChannelBuilder.forAddress(
+        ManagedChannel channel = dialer.channelTo(
                         peer.endpoint().host(), peer.endpoint().port())
                 .channelType(NioSocketChannel.class)
                 .eventLoopGroup(loop)
-                .usePlaintext()
                 .directExecutor()
                 .disableRetry()
                 .maxInboundMetadataSize(ConnectionKind.REPLICA.headerListBytes())

@@ -8,6 +8,7 @@ import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.v1.FetchServiceGrpc;
 import io.tidemark.v1.GroupServiceGrpc;
 import io.tidemark.v1.MirrorServiceGrpc;
+import io.tidemark.v1.NodeServiceGrpc;
 import io.tidemark.v1.ProduceServiceGrpc;
 import io.tidemark.v1.ReplicaServiceGrpc;
 import io.tidemark.v1.TopicStateServiceGrpc;
@@ -32,6 +33,8 @@ final class RpcPermissions {
         declare(FetchServiceGrpc.SERVICE_NAME, Permission.TOPIC_DESCRIBE, "ListOffsets");
         declare(TransferServiceGrpc.SERVICE_NAME, Permission.TOPIC_IMPORT, "Import");
         declare(ReplicaServiceGrpc.SERVICE_NAME, Permission.CLUSTER_ACTION, "ReplicaFetch");
+
+        declare(NodeServiceGrpc.SERVICE_NAME, Permission.CLUSTER_DESCRIBE, "DescribeNodeSecurity");
 
         String controller = ControllerServiceGrpc.SERVICE_NAME;
         declare(controller, Permission.CLUSTER_ACTION, "SubmitCommand", "BrokerHeartbeats", "FollowMetadata");

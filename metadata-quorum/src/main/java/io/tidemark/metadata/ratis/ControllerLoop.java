@@ -94,10 +94,10 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         this.proposals = new Proposals(division);
         this.probe = new ProcessProbe("broker-probe-" + nodeId);
         this.discovery = discovery;
-        this.voterFeatures = new VoterFeatures(nodeId);
+        this.voterFeatures = new VoterFeatures(nodeId, config.dialer());
         this.thread = new LoopThread("controller-" + nodeId);
         this.replication = new ReplicationCheck(division, discovery, view, thread, () -> propose(new NoOp()));
-        this.membership = new QuorumMembership(nodeId, division, view, discovery, replication);
+        this.membership = new QuorumMembership(nodeId, division, view, discovery, replication, config.dialer());
         this.alarm = new Alarm(thread, guarded(this::tick));
         this.patience = new LeadPatience(4L * config.electionTimeoutMaxMs());
         this.handover = new GrayHandover(config, division);

@@ -5,6 +5,7 @@ import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.remote.QuorumMember;
 import io.tidemark.metadata.remote.QuorumMembers;
 import io.tidemark.metadata.remote.QuorumPeers;
+import io.tidemark.tls.NodeDialer;
 import io.tidemark.v1.DescribeQuorumResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,12 +40,12 @@ final class QuorumFounding implements AutoCloseable {
     private final QuorumPeers peers;
     private volatile boolean closed;
 
-    QuorumFounding(QuorumMember self, String clusterId, List<VoterAddress> voters) {
+    QuorumFounding(QuorumMember self, String clusterId, List<VoterAddress> voters, NodeDialer dialer) {
         this.self = self;
         this.clusterId = clusterId;
         this.others =
                 voters.stream().filter(voter -> voter.nodeId() != self.nodeId()).toList();
-        this.peers = new QuorumPeers("quorum-founding-" + self.nodeId());
+        this.peers = new QuorumPeers("quorum-founding-" + self.nodeId(), dialer);
     }
 
     /** Asks until it is clear: the voters to begin with, nobody to join a quorum; null when closed before. */

@@ -7,6 +7,7 @@ import io.tidemark.metadata.remote.QuorumMember;
 import io.tidemark.metadata.remote.QuorumMembers;
 import io.tidemark.metadata.remote.QuorumPeers;
 import io.tidemark.metadata.remote.QuorumView;
+import io.tidemark.tls.NodeDialer;
 import io.tidemark.v1.DescribeQuorumResponse;
 import io.tidemark.v1.ErrorCode;
 import java.util.ArrayList;
@@ -36,12 +37,13 @@ final class QuorumMembership implements AutoCloseable {
             QuorumDivision division,
             Supplier<QuorumView> view,
             VoterDiscovery discovery,
-            ReplicationCheck replication) {
+            ReplicationCheck replication,
+            NodeDialer dialer) {
         this.discovery = discovery;
         this.replication = replication;
         this.division = division;
         this.view = view;
-        this.peers = new QuorumPeers("quorum-membership-" + nodeId);
+        this.peers = new QuorumPeers("quorum-membership-" + nodeId, dialer);
     }
 
     CompletionStage<CommandAnswer> add(Endpoint grpc, long timeoutMs) {

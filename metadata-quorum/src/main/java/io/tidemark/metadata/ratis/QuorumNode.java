@@ -10,6 +10,7 @@ import io.tidemark.metadata.remote.ControllerService;
 import io.tidemark.metadata.remote.ImageFeed;
 import io.tidemark.metadata.remote.QuorumMember;
 import io.tidemark.metadata.remote.QuorumView;
+import io.tidemark.tls.NodeTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -66,7 +67,7 @@ public final class QuorumNode implements AutoCloseable {
                 config.fatalHandler());
         this.reentry = new VoterReentry(
                 config.directory().nodeId(), division, this::isRemoved, () -> reopen(events), events::onFatal);
-        this.service = new ControllerService(controller, feed, config.voters());
+        this.service = new ControllerService(controller, feed, config.voters(), config.dialer());
     }
 
     /**
@@ -141,7 +142,8 @@ public final class QuorumNode implements AutoCloseable {
 
     /** The services of this node must run for it, so it is not waited for. */
     private void findTheOthers(RaftEvents events) {
-        QuorumFounding search = new QuorumFounding(self(), config.directory().clusterId(), config.voters());
+        QuorumFounding search =
+                new QuorumFounding(self(), config.directory().clusterId(), config.voters(), config.dialer());
         founding = search;
         Thread thread = new Thread(
                 () -> {
@@ -171,12 +173,16 @@ public final class QuorumNode implements AutoCloseable {
         QuorumIdentity identity = bootstrap.identity();
         List<QuorumMember> members = from.members();
         boolean isFirstCandidate = option == StartupOption.FORMAT && FirstCandidate.is(config.self(), members);
+        NodeTls tls = config.tls();
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(QuorumIdentity.peerId(self()))
                 .setGroup(identity.group(members))
                 .setStateMachine(new MetadataStateMachine(feed, bootstrap, events))
                 .setOption(option)
-                .setParameters(RecipientCheck.forNode(self().nodeId()))
+                .setParameters(
+                        tls == null
+                                ? RecipientCheck.forNode(self().nodeId())
+                                : RaftTransport.forNode(self().nodeId(), tls))
                 .setProperties(RaftSettings.of(config, bootstrap.quorumDirectory(), isFirstCandidate))
                 .build();
         origin = from;

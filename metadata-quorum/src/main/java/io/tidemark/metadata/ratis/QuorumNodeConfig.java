@@ -5,8 +5,11 @@ import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.control.ControllerDuties;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.remote.QuorumMember;
+import io.tidemark.tls.NodeDialer;
+import io.tidemark.tls.NodeTls;
 import java.util.List;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a quorum node needs to know. Immutable; made by {@link #of} and narrowed by the {@code with} methods.
@@ -21,6 +24,7 @@ import java.util.TreeSet;
  * @param reserveBytes space that is kept back for a disk that fills
  * @param fatalHandler told when the node must not go on
  * @param logComparisonWaitMs longest wait for eligible leader replicas to report their logs after unclean stops
+ * @param tls secures connections to and from other voters; null for plaintext
  */
 public record QuorumNodeConfig(
         FormattedDirectory directory,
@@ -32,7 +36,8 @@ public record QuorumNodeConfig(
         int snapshotEveryEntries,
         long reserveBytes,
         FatalHandler fatalHandler,
-        int logComparisonWaitMs) {
+        int logComparisonWaitMs,
+        @Nullable NodeTls tls) {
 
     private static final long RESERVE_BYTES = 16L << 20;
 
@@ -49,6 +54,32 @@ public record QuorumNodeConfig(
         if (sessionTimeoutMs < 100 || snapshotEveryEntries < 1 || reserveBytes < 0) {
             throw new IllegalArgumentException("the session timeout must be at least 100 ms, the snapshot interval 1");
         }
+    }
+
+    /** Without TLS. */
+    public QuorumNodeConfig(
+            FormattedDirectory directory,
+            List<VoterAddress> voters,
+            Endpoint raftListen,
+            int electionTimeoutMinMs,
+            int electionTimeoutMaxMs,
+            int sessionTimeoutMs,
+            int snapshotEveryEntries,
+            long reserveBytes,
+            FatalHandler fatalHandler,
+            int logComparisonWaitMs) {
+        this(
+                directory,
+                voters,
+                raftListen,
+                electionTimeoutMinMs,
+                electionTimeoutMaxMs,
+                sessionTimeoutMs,
+                snapshotEveryEntries,
+                reserveBytes,
+                fatalHandler,
+                logComparisonWaitMs,
+                null);
     }
 
     /** With the default wait for log comparisons. */
@@ -102,7 +133,8 @@ public record QuorumNodeConfig(
                 snapshotEveryEntries,
                 reserveBytes,
                 fatalHandler,
-                logComparisonWaitMs);
+                logComparisonWaitMs,
+                tls);
     }
 
     /** The same with other election timeouts. */
@@ -117,7 +149,8 @@ public record QuorumNodeConfig(
                 snapshotEveryEntries,
                 reserveBytes,
                 fatalHandler,
-                logComparisonWaitMs);
+                logComparisonWaitMs,
+                tls);
     }
 
     /** The same with another length of the brokers' leases. */
@@ -132,7 +165,8 @@ public record QuorumNodeConfig(
                 snapshotEveryEntries,
                 reserveBytes,
                 fatalHandler,
-                logComparisonWaitMs);
+                logComparisonWaitMs,
+                tls);
     }
 
     /** The same with another snapshot interval. */
@@ -147,7 +181,8 @@ public record QuorumNodeConfig(
                 entries,
                 reserveBytes,
                 fatalHandler,
-                logComparisonWaitMs);
+                logComparisonWaitMs,
+                tls);
     }
 
     /** The same with another reserve of space. */
@@ -162,7 +197,8 @@ public record QuorumNodeConfig(
                 snapshotEveryEntries,
                 bytes,
                 fatalHandler,
-                logComparisonWaitMs);
+                logComparisonWaitMs,
+                tls);
     }
 
     /** The same with another wait for log comparisons. */
@@ -177,7 +213,8 @@ public record QuorumNodeConfig(
                 snapshotEveryEntries,
                 reserveBytes,
                 fatalHandler,
-                waitMs);
+                waitMs,
+                tls);
     }
 
     /** The same with another fatal handler. */
@@ -192,7 +229,28 @@ public record QuorumNodeConfig(
                 snapshotEveryEntries,
                 reserveBytes,
                 handler,
-                logComparisonWaitMs);
+                logComparisonWaitMs,
+                tls);
+    }
+
+    /** The same with TLS, or with plaintext for null. */
+    public QuorumNodeConfig withTls(@Nullable NodeTls nodeTls) {
+        return new QuorumNodeConfig(
+                directory,
+                voters,
+                raftListen,
+                electionTimeoutMinMs,
+                electionTimeoutMaxMs,
+                sessionTimeoutMs,
+                snapshotEveryEntries,
+                reserveBytes,
+                fatalHandler,
+                logComparisonWaitMs,
+                nodeTls);
+    }
+
+    NodeDialer dialer() {
+        return NodeDialer.orPlaintext(tls);
     }
 
     /** This node as a voter, at its configured address. */

@@ -159,10 +159,13 @@ public final class QuorumRebuild {
         List<VoterAddress> addresses = new ArrayList<>(config.voters());
         log.voters().forEach(voter -> addresses.add(voter.address()));
         Set<Integer> running = new TreeSet<>();
-        try (QuorumPeers peers = new QuorumPeers("quorum-recovery")) {
-            Collection<DescribeQuorumResponse> others = VoterSurvey.take(peers, config, addresses, SURVEY_MS)
-                    .responses()
-                    .values();
+        try (QuorumPeers peers = new QuorumPeers("quorum-recovery", config.dialer())) {
+            VoterSurvey survey = VoterSurvey.take(peers, config, addresses, SURVEY_MS);
+            if (!survey.refusals().isEmpty()) {
+                throw new QuorumStartException("cannot tell whether the quorum still works: "
+                        + survey.refusals().get(0) + "; correct this node's ssl.* settings, or stop that node");
+            }
+            Collection<DescribeQuorumResponse> others = survey.responses().values();
             for (DescribeQuorumResponse other : others) {
                 String node = "node " + other.getNodeId();
                 if (other.getGeneration() > origin.generation()

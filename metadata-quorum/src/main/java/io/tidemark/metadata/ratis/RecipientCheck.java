@@ -7,6 +7,9 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.thirdparty.io.grpc.Attributes;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -17,12 +20,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects Raft requests that are addressed to another node. Ratis does not check the recipient, so a node that took over
- * another voter's address would acknowledge entries for both and count twice towards a majority.
+ * another voter's address would acknowledge entries for both and count twice towards a majority. With TLS, it also
+ * rejects requests whose sender is not the certificate's node, and Ratis' client and admin services, which no node uses.
  */
 final class RecipientCheck implements ServerInterceptor {
+    /** The node id in the peer's certificate; absent on a plaintext connection. */
+    static final Attributes.Key<Integer> SENDER = Attributes.Key.create("tidemark-node");
+
     private final String peerIdPrefix;
 
-    private RecipientCheck(int nodeId) {
+    RecipientCheck(int nodeId) {
         this.peerIdPrefix = nodeId + "-";
     }
 
@@ -37,6 +44,15 @@ final class RecipientCheck implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        Integer sender = call.getAttributes().get(SENDER);
+        if (sender != null
+                && !RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(
+                        call.getMethodDescriptor().getServiceName())) {
+            call.close(
+                    Status.PERMISSION_DENIED.withDescription("this port serves only Raft between voters"),
+                    new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
         return new SimpleForwardingServerCallListener<Q>(next.startCall(call, headers)) {
             private boolean rejected;
 
@@ -46,7 +62,15 @@ final class RecipientCheck implements ServerInterceptor {
                     return;
                 }
                 RaftRpcRequestProto header = header(request);
-                if (header == null || header.getReplyId().toStringUtf8().startsWith(peerIdPrefix)) {
+                if (sender != null
+                        && header != null
+                        && !header.getRequestorId().toStringUtf8().startsWith(sender + "-")) {
+                    rejected = true;
+                    call.close(
+                            Status.PERMISSION_DENIED.withDescription(
+                                    "node " + sender + " cannot send requests as another node"),
+                            new Metadata());
+                } else if (header == null || header.getReplyId().toStringUtf8().startsWith(peerIdPrefix)) {
                     super.onMessage(request);
                 } else {
                     rejected = true;
@@ -70,6 +94,9 @@ final class RecipientCheck implements ServerInterceptor {
         }
         if (request instanceof InstallSnapshotRequestProto snapshot) {
             return snapshot.getServerRequest();
+        }
+        if (request instanceof StartLeaderElectionRequestProto election) {
+            return election.getServerRequest();
         }
         return request instanceof RequestVoteRequestProto vote ? vote.getServerRequest() : null;
     }

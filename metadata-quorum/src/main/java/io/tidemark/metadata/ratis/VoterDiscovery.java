@@ -45,7 +45,7 @@ final class VoterDiscovery implements AutoCloseable {
     /** Addresses to try in the next poll, at most one per voter. */
     private final Map<Integer, VoterAddress> announced = new ConcurrentHashMap<>();
 
-    private volatile VoterSurvey latest = new VoterSurvey(Map.of());
+    private volatile VoterSurvey latest = new VoterSurvey(Map.of(), List.of());
     private long polledNanos = System.nanoTime() - POLL_NANOS;
     private long quietSinceNanos = System.nanoTime();
 
@@ -53,14 +53,14 @@ final class VoterDiscovery implements AutoCloseable {
         this.config = config;
         this.division = division;
         this.view = view;
-        this.peers = new QuorumPeers("quorum-peers-" + config.directory().nodeId());
+        this.peers = new QuorumPeers("quorum-peers-" + config.directory().nodeId(), config.dialer());
         this.thread = new LoopThread("quorum-discovery-" + config.directory().nodeId());
         located.put(QuorumIdentity.peerId(config.member()), config.member());
     }
 
     /** Asks the configured voters, again if none responds: a JVM's first call can spend its timeout loading classes. */
     VoterSurvey surveyConfigured() {
-        VoterSurvey survey = new VoterSurvey(Map.of());
+        VoterSurvey survey = new VoterSurvey(Map.of(), List.of());
         for (int attempt = 0; attempt < STARTUP_ATTEMPTS && survey.responses().isEmpty(); attempt++) {
             survey = VoterSurvey.take(peers, config, config.voters(), SURVEY_MS);
         }

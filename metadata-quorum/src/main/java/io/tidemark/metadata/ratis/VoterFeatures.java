@@ -6,6 +6,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.remote.QuorumMember;
 import io.tidemark.metadata.remote.QuorumPeers;
+import io.tidemark.tls.NodeDialer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -24,9 +25,9 @@ final class VoterFeatures implements AutoCloseable {
     private final int nodeId;
     private final QuorumPeers peers;
 
-    VoterFeatures(int nodeId) {
+    VoterFeatures(int nodeId, NodeDialer dialer) {
         this.nodeId = nodeId;
-        this.peers = new QuorumPeers("quorum-features-" + nodeId);
+        this.peers = new QuorumPeers("quorum-features-" + nodeId, dialer);
     }
 
     /** What the voters support. */

@@ -1,19 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
 
+import io.grpc.Status;
 import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.remote.QuorumMember;
 import io.tidemark.metadata.remote.QuorumMembers;
 import io.tidemark.metadata.remote.QuorumPeers;
+import io.tidemark.tls.TlsFailures;
 import io.tidemark.v1.DescribeQuorumResponse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,8 +26,9 @@ import org.slf4j.LoggerFactory;
  * What other quorum nodes of this cluster reported about themselves.
  *
  * @param responses by the address that was asked; no entry for a node that did not respond or belongs to another cluster
+ * @param refusals describes each node that is running but failed TLS or denied the request
  */
-record VoterSurvey(Map<Endpoint, DescribeQuorumResponse> responses) {
+record VoterSurvey(Map<Endpoint, DescribeQuorumResponse> responses, List<String> refusals) {
     private static final Logger LOG = LoggerFactory.getLogger(VoterSurvey.class);
 
     /** Asks all other nodes in parallel, announcing this node's address. Blocks until all respond, fail or time out. */
@@ -36,6 +42,7 @@ record VoterSurvey(Map<Endpoint, DescribeQuorumResponse> responses) {
             }
         }
         Map<Endpoint, DescribeQuorumResponse> responses = new LinkedHashMap<>();
+        List<String> refusals = new ArrayList<>();
         requests.forEach((address, request) -> {
             try {
                 DescribeQuorumResponse response = request.get();
@@ -46,9 +53,20 @@ record VoterSurvey(Map<Endpoint, DescribeQuorumResponse> responses) {
                 Thread.currentThread().interrupt();
             } catch (ExecutionException e) {
                 LOG.trace("No response from the quorum node at {}", address, e);
+                if (isRefusal(Status.fromThrowable(e))) {
+                    refusals.add("the node at " + address + " is running but cannot be queried ("
+                            + TlsFailures.describe(e) + ")");
+                }
             }
         });
-        return new VoterSurvey(responses);
+        return new VoterSurvey(responses, refusals);
+    }
+
+    private static boolean isRefusal(Status status) {
+        return status.getCode() == Status.Code.UNAUTHENTICATED
+                || status.getCode() == Status.Code.PERMISSION_DENIED
+                || Stream.iterate(status.getCause(), Objects::nonNull, Throwable::getCause)
+                        .anyMatch(SSLException.class::isInstance);
     }
 
     long newestGeneration() {

@@ -14,6 +14,7 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.command.MetadataFormatException;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.tls.NodeDialer;
 import io.tidemark.v1.BrokerHeartbeatsRequest;
 import io.tidemark.v1.BrokerHeartbeatsResponse;
 import io.tidemark.v1.ChangeQuorumRequest;
@@ -53,10 +54,18 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
 
     /** A service that also looks for the controller among the configured voters when it forwards a request. */
     public ControllerService(ControllerEndpoint endpoint, ImageFeed feed, List<VoterAddress> configured) {
-        this.forwarder = new QuorumForwarder(endpoint.view().clusterId(), () -> Stream.concat(
-                        endpoint.view().voters().stream().map(QuorumMember::address), configured.stream())
-                .distinct()
-                .toList());
+        this(endpoint, feed, configured, NodeDialer.PLAINTEXT);
+    }
+
+    /** A service that forwards with the node's transport security. */
+    public ControllerService(
+            ControllerEndpoint endpoint, ImageFeed feed, List<VoterAddress> configured, NodeDialer dialer) {
+        this.forwarder = new QuorumForwarder(
+                endpoint.view().clusterId(),
+                () -> Stream.concat(endpoint.view().voters().stream().map(QuorumMember::address), configured.stream())
+                        .distinct()
+                        .toList(),
+                dialer);
         this.endpoint = endpoint;
         this.feed = feed;
         this.pusher = new ImagePusher(

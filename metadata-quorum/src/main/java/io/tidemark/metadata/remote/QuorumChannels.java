@@ -2,13 +2,13 @@
 package io.tidemark.metadata.remote;
 
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tidemark.metadata.image.Endpoint;
+import io.tidemark.tls.NodeDialer;
 import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.wire.ConnectionKind;
 import java.util.Iterator;
@@ -29,9 +29,11 @@ final class QuorumChannels {
     private final Map<Endpoint, ManagedChannel> channels = new LinkedHashMap<>(16, 0.75f, true);
     private final EventLoopGroup eventLoop;
     private final Executor owner;
+    private final NodeDialer dialer;
 
     @SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 pins, has only these event loop groups.
-    QuorumChannels(String name, Executor owner) {
+    QuorumChannels(String name, Executor owner, NodeDialer dialer) {
+        this.dialer = dialer;
         this.owner = owner;
         this.eventLoop = new NioEventLoopGroup(1, new DefaultThreadFactory(name + "-io", true));
     }
@@ -62,8 +64,7 @@ final class QuorumChannels {
     }
 
     private ManagedChannel open(Endpoint endpoint) {
-        return NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
-                .usePlaintext()
+        return dialer.channelTo(endpoint.host(), endpoint.port())
                 .eventLoopGroup(eventLoop)
                 .channelType(NioSocketChannel.class)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, 1000)

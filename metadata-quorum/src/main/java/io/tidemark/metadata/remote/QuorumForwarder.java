@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.image.Endpoint;
+import io.tidemark.tls.NodeDialer;
 import io.tidemark.v1.ChangeQuorumRequest;
 import io.tidemark.v1.ChangeQuorumResponse;
 import io.tidemark.v1.ControllerHint;
@@ -39,11 +40,17 @@ public final class QuorumForwarder extends ControllerServiceGrpc.ControllerServi
 
     private final String clusterId;
     private final Supplier<List<VoterAddress>> voters;
-    private final QuorumPeers peers = new QuorumPeers("quorum-forwarder");
+    private final QuorumPeers peers;
     private final Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX);
 
     /** Looks for the controller among the given voters and the controllers that they name. */
     public QuorumForwarder(String clusterId, Supplier<List<VoterAddress>> voters) {
+        this(clusterId, voters, NodeDialer.PLAINTEXT);
+    }
+
+    /** With the node's transport security. */
+    public QuorumForwarder(String clusterId, Supplier<List<VoterAddress>> voters, NodeDialer dialer) {
+        this.peers = new QuorumPeers("quorum-forwarder", dialer);
         this.clusterId = clusterId;
         this.voters = voters;
     }

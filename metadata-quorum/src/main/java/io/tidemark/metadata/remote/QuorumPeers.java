@@ -4,6 +4,7 @@ package io.tidemark.metadata.remote;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.metadata.image.Endpoint;
+import io.tidemark.tls.NodeDialer;
 import io.tidemark.v1.ChangeQuorumRequest;
 import io.tidemark.v1.ChangeQuorumResponse;
 import io.tidemark.v1.ControllerServiceGrpc.ControllerServiceStub;
@@ -23,8 +24,13 @@ public final class QuorumPeers implements AutoCloseable {
 
     /** With a thread and an event loop of its own. */
     public QuorumPeers(String name) {
+        this(name, NodeDialer.PLAINTEXT);
+    }
+
+    /** With the node's transport security. */
+    public QuorumPeers(String name, NodeDialer dialer) {
         loop = new LoopThread(name);
-        channels = new QuorumChannels(name, loop);
+        channels = new QuorumChannels(name, loop, dialer);
     }
 
     /** Requests a node's own view of the quorum; completes exceptionally if it does not respond in time. */

@@ -13,6 +13,7 @@ import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Endpoint;
+import io.tidemark.tls.NodeDialer;
 import io.tidemark.v1.CommandRecord;
 import io.tidemark.v1.DescribeQuorumRequest;
 import io.tidemark.v1.DescribeQuorumResponse;
@@ -43,9 +44,9 @@ public final class RemoteMetadataClient implements MetadataClient {
     private final HeartbeatStream heartbeats;
     private final ImageFollower follower;
 
-    private RemoteMetadataClient(String clusterId, List<Endpoint> endpoints) {
+    private RemoteMetadataClient(String clusterId, List<Endpoint> endpoints, NodeDialer dialer) {
         delivered = new DeliveredImage(clusterId);
-        channels = new QuorumChannels("metadata-client", loop);
+        channels = new QuorumChannels("metadata-client", loop, dialer);
         locator = new ControllerLocator(endpoints, System::nanoTime);
         commands = new CommandCalls(clusterId, channels, locator, loop);
         follower = new ImageFollower(clusterId, channels, locator, loop, new Delivery());
@@ -59,7 +60,13 @@ public final class RemoteMetadataClient implements MetadataClient {
      * @param quorumGrpcEndpoints gRPC addresses of quorum nodes, at least one
      */
     public static RemoteMetadataClient connect(String clusterId, List<Endpoint> quorumGrpcEndpoints) {
-        RemoteMetadataClient client = new RemoteMetadataClient(clusterId, quorumGrpcEndpoints);
+        return connect(clusterId, quorumGrpcEndpoints, NodeDialer.PLAINTEXT);
+    }
+
+    /** Like {@link #connect(String, List)}, with the node's transport security. */
+    public static RemoteMetadataClient connect(
+            String clusterId, List<Endpoint> quorumGrpcEndpoints, NodeDialer dialer) {
+        RemoteMetadataClient client = new RemoteMetadataClient(clusterId, quorumGrpcEndpoints, dialer);
         client.loop.execute(client.follower::start);
         return client;
     }

@@ -1,19 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.transport.connection;
 
+import io.grpc.Attributes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInboundInvoker;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.util.AttributeKey;
 import io.tidemark.engine.memory.NodeMemory;
+import io.tidemark.tls.NodeTls;
+import io.tidemark.tls.PendingHandshakes;
 import io.tidemark.wire.ConnectionKind;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,29 +26,41 @@ import org.slf4j.LoggerFactory;
 /**
  * Admits connections. It sits in the listening channel's pipeline, reads each new connection's first frame on the accepting
  * thread to learn its {@link ConnectionKind}, and only then passes it to gRPC. Each kind has its own limit, so clients cannot
- * lock out other nodes.
+ * lock out other nodes. On a node with TLS, {@link TlsTermination} runs first and decides which kind a peer may claim.
  */
 // A failed channel operation closes its channel, and nothing else remains to be done.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class ConnectionGate extends ChannelInboundHandlerAdapter {
+    /** The connection of a gRPC call; present only on a node with TLS. */
+    public static final Attributes.Key<Channel> CHANNEL = Attributes.Key.create("tidemark-channel");
+
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionGate.class);
     private static final AttributeKey<ConnectionKind> KIND = AttributeKey.valueOf(ConnectionGate.class, "kind");
     private static final int SETTINGS_START = FrameAligner.PREFACE_BYTES + Http2CodecUtil.FRAME_HEADER_LENGTH;
     private static final int SETTINGS_MAX_BYTES = 256;
 
-    /** A peer that sends nothing for this long counts as a client. */
+    private static final int CONNECTIONS_PER_HANDSHAKE = 4;
+    /** Without TLS, a peer that sends nothing for this long counts as a client. */
     private static final long FIRST_FRAME_MS = 5_000;
 
     private final NodeMemory memory;
     private final int maxMessageBytes;
     private final ConnectionLimits limits;
+    private final @Nullable Supplier<TlsTermination> terminations;
     private int arriving;
 
     /** For one listening channel. */
-    public ConnectionGate(NodeMemory memory, ConnectionLimits limits, int maxMessageBytes) {
+    public ConnectionGate(NodeMemory memory, ConnectionLimits limits, int maxMessageBytes, @Nullable NodeTls tls) {
         this.memory = memory;
         this.maxMessageBytes = maxMessageBytes;
         this.limits = limits;
+        this.terminations =
+                tls == null ? null : terminations(tls, memory.limits().connections());
+    }
+
+    private static Supplier<TlsTermination> terminations(NodeTls tls, int connections) {
+        PendingHandshakes pending = new PendingHandshakes(Math.max(1, connections / CONNECTIONS_PER_HANDSHAKE));
+        return () -> new TlsTermination(tls, pending);
     }
 
     /** The kind of an admitted connection. */
@@ -56,7 +73,11 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
         Channel connection = (Channel) accepted;
         // gRPC sets its own pool later; Netty's default would be a second one.
         connection.config().setAllocator(UnpooledByteBufAllocator.DEFAULT).setRecvByteBufAllocator(new ReadSizes());
-        connection.pipeline().addLast(new Arrival(listener));
+        TlsTermination tls = terminations == null ? null : terminations.get();
+        if (tls != null) {
+            connection.pipeline().addLast(tls);
+        }
+        connection.pipeline().addLast(new Arrival(listener, tls));
         listener.channel().eventLoop().register(connection);
     }
 
@@ -89,11 +110,13 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
     /** Collects a connection's first bytes, and replays them once gRPC has registered it with its final thread. */
     private final class Arrival extends ChannelInboundHandlerAdapter {
         private final ChannelHandlerContext listener;
+        private final @Nullable TlsTermination tls;
         private final ByteBuf first = Unpooled.buffer();
         private @Nullable Future<?> timeout;
         private boolean decided;
 
-        Arrival(ChannelHandlerContext listener) {
+        Arrival(ChannelHandlerContext listener, @Nullable TlsTermination tls) {
+            this.tls = tls;
             this.listener = listener;
         }
 
@@ -102,11 +125,13 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
             Channel connection = ctx.channel();
             if (!decided) {
                 countArriving(listener, 1);
-                timeout = ctx.executor()
-                        .schedule(
-                                () -> handOver(connection, ConnectionKind.CLIENT),
-                                FIRST_FRAME_MS,
-                                TimeUnit.MILLISECONDS);
+                if (tls == null) {
+                    timeout = ctx.executor()
+                            .schedule(
+                                    () -> handOver(connection, ConnectionKind.CLIENT),
+                                    FIRST_FRAME_MS,
+                                    TimeUnit.MILLISECONDS);
+                }
                 return;
             }
             ctx.pipeline().remove(this);
@@ -115,7 +140,11 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
             if (connection.isActive()) {
                 ConnectionGuard.install(connection, kindOf(connection), memory, maxMessageBytes);
                 connection.config().setAutoRead(true);
-                connection.pipeline().fireChannelRead(first).fireChannelReadComplete();
+                // These bytes are already decrypted.
+                ChannelInboundInvoker start = tls == null
+                        ? connection.pipeline()
+                        : connection.pipeline().context(tls);
+                start.fireChannelRead(first).fireChannelReadComplete();
             }
         }
 
@@ -130,10 +159,11 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
             }
         }
 
-        private void handOver(Channel connection, ConnectionKind kind) {
+        private void handOver(Channel connection, ConnectionKind announced) {
             if (!decide()) {
                 return;
             }
+            ConnectionKind kind = tls == null ? announced : tls.admit(connection, announced);
             if (!limits.admit(connection, kind)) {
                 connection.close();
                 return;
@@ -155,7 +185,9 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
                 return false;
             }
             decided = true;
-            Objects.requireNonNull(timeout).cancel(false);
+            if (timeout != null) {
+                timeout.cancel(false);
+            }
             countArriving(listener, -1);
             return true;
         }

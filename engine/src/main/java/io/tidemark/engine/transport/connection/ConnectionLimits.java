@@ -15,18 +15,21 @@ public final class ConnectionLimits {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimits.class);
     private static final int CLIENTS_PER_NODE_CONNECTION = 8;
 
+    private final boolean encrypted;
     private final MemoryLimits memory;
     private final Map<ConnectionKind, Integer> open = new EnumMap<>(ConnectionKind.class);
     private long refused;
 
-    /** With the limits that follow from the node's memory. */
-    public ConnectionLimits(MemoryLimits memory) {
+    /** With the limits that follow from the node's memory. TLS buffers as much again per connection, which halves the clients. */
+    public ConnectionLimits(MemoryLimits memory, boolean encrypted) {
+        this.encrypted = encrypted;
         this.memory = memory;
     }
 
     /** Counts the connection until it closes. Returns false if its kind is at the limit. */
     public synchronized boolean admit(Channel connection, ConnectionKind kind) {
-        int limit = memory.connections() / (kind == ConnectionKind.CLIENT ? 1 : CLIENTS_PER_NODE_CONNECTION);
+        int clientWeight = encrypted ? 2 : 1;
+        int limit = memory.connections() / (kind == ConnectionKind.CLIENT ? clientWeight : CLIENTS_PER_NODE_CONNECTION);
         if (open.getOrDefault(kind, 0) >= limit) {
             if (Long.bitCount(++refused) == 1) {
                 LOG.warn(

@@ -48,7 +48,8 @@ final class ReceiveBudget {
     boolean adjust(long neededBytes, long bufferedBytes, boolean turnOver) {
         if (isPaused()) {
             if (neededBytes > 0 && neededBytes <= awaitedBytes && reserved.bytes() == 0) {
-                return true;
+                // TLS delivers one read as several records, and the later ones arrive after the pause.
+                return parked.tryHold(bufferedBytes);
             }
         } else if (neededBytes == reservedBytes && (neededBytes == 0 || !turnOver)) {
             return true;

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.broker;
+
+import io.tidemark.config.Setting;
+import io.tidemark.config.Settings;
+import io.tidemark.config.ValueType;
+import io.tidemark.tls.NodeFiles;
+import io.tidemark.tls.NodeTls;
+import io.tidemark.tls.TlsMode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The node's TLS settings. The names of the files are librdkafka's. */
+final class TlsKeys {
+    private static final ValueType<Optional<Path>> FILE =
+            ValueType.<Path>of("a PEM file", Path::of).optional();
+
+    private final Setting<Optional<Path>> certificate;
+    private final Setting<Optional<Path>> key;
+    private final Setting<Optional<Path>> nodeCa;
+    private final Setting<Optional<Path>> clientCa;
+    private final Setting<TlsMode> mode;
+    private final Setting<Boolean> plaintextClients;
+    private final Setting<Long> reloadIntervalMs;
+
+    TlsKeys(Settings all) {
+        certificate = all.define(
+                "ssl.certificate.location",
+                "",
+                FILE,
+                "This node's certificate, followed by any intermediate CAs. Enables TLS on every port.");
+        key = all.define(
+                "ssl.key.location",
+                "",
+                FILE,
+                "The certificate's unencrypted private key. Defaults to the certificate's file.");
+        nodeCa = all.define(
+                "ssl.ca.location",
+                "",
+                FILE,
+                "The CAs that issue this cluster's node certificates. Required with a certificate.");
+        clientCa = all.define(
+                "ssl.client.ca.location",
+                "",
+                FILE,
+                "The CAs that issue users' certificates. If empty, such certificates are refused.");
+        mode = all.define(
+                "ssl.node.mode",
+                "require",
+                ValueType.oneOf(TlsMode.class),
+                "TLS between nodes that have certificates. For migrations, accept and prefer also admit plaintext;"
+                        + " accept connects with plaintext and prefer with TLS.");
+        plaintextClients = all.define(
+                "ssl.allow.plaintext.clients",
+                "false",
+                ValueType.BOOLEAN,
+                "Whether a node with a certificate also serves plaintext clients, on the same ports.");
+        reloadIntervalMs = all.define(
+                "ssl.reload.interval.ms",
+                "5000",
+                ValueType.millis(10, 86_400_000),
+                "How often the certificate, key and CA files are checked for changes.");
+    }
+
+    boolean isEnabled(NodeConfig config) {
+        return config.get(certificate).isPresent();
+    }
+
+    /** Whether only a node certificate lets a caller act as a node. */
+    boolean authenticatesNodes(NodeConfig config) {
+        return isEnabled(config) && config.get(mode) == TlsMode.REQUIRE;
+    }
+
+    long reloadIntervalMs(NodeConfig config) {
+        return config.number(reloadIntervalMs);
+    }
+
+    void check(NodeConfig config) throws ConfigException {
+        if (!isEnabled(config)) {
+            // Defaults pass, so that the output of `config print` stays a valid configuration.
+            for (Setting<?> setting : List.of(key, nodeCa, clientCa, mode)) {
+                if (!config.text(setting).equals(setting.defaultText())) {
+                    throw new ConfigException(
+                            setting.name() + " needs ssl.certificate.location; without it, TLS is off");
+                }
+            }
+        } else if (config.get(nodeCa).isEmpty()) {
+            throw new ConfigException(
+                    "ssl.certificate.location needs ssl.ca.location, the CA of the node certificates");
+        } else if (config.get(mode).acceptsPlaintext() && !config.get(plaintextClients)) {
+            throw new ConfigException("ssl.node.mode=" + config.get(mode)
+                    + " admits plaintext on the port that clients share; also set ssl.allow.plaintext.clients=true");
+        }
+    }
+
+    /** Null if TLS is off. */
+    @Nullable
+    NodeTls load(NodeConfig config) throws StartupException {
+        if (!isEnabled(config)) {
+            return null;
+        }
+        Path chain = config.get(certificate).orElseThrow();
+        NodeFiles files = new NodeFiles(
+                chain,
+                config.get(key).orElse(chain),
+                config.get(nodeCa).orElseThrow(),
+                config.get(clientCa).orElse(null));
+        try {
+            return NodeTls.load(files, config.nodeId(), hosts(config), config.get(mode), config.get(plaintextClients));
+        } catch (IOException unusable) {
+            throw new StartupException("cannot enable TLS: " + unusable.getMessage(), unusable);
+        }
+    }
+
+    /** The hosts that other nodes dial. */
+    private static Set<String> hosts(NodeConfig config) {
+        Set<String> hosts = new TreeSet<>();
+        if (config.hasBrokerRole()) {
+            hosts.add(config.advertisedListener().host());
+        }
+        config.voter().ifPresent(voter -> hosts.add(voter.grpc().host()));
+        return hosts;
+    }
+}
