@@ -101,7 +101,7 @@ class ArchitectureTest {
                     "io.tidemark.metadata.image..",
                     "io.tidemark.metadata.command..",
                     "io.tidemark.metadata.control..",
-                    "io.tidemark.config..",
+                    "io.tidemark.config..","io.tidemark.security..",
                     GENERATED,
                     "com.google.protobuf..",
                     "org.pcollections..",

@@ -24,6 +24,7 @@ import io.tidemark.v1.Mirror;
 import io.tidemark.v1.MirrorRecord;
 import io.tidemark.v1.Produce;
 import io.tidemark.v1.Replica;
+import io.tidemark.v1.Security;
 import io.tidemark.v1.TopicAdmin;
 import io.tidemark.v1.TopicStateOuterClass;
 import io.tidemark.v1.Transfer;
@@ -54,6 +55,7 @@ class WireContractTest {
             Produce.getDescriptor(),
             io.tidemark.v1.Node.getDescriptor(),
             Transfer.getDescriptor(),
+            Security.getDescriptor(),
             Replica.getDescriptor());
 
     @Test

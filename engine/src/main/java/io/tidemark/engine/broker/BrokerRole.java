@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import io.tidemark.engine.transport.SecurityService;
 import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.log.LogStore.StoredLog;
 import io.tidemark.engine.log.chronicle.QueueWarmUp;
@@ -163,7 +164,7 @@ final class BrokerRole {
                                 new ReplicaFetchService(shared)),
                         List.of(
                                 new AdminService(new AdminRequests(context.admin())),
-                                new TopicStateService(new TopicStateRequests(context.admin()))))
+                                new SecurityService(new AdminRequests(context.admin()).security()), new TopicStateService(new TopicStateRequests(context.admin()))))
                 .withDirect(extensions.open(context));
     }
 

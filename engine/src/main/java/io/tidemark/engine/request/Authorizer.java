@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
+import io.tidemark.v1.AuthorizationMode;
 import io.tidemark.v1.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
@@ -32,4 +33,16 @@ public interface Authorizer {
             throw RejectedRequestException.denied(denied.message());
         }
     }
+
+/** False until this node's image has caught up. Until then, listeners give clients a retriable error. */
+default boolean isReady() { return true; }
+
+/** Whether the caller is exempt from ACLs. */
+default boolean isSuperUser(RequestContext context) { return false; }
+
+/** The node's {@code authorizer.mode}. */
+default AuthorizationMode mode() { return AuthorizationMode.AUTHORIZATION_MODE_OFF; }
+
+/** The node's audit log. */
+default AuditLog audit() { return AuditLog.NONE; }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.transport;
 
+import io.tidemark.v1.SecurityServiceGrpc;
+import java.util.Set;
 import io.grpc.MethodDescriptor;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.v1.AdminServiceGrpc;
@@ -22,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  * {@link CallContext} checks it for the controller's service, which is outside the engine.
  */
 final class RpcPermissions {
-    private static final Map<String, Permission> REQUIRED = new HashMap<>();
+    /** RPCs that need a login where one is required, but no ACL. */
+static final Set<String> WITHOUT_ACL = Set.of(SecurityServiceGrpc.SERVICE_NAME + "/WhoAmI");
+
+private static final Map<String, Permission> REQUIRED = new HashMap<>();
 
     static {
         String produce = ProduceServiceGrpc.SERVICE_NAME;
@@ -79,7 +84,15 @@ final class RpcPermissions {
                 "ElectLeaders");
     }
 
-    private RpcPermissions() {}
+    static {
+String security = SecurityServiceGrpc.SERVICE_NAME;
+declare(security, Permission.CLUSTER_ALTER_SECURITY, "AlterUsers", "CreateAcls", "DeleteAcls");
+declare(security, Permission.CLUSTER_DESCRIBE, "DescribeUsers", "DescribeAcls");
+declare(security, Permission.CLUSTER_ALTER_CONFIGS, "AlterQuotas");
+declare(security, Permission.CLUSTER_DESCRIBE_CONFIGS, "DescribeQuotas");
+}
+
+private RpcPermissions() {}
 
     private static void declare(String service, Permission permission, String... methods) {
         for (String method : methods) {
@@ -87,7 +100,7 @@ final class RpcPermissions {
         }
     }
 
-    /** Null for health checks and reflection, which are open to everyone. */
+    /** Null for health checks, reflection and {@link #WITHOUT_ACL}. */
     static @Nullable Permission of(String fullMethodName) {
         return REQUIRED.get(fullMethodName);
     }

@@ -38,6 +38,6 @@ class RpcPermissionsTest {
         assertThat(rpcs)
                 .filteredOn(rpc -> RpcPermissions.of(rpc) == null)
                 .as("RPCs missing from RpcPermissions")
-                .isEmpty();
+                .containsExactlyInAnyOrderElementsOf(RpcPermissions.WITHOUT_ACL);
     }
 }

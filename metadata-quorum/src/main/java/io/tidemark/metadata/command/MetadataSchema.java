@@ -13,7 +13,7 @@ final class MetadataSchema {
             BackupCommands.FAMILY,
             DemotionCommands.FAMILY,
             ListenerCommands.FAMILY,
-            TopicCommands.FAMILY,
+            SecurityCommands.FAMILY, TopicCommands.FAMILY,
             TopicStateCommands.FAMILY,
             PartitionCommands.FAMILY,
             RecoveryCommands.FAMILY);

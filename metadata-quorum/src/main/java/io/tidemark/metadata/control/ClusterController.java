@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
+import io.tidemark.metadata.command.SecurityCommands;
 import io.tidemark.metadata.command.BackupCommands.RecordBackups;
 import io.tidemark.metadata.command.Caller;
 import io.tidemark.metadata.command.ClusterCommand;
@@ -73,7 +74,7 @@ public final class ClusterController {
             on(ElectLeaders.class, RequestedElections::decide),
             on(AlterConfigs.class, ConfigDecider::decide),
             on(RecordBackups.class, BackupRecording::decide),
-            on(AllocateProducerIds.class, ProducerIdBlocks::decide),
+            on(SecurityCommands.AlterUsers.class, SecurityChanges::alterUsers),on(SecurityCommands.AlterAcls.class, SecurityChanges::alterAcls),on(SecurityCommands.AlterQuotas.class, SecurityChanges::alterQuotas),on(AllocateProducerIds.class, ProducerIdBlocks::decide),
             on(ReportRecoveredLogs.class, ClusterController::rejectReport),
             on(NoOp.class, (draft, command) -> draft.done()));
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request.admin;
 
+import com.google.protobuf.Message;
+import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.observe.BrokerSnapshot;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.runtime.BrokerIdentity;
@@ -69,7 +71,12 @@ public record AdminBackend(
         return validateOnly ? CompletableFuture.completedFuture(validate(command)) : submit(command);
     }
 
-    /** Applies the controller's rules to this node's image, and changes nothing. */
+    /** Writes the outcome of a change to the audit log. */
+CompletionStage<CommandAnswer> audited(RequestContext context, String operation, Message request, CompletionStage<CommandAnswer> change) {
+return authorizer.audit().recording(context, operation, request, change, CommandAnswer::error);
+}
+
+/** Applies the controller's rules to this node's image, and changes nothing. */
     CommandAnswer validate(ClusterCommand command) {
         ClusterImage image = metadata.image();
         return ClusterController.decide(image, command, new CommandContext(image.index() + 1, 0, 0, 0))

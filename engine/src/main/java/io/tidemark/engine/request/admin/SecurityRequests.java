@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.request.admin;
+
+import io.tidemark.v1.Acl;
+import io.tidemark.security.Acls;
+import io.tidemark.v1.AlterQuotasRequest;
+import io.tidemark.v1.AlterQuotasResponse;
+import io.tidemark.v1.AlterUsersRequest;
+import io.tidemark.v1.AlterUsersResponse;
+import io.tidemark.engine.request.Authorizer;
+import io.tidemark.v1.CommandAnswer;
+import java.util.concurrent.CompletionStage;
+import io.tidemark.engine.request.ControlLimits;
+import io.tidemark.v1.CreateAclsRequest;
+import io.tidemark.v1.CreateAclsResponse;
+import io.tidemark.v1.DeleteAclsRequest;
+import io.tidemark.v1.DeleteAclsResponse;
+import io.tidemark.v1.DescribeAclsRequest;
+import io.tidemark.v1.DescribeAclsResponse;
+import io.tidemark.v1.DescribeQuotasRequest;
+import io.tidemark.v1.DescribeQuotasResponse;
+import io.tidemark.v1.DescribeUsersRequest;
+import io.tidemark.v1.DescribeUsersResponse;
+import java.util.HashSet;
+import java.util.List;
+import com.google.protobuf.Message;
+import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.v1.ScramVerifier;
+import io.tidemark.metadata.command.SecurityCommands;
+import io.tidemark.metadata.image.SecurityTables;
+import java.util.Set;
+import io.tidemark.v1.UserChange;
+import io.tidemark.v1.UserDescription;
+import io.tidemark.v1.UserRecord;
+import io.tidemark.v1.WhoAmIRequest;
+import io.tidemark.v1.WhoAmIResponse;
+
+/** Reads and changes users, ACLs and quotas. No response contains a verifier. See {@link AdminRequests}. */
+public final class SecurityRequests {
+    /** Most users, ACLs, filters or quotas that one change may list. */
+    public static final int CHANGES_MAX = 1_000;
+
+    /** A change must fit into one entry of the metadata log. */
+    static final int CHANGE_MAX_BYTES = 480 << 10;
+
+    private static final int NAMES_MAX = 10_000;
+
+    private final AdminBackend backend;
+    private final Authorizer authorizer;
+
+    SecurityRequests(AdminBackend backend) {
+        this.backend = backend;
+        this.authorizer = backend.authorizer();
+    }
+
+    /** Describes the caller. */
+    public WhoAmIResponse whoAmI(RequestContext context, WhoAmIRequest request) {
+        return WhoAmIResponse.newBuilder().setPrincipal(context.principal().toString()).setHost(context.host())
+                .setSuperUser(authorizer.isSuperUser(context)).setAuthorization(authorizer.mode()).build();
+    }
+
+    /** Sets and removes password verifiers, all or none. */
+    public CompletionStage<AlterUsersResponse> alterUsers(RequestContext context, AlterUsersRequest request) {
+        authorizer.require(context, Permission.CLUSTER_ALTER_SECURITY, Authorizer.CLUSTER);
+        checkSize(request, request.getChangesCount(), "users");
+        return backend.audited(context, "AlterUsers", withoutSecrets(request), backend.submit(new SecurityCommands.AlterUsers(request.getChangesList())))
+                .thenApply(answer -> AlterUsersResponse.newBuilder().setError(answer.error()).setErrorMessage(answer.message()).build());
+    }
+
+    private static AlterUsersRequest withoutSecrets(AlterUsersRequest request) {
+        AlterUsersRequest.Builder redacted = request.toBuilder();
+        for (UserChange.Builder change : redacted.getChangesBuilderList()) {
+            change.getSetBuilderList().forEach(verifier -> verifier.clearSalt().clearStoredKey().clearServerKey());
+        }
+        return redacted.build();
+    }
+
+    /** Describes the named users that exist, or all users. */
+    public DescribeUsersResponse describeUsers(RequestContext context, DescribeUsersRequest request) {
+        authorizer.require(context, Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER);
+        ControlLimits.check(request.getNamesCount(), NAMES_MAX, "users");
+        Set<String> names = new HashSet<>(request.getNamesList());
+        DescribeUsersResponse.Builder response = DescribeUsersResponse.newBuilder();
+        for (UserRecord user : backend.metadata().image().rows(SecurityTables.USERS).values()) {
+            if (names.isEmpty() || names.contains(user.getName())) {
+                UserDescription.Builder description = response.addUsersBuilder().setName(user.getName());
+                for (ScramVerifier verifier : user.getVerifiersList()) {
+                    description.addCredentialsBuilder().setMechanism(verifier.getMechanism()).setIterations(verifier.getIterations());
+                }
+            }
+        }
+        return response.build();
+    }
+
+    /** Adds ACLs, all or none. */
+    public CompletionStage<CreateAclsResponse> createAcls(RequestContext context, CreateAclsRequest request) {
+        authorizer.require(context, Permission.CLUSTER_ALTER_SECURITY, Authorizer.CLUSTER);
+        checkSize(request, request.getAclsCount(), "ACLs");
+        return backend.audited(context, "CreateAcls", request, backend.submit(new SecurityCommands.AlterAcls(request.getAclsList(), List.of())))
+                .thenApply(answer -> CreateAclsResponse.newBuilder().setError(answer.error()).setErrorMessage(answer.message()).build());
+    }
+
+    /** Removes the matching ACLs, including those just created through another broker. */
+    public CompletionStage<DeleteAclsResponse> deleteAcls(RequestContext context, DeleteAclsRequest request) {
+        authorizer.require(context, Permission.CLUSTER_ALTER_SECURITY, Authorizer.CLUSTER);
+        checkSize(request, request.getFiltersCount(), "filters");
+        return new AclDeletion(backend, context, request).run();
+    }
+
+    /** Lists the matching ACLs. */
+    public DescribeAclsResponse describeAcls(RequestContext context, DescribeAclsRequest request) {
+        authorizer.require(context, Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER);
+        List<Acl> acls = backend.metadata().image().rows(SecurityTables.ACLS).values().stream()
+                .filter(acl -> Acls.matches(request.getFilter(), acl)).toList();
+        return DescribeAclsResponse.newBuilder().addAllAcls(acls).build();
+    }
+
+    /** Sets and removes byte rates, all or none, or only validates the request. */
+    public CompletionStage<AlterQuotasResponse> alterQuotas(RequestContext context, AlterQuotasRequest request) {
+        authorizer.require(context, Permission.CLUSTER_ALTER_CONFIGS, Authorizer.CLUSTER);
+        checkSize(request, request.getChangesCount(), "quotas");
+        CompletionStage<CommandAnswer> done = backend.submit(new SecurityCommands.AlterQuotas(request.getChangesList()), request.getValidateOnly());
+        return (request.getValidateOnly() ? done : backend.audited(context, "AlterQuotas", request, done))
+                .thenApply(answer -> AlterQuotasResponse.newBuilder().setError(answer.error()).setErrorMessage(answer.message()).build());
+    }
+
+    /** Lists all quotas. */
+    public DescribeQuotasResponse describeQuotas(RequestContext context, DescribeQuotasRequest request) {
+        authorizer.require(context, Permission.CLUSTER_DESCRIBE_CONFIGS, Authorizer.CLUSTER);
+        return DescribeQuotasResponse.newBuilder().addAllQuotas(backend.metadata().image().rows(SecurityTables.QUOTAS).values()).build();
+    }
+
+    private static void checkSize(Message request, int count, String what) {
+        ControlLimits.check(count, CHANGES_MAX, what);
+        ControlLimits.check(request.getSerializedSize(), CHANGE_MAX_BYTES, "bytes");
+    }
+}

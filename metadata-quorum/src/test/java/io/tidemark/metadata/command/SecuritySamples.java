@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.metadata.command;
+
+import io.tidemark.security.Acls;
+import io.tidemark.security.ScramVerifiers;
+import io.tidemark.v1.Acl;
+import io.tidemark.v1.AclOperation;
+import io.tidemark.v1.AclResourceType;
+import io.tidemark.v1.QuotaChange;
+import io.tidemark.v1.ScramMechanism;
+import io.tidemark.v1.UserChange;
+import java.util.List;
+import java.util.Map;
+
+/** One sample of each security command. */
+final class SecuritySamples {
+    private SecuritySamples() {}
+
+    static void addTo(Map<String, ClusterCommand> commands) {
+        UserChange user = UserChange.newBuilder()
+                .setName("alice")
+                .addSet(ScramVerifiers.fromSaltedPassword(
+                        ScramMechanism.SCRAM_MECHANISM_SHA_256, new byte[32], new byte[] {1}, 4096))
+                .addRemove(ScramMechanism.SCRAM_MECHANISM_SHA_512)
+                .build();
+        Acl acl = Acls.allow(
+                "User:alice", AclOperation.ACL_OPERATION_READ, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, "orders");
+        QuotaChange quota = QuotaChange.newBuilder()
+                .setUser("alice")
+                .setProducerByteRate(1024)
+                .setConsumerByteRate(0)
+                .build();
+        commands.put("alter-users", new SecurityCommands.AlterUsers(List.of(user)));
+        commands.put(
+                "alter-acls",
+                new SecurityCommands.AlterAcls(
+                        List.of(acl), List.of(acl.toBuilder().setHost("::1").build())));
+        commands.put("alter-quotas", new SecurityCommands.AlterQuotas(List.of(quota)));
+    }
+}
