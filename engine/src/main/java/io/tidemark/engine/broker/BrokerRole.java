@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
-import io.tidemark.engine.transport.SecurityService;
 import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.log.LogStore.StoredLog;
 import io.tidemark.engine.log.chronicle.QueueWarmUp;
@@ -38,6 +37,7 @@ import io.tidemark.engine.transport.GrpcServer;
 import io.tidemark.engine.transport.ProduceService;
 import io.tidemark.engine.transport.ReplicaFetchClient;
 import io.tidemark.engine.transport.ReplicaFetchService;
+import io.tidemark.engine.transport.SecurityService;
 import io.tidemark.engine.transport.TopicStateService;
 import io.tidemark.engine.transport.TransferService;
 import io.tidemark.metadata.client.MetadataClient;
@@ -164,7 +164,8 @@ final class BrokerRole {
                                 new ReplicaFetchService(shared)),
                         List.of(
                                 new AdminService(new AdminRequests(context.admin())),
-                                new SecurityService(new AdminRequests(context.admin()).security()), new TopicStateService(new TopicStateRequests(context.admin()))))
+                                new SecurityService(new AdminRequests(context.admin()).security()),
+                                new TopicStateService(new TopicStateRequests(context.admin()))))
                 .withDirect(extensions.open(context));
     }
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
-import java.util.concurrent.CompletionStage;
-import io.tidemark.v1.ErrorCode;
-import java.util.function.Function;
 import com.google.protobuf.Message;
+import io.tidemark.v1.ErrorCode;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
-/** Records admin changes, denials and failed logins. Thread-safe and never blocks. No argument may contain a secret. */
+/** Records admin changes, denials and failed logins. Thread-safe and never blocks. */
 public interface AuditLog {
     /** Records nothing. */
     AuditLog NONE = new AuditLog() {};
@@ -15,7 +15,7 @@ public interface AuditLog {
      * Records the outcome of a permitted admin change.
      *
      * @param operation the name of the gRPC method, whichever protocol was used
-     * @param request the change, with secrets removed
+     * @param request the change; an implementation must not record its verifiers or client settings
      */
     default void changed(RequestContext context, String operation, Message request, ErrorCode outcome) {}
 
@@ -25,9 +25,14 @@ public interface AuditLog {
     /** Records a rejected credential. The context's principal is the claimed one, or anonymous. */
     default void loginFailed(RequestContext context, String reason) {}
 
-    /** Records the outcome of a change when it is known, and passes it on. */
-    default <R> CompletionStage<R> recording(RequestContext context, String operation, Message request, CompletionStage<R> change, Function<R, ErrorCode> outcome) {
-        return change.whenComplete((result, failure) ->
-                changed(context, operation, request, failure == null ? outcome.apply(result) : ErrorCode.ERROR_CODE_UNKNOWN_SERVER_ERROR));
+    /** Records the outcome of an RPC when it is known, and passes it on. */
+    default <R> CompletionStage<R> recording(
+            RequestContext context, Message request, CompletionStage<R> change, Function<R, ErrorCode> outcome) {
+        String operation = request.getClass().getSimpleName().replace("Request", "");
+        return change.whenComplete((result, failure) -> changed(
+                context,
+                operation,
+                request,
+                failure == null ? outcome.apply(result) : ErrorCode.ERROR_CODE_UNKNOWN_SERVER_ERROR));
     }
 }

@@ -14,16 +14,19 @@ public interface Authorizer {
     /** Allows every caller everything. */
     Authorizer ALLOW_ALL = (context, permission, resource) -> true;
 
-    /** Whether the caller has the permission on a topic name, a group id or {@link #CLUSTER}. */
+    /** Whether the caller has the permission on a topic name, a group id or {@link #CLUSTER}. For filters: nothing is audited. */
     boolean allows(RequestContext context, Permission permission, String resource);
 
-    /** The refusal to send to a caller that lacks the permission; null if it has it. */
+    /** The refusal for a caller that lacks the permission; null if it has it. A denial goes to the audit log. */
     default @Nullable Refusal check(RequestContext context, Permission permission, String resource) {
-        return allows(context, permission, resource)
-                ? null
-                : new Refusal(
-                        ErrorCode.ERROR_CODE_NOT_AUTHORIZED,
-                        context.principal() + " lacks the permission " + permission + " on \"" + resource + "\"");
+        return allows(context, permission, resource) ? null : denial(context, permission, resource);
+    }
+
+    /** The error for a missing permission. It does not depend on whether the resource exists. */
+    static Refusal denial(RequestContext context, Permission permission, String resource) {
+        return new Refusal(
+                ErrorCode.ERROR_CODE_NOT_AUTHORIZED,
+                context.principal() + " lacks the permission " + permission + " on \"" + resource + "\"");
     }
 
     /** Throws {@link RejectedRequestException} if the caller lacks the permission. */
@@ -34,15 +37,23 @@ public interface Authorizer {
         }
     }
 
-/** False until this node's image has caught up. Until then, listeners give clients a retriable error. */
-default boolean isReady() { return true; }
+    /** False until this node's image has caught up. Until then, listeners give clients a retriable error. */
+    default boolean isReady() {
+        return true;
+    }
 
-/** Whether the caller is exempt from ACLs. */
-default boolean isSuperUser(RequestContext context) { return false; }
+    /** Whether the caller is exempt from ACLs. */
+    default boolean isSuperUser(RequestContext context) {
+        return false;
+    }
 
-/** The node's {@code authorizer.mode}. */
-default AuthorizationMode mode() { return AuthorizationMode.AUTHORIZATION_MODE_OFF; }
+    /** The node's {@code authorizer.mode}. */
+    default AuthorizationMode mode() {
+        return AuthorizationMode.AUTHORIZATION_MODE_OFF;
+    }
 
-/** The node's audit log. */
-default AuditLog audit() { return AuditLog.NONE; }
+    /** The node's audit log. */
+    default AuditLog audit() {
+        return AuditLog.NONE;
+    }
 }

@@ -48,6 +48,7 @@ final class FetchCall {
 
     private static final long HASH_FACTOR = 0x9E3779B97F4A7C15L;
 
+    private final RequestContext context;
     private final FetchRequest request;
     private final DataPath path;
     private final Responder<FetchResponse> out;
@@ -77,6 +78,7 @@ final class FetchCall {
     }
 
     FetchCall(RequestContext context, FetchRequest request, DataPath path, Responder<FetchResponse> out) {
+        this.context = context;
         this.request = request;
         this.path = path;
         this.out = out;
@@ -260,6 +262,9 @@ final class FetchCall {
 
     private void finish() {
         enter(Phase.RESPONDING);
+        for (PartitionRead read : reads) {
+            read.reauthorize(path.authorizer(), context);
+        }
         if (request.getDecodeRecords() && foundBytes == 0) {
             decode(0);
             return;

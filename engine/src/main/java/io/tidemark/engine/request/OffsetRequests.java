@@ -90,10 +90,24 @@ public final class OffsetRequests {
                 context,
                 request.getPartitionsList(),
                 MessageLite::getSerializedSize,
-                (DeleteRecordsPartition wanted, Consumer<DeletedRecords> done) ->
-                        new Deletion(wanted, timeoutMs, done).start(context),
+                (DeleteRecordsPartition wanted, Consumer<DeletedRecords> done) -> new Deletion(
+                                wanted, timeoutMs, done.andThen(result -> audit(context, wanted, result)))
+                        .start(context),
                 all -> DeleteRecordsResponse.newBuilder().addAllPartitions(all).build(),
                 out);
+    }
+
+    private void audit(RequestContext context, DeleteRecordsPartition wanted, DeletedRecords result) {
+        // A caller without rights can cause these errors, and must not be able to fill the log of changes.
+        boolean permitted =
+                switch (result.getError()) {
+                    case ERROR_CODE_NOT_AUTHORIZED, ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION, ERROR_CODE_INVALID_REQUEST ->
+                        false;
+                    default -> true;
+                };
+        if (permitted) {
+            path.authorizer().audit().changed(context, "DeleteRecords", wanted, result.getError());
+        }
     }
 
     private <Q, A, R> void gather(

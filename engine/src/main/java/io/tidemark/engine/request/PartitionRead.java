@@ -27,6 +27,7 @@ final class PartitionRead {
     private final List<Integer> nearReplicas;
     private final TopicAccess topics;
     private final @Nullable PartitionKey key;
+    private final String topicName;
     private final boolean transfer;
     private TransferInfo.@Nullable Builder transferInfo;
     private @Nullable DivergingEpoch diverging;
@@ -53,6 +54,7 @@ final class PartitionRead {
                 Permission.TOPIC_READ,
                 new PartitionRef(wanted.getTopic(), wanted.getTopicId(), wanted.getPartition()));
         this.key = target.key();
+        this.topicName = target.topic() == null ? "" : target.topic().name();
         this.refusal = refusalOf(target, wanted.getOwner());
     }
 
@@ -146,6 +148,17 @@ final class PartitionRead {
 
     void fail(Refusal reason) {
         refusal = reason;
+    }
+
+    /** Drops the records if the permission was revoked while the fetch waited. */
+    void reauthorize(Authorizer authorizer, RequestContext context) {
+        if (!batches.isEmpty() && !authorizer.allows(context, Permission.TOPIC_READ, topicName)) {
+            authorizer.audit().denied(context, Permission.TOPIC_READ, topicName, true);
+            fail(Authorizer.denial(context, Permission.TOPIC_READ, topicName));
+            dropBatches();
+            highWatermark = -1;
+            logStartOffset = -1;
+        }
     }
 
     void redirectTo(int replica) {

@@ -35,12 +35,14 @@ public enum Permission {
     CLUSTER_ACTION(Resource.CLUSTER),
     /** Import batches at their offsets and raise the log start, as a restore or a mirror does. */
     TOPIC_IMPORT(Resource.TOPIC),
-/** See cluster-wide configs and quotas. */
-CLUSTER_DESCRIBE_CONFIGS(Resource.CLUSTER),
-/** Change cluster-wide configs and quotas. */
-CLUSTER_ALTER_CONFIGS(Resource.CLUSTER),
-/** Change users and ACLs. Granted like {@link #CLUSTER_ALTER}, but enforced in audit mode too. */
-CLUSTER_ALTER_SECURITY(Resource.CLUSTER);
+    /** Create topics of every name. */
+    CLUSTER_CREATE(Resource.CLUSTER),
+    /** See cluster-wide configs and quotas. */
+    CLUSTER_DESCRIBE_CONFIGS(Resource.CLUSTER),
+    /** Change cluster-wide configs and quotas. */
+    CLUSTER_ALTER_CONFIGS(Resource.CLUSTER),
+    /** Change users and ACLs. Granted like {@link #CLUSTER_ALTER}, but enforced in audit mode too. */
+    CLUSTER_ALTER_SECURITY(Resource.CLUSTER);
 
     /** The kinds of resource. */
     public enum Resource {

@@ -12,15 +12,21 @@ public record Principal(String type, String name) {
     public static final Principal ANONYMOUS = new Principal("User", "ANONYMOUS");
 
     /** A client, however it authenticated. */
-public static Principal user(String name) { return new Principal("User", name); }
+    public static Principal user(String name) {
+        return new Principal("User", name);
+    }
 
-/** A node of this cluster. Only a node certificate yields it. */
-public static Principal node(int nodeId) { return new Principal("Node", Integer.toString(nodeId)); }
+    /** A node of this cluster. Only a node certificate yields it. */
+    public static Principal node(int nodeId) {
+        return new Principal("Node", Integer.toString(nodeId));
+    }
 
-/** Whether this is a node of this cluster. */
-public boolean isNode() { return type.equals("Node"); }
+    /** Whether this is a node of this cluster. */
+    public boolean isNode() {
+        return type.equals("Node");
+    }
 
-@Override
+    @Override
     public String toString() {
         return type + ":" + name;
     }

@@ -13,14 +13,16 @@ public record RequestContext(Principal principal, String listener, String peer, 
     /** A call from within the process, which passed through no listener. */
     public static final RequestContext LOCAL = new RequestContext(Principal.ANONYMOUS, "local", "local", "");
 
-/** Whether the node itself makes the call. Such calls are exempt from ACLs. */
-public boolean isLocal() { return listener.equals(LOCAL.listener); }
+    /** Whether the node itself makes the call. Such calls are exempt from ACLs. */
+    public boolean isLocal() {
+        return listener.equals(LOCAL.listener);
+    }
 
-/** The peer's IP address, without brackets, zone or port. */
-public String host() {
-int start = peer.startsWith("[") ? 1 : 0;
-int zone = peer.indexOf('%');
-int end = zone >= 0 ? zone : peer.lastIndexOf(start == 1 ? ']' : ':');
-return end < 0 ? peer : peer.substring(start, end);
-}
+    /** The peer's IP address, without brackets, zone or port. */
+    public String host() {
+        int start = peer.startsWith("[") ? 1 : 0;
+        int zone = peer.indexOf('%');
+        int end = zone >= 0 ? zone : peer.lastIndexOf(start == 1 ? ']' : ':');
+        return end < 0 ? peer : peer.substring(start, end);
+    }
 }

@@ -52,7 +52,7 @@ public final class TopicAccess {
     }
 
     /**
-     * Finds a partition for an operation on its records. A caller without the permission learns neither whether the topic
+     * Finds a partition for an operation on its records. A caller that may not describe the topic learns neither whether it
      * exists nor the name behind an id.
      */
     public Resolved resolve(RequestContext context, Permission permission, PartitionRef wanted) {
@@ -64,8 +64,10 @@ public final class TopicAccess {
         boolean byId = id != null && name.isEmpty();
         ClusterImage current = image.get();
         TopicImage topic = byId ? current.topics().get(id) : current.topic(name);
-        Refusal denied = check(context, permission, topic == null ? name : topic.name());
-        if (denied != null && !byId) {
+        String checked = topic == null ? name : topic.name();
+        Refusal denied = byId && topic == null ? null : check(context, permission, checked);
+        // Clients retry an unknown id, so a caller that can see the topic must get the denial.
+        if (denied != null && (!byId || authorizer.allows(context, Permission.TOPIC_DESCRIBE, checked))) {
             return Resolved.refused(denied.error(), denied.message());
         }
         if (topic == null || denied != null) {

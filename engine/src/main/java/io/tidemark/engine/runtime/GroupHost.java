@@ -15,6 +15,7 @@ import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.SecurityTables;
 import io.tidemark.metadata.image.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,8 @@ public final class GroupHost implements ImageListener {
     private final AtomicBoolean isCreating = new AtomicBoolean();
     private GroupTopics topics = OffsetsTopic.readable(ClusterImage.EMPTY);
     private boolean hasNewImage;
+    /** Regex subscriptions match only the topics that their member may describe, so they must be matched again. */
+    private boolean hasNewAcls;
 
     /**
      * Settings.
@@ -101,7 +104,11 @@ public final class GroupHost implements ImageListener {
 
     @Override
     public void onImage(ClusterImage before, ClusterImage after, ClusterDelta delta) {
-        execute(() -> follow(after));
+        boolean aclsChanged = !delta.tables().of(SecurityTables.ACLS).isEmpty();
+        execute(() -> {
+            hasNewAcls |= aclsChanged;
+            follow(after);
+        });
     }
 
     private void follow(ClusterImage image) {
@@ -148,7 +155,8 @@ public final class GroupHost implements ImageListener {
         if (hasNewImage) {
             hasNewImage = false;
             GroupTopics readable = OffsetsTopic.readable(metadata.image());
-            if (!readable.equals(topics)) {
+            if (hasNewAcls || !readable.equals(topics)) {
+                hasNewAcls = false;
                 topics = readable;
                 hosted.values().forEach(groups -> groups.onTopics(readable));
             }

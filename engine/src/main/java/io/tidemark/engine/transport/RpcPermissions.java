@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.transport;
 
-import io.tidemark.v1.SecurityServiceGrpc;
-import java.util.Set;
 import io.grpc.MethodDescriptor;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.v1.AdminServiceGrpc;
@@ -13,10 +11,12 @@ import io.tidemark.v1.MirrorServiceGrpc;
 import io.tidemark.v1.NodeServiceGrpc;
 import io.tidemark.v1.ProduceServiceGrpc;
 import io.tidemark.v1.ReplicaServiceGrpc;
+import io.tidemark.v1.SecurityServiceGrpc;
 import io.tidemark.v1.TopicStateServiceGrpc;
 import io.tidemark.v1.TransferServiceGrpc;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,9 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class RpcPermissions {
     /** RPCs that need a login where one is required, but no ACL. */
-static final Set<String> WITHOUT_ACL = Set.of(SecurityServiceGrpc.SERVICE_NAME + "/WhoAmI");
+    static final Set<String> WITHOUT_ACL =
+            Set.of(SecurityServiceGrpc.SERVICE_NAME + "/WhoAmI", AdminServiceGrpc.SERVICE_NAME + "/DescribeCluster");
 
-private static final Map<String, Permission> REQUIRED = new HashMap<>();
+    private static final Map<String, Permission> REQUIRED = new HashMap<>();
 
     static {
         String produce = ProduceServiceGrpc.SERVICE_NAME;
@@ -72,9 +73,8 @@ private static final Map<String, Permission> REQUIRED = new HashMap<>();
         declare(admin, Permission.TOPIC_DESCRIBE, "ListTopics", "DescribeTopics");
         declare(admin, Permission.TOPIC_ALTER_CONFIGS, "AlterConfigs");
         declare(admin, Permission.TOPIC_DESCRIBE_CONFIGS, "DescribeConfigs");
-        declare(admin, Permission.CLUSTER_ALTER, "RecordBackups");
-        declare(admin, Permission.CLUSTER_DESCRIBE, "DescribeBackups");
-        declare(admin, Permission.CLUSTER_DESCRIBE, "DescribeCluster", "DescribeReplicas", "PlanReassignments");
+        declare(admin, Permission.CLUSTER_DESCRIBE, "RecordBackups", "DescribeBackups");
+        declare(admin, Permission.CLUSTER_DESCRIBE, "DescribeReplicas", "PlanReassignments");
         declare(
                 admin,
                 Permission.CLUSTER_ALTER,
@@ -85,14 +85,14 @@ private static final Map<String, Permission> REQUIRED = new HashMap<>();
     }
 
     static {
-String security = SecurityServiceGrpc.SERVICE_NAME;
-declare(security, Permission.CLUSTER_ALTER_SECURITY, "AlterUsers", "CreateAcls", "DeleteAcls");
-declare(security, Permission.CLUSTER_DESCRIBE, "DescribeUsers", "DescribeAcls");
-declare(security, Permission.CLUSTER_ALTER_CONFIGS, "AlterQuotas");
-declare(security, Permission.CLUSTER_DESCRIBE_CONFIGS, "DescribeQuotas");
-}
+        String security = SecurityServiceGrpc.SERVICE_NAME;
+        declare(security, Permission.CLUSTER_ALTER_SECURITY, "AlterUsers", "CreateAcls", "DeleteAcls");
+        declare(security, Permission.CLUSTER_DESCRIBE, "DescribeUsers", "DescribeAcls");
+        declare(security, Permission.CLUSTER_ALTER_CONFIGS, "AlterQuotas");
+        declare(security, Permission.CLUSTER_DESCRIBE_CONFIGS, "DescribeQuotas");
+    }
 
-private RpcPermissions() {}
+    private RpcPermissions() {}
 
     private static void declare(String service, Permission permission, String... methods) {
         for (String method : methods) {

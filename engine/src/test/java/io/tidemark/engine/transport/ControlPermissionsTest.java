@@ -36,6 +36,7 @@ import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.AlterConfigsRequest;
 import io.tidemark.v1.AlterTopicsRequest;
 import io.tidemark.v1.ConsumerHeartbeatRequest;
+import io.tidemark.v1.CreateTopicInStateRequest;
 import io.tidemark.v1.DeleteTopicRequest;
 import io.tidemark.v1.DescribeTopicsRequest;
 import io.tidemark.v1.ErrorCode;
@@ -45,6 +46,7 @@ import io.tidemark.v1.ListTopicsRequest;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicPartitions;
+import io.tidemark.v1.TopicState;
 import java.lang.reflect.Method;
 import java.util.Collections;
 import java.util.List;
@@ -74,6 +76,7 @@ class ControlPermissionsTest {
         return Stream.of(AdminServiceGrpc.getServiceDescriptor(), GroupServiceGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
                 .filter(rpc -> !FILTERING.contains(rpc.getBareMethodName()))
+                .filter(rpc -> !RpcPermissions.WITHOUT_ACL.contains(rpc.getFullMethodName()))
                 .map(rpc -> Named.of(rpc.getFullMethodName(), rpc));
     }
 
@@ -141,24 +144,23 @@ class ControlPermissionsTest {
 
     @Test
     void namingATopicByIdDoesNotAvoidTheCheck() {
+        DeleteTopicRequest byId =
+                DeleteTopicRequest.newBuilder().setTopicId(WireIds.toWire(ID)).build();
         deny(Permission.TOPIC_DELETE, NAME);
+        assertThatThrownBy(() -> admin().topics().deleteTopic(LOCAL, byId)).hasMessageContaining("TOPIC_DELETE");
 
-        assertThat(admin().topics()
-                        .deleteTopic(
-                                LOCAL,
-                                DeleteTopicRequest.newBuilder()
-                                        .setTopicId(WireIds.toWire(ID))
-                                        .build()))
+        authorizer = (context, permission, resource) -> false;
+        assertThat(admin().topics().deleteTopic(LOCAL, byId))
                 .isCompletedWithValueMatching(
                         response -> response.getError() == ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION);
     }
 
     @Test
     void changingClusterDefaultsNeedsAClusterPermission() {
-        deny(Permission.CLUSTER_ALTER, Authorizer.CLUSTER);
+        deny(Permission.CLUSTER_ALTER_CONFIGS, Authorizer.CLUSTER);
 
         assertThatThrownBy(() -> admin().configs().alterConfigs(LOCAL, AlterConfigsRequest.getDefaultInstance()))
-                .hasMessageContaining("CLUSTER_ALTER");
+                .hasMessageContaining("CLUSTER_ALTER_CONFIGS");
     }
 
     @Test
@@ -186,11 +188,29 @@ class ControlPermissionsTest {
         AlterTopicsRequest.Builder rename = AlterTopicsRequest.newBuilder();
         rename.addTopicsBuilder().setTopicId(WireIds.toWire(ID)).setNewName("other");
         for (Permission needed : List.of(
-                Permission.TOPIC_ALTER, Permission.TOPIC_READ, Permission.TOPIC_DELETE, Permission.TOPIC_CREATE)) {
-            deny(needed, needed == Permission.TOPIC_CREATE ? "other" : NAME);
+                Permission.TOPIC_ALTER,
+                Permission.TOPIC_READ,
+                Permission.TOPIC_DELETE,
+                Permission.TOPIC_CREATE,
+                Permission.TOPIC_WRITE)) {
+            deny(needed, needed == Permission.TOPIC_CREATE || needed == Permission.TOPIC_WRITE ? "other" : NAME);
             assertThatThrownBy(() -> new TopicStateRequests(backend()).alterTopics(LOCAL, rename.build()))
                     .hasMessageContaining(needed.name());
         }
+    }
+
+    @Test
+    void attachingATopicToAMirrorLinkNeedsAClusterPermission() {
+        deny(Permission.CLUSTER_ALTER, Authorizer.CLUSTER);
+        TopicStateRequests states = new TopicStateRequests(backend());
+        AlterTopicsRequest.Builder alter = AlterTopicsRequest.newBuilder();
+        alter.addTopicsBuilder().setTopicId(WireIds.toWire(ID)).setState(TopicState.TOPIC_STATE_MIRROR);
+        CreateTopicInStateRequest.Builder create = CreateTopicInStateRequest.newBuilder();
+        create.getStatusBuilder().setState(TopicState.TOPIC_STATE_MIRROR);
+
+        assertThatThrownBy(() -> states.alterTopics(LOCAL, alter.build())).hasMessageContaining("CLUSTER_ALTER");
+        assertThatThrownBy(() -> states.createTopicInState(LOCAL, create.build()))
+                .hasMessageContaining("CLUSTER_ALTER");
     }
 
     private void deny(Permission denied, String name) {

@@ -87,6 +87,7 @@ final class AlterConfigsApis {
     }
 
     private CompletionStage<Result> apply(KafkaCall call, Edit edit, boolean validateOnly) {
+        calls.requests().configs().authorizeChange(call.context(), edit.target.topic());
         AlterConfigsRequest request = translate(edit);
         boolean isEmpty = request.getSetCount() + request.getRemoveCount() == 0;
         return calls.requests()

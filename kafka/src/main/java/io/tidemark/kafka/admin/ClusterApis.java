@@ -54,7 +54,6 @@ final class ClusterApis {
     }
 
     CompletableFuture<DescribeClusterResponseData> describe(KafkaCall call, DescribeClusterRequestData request) {
-        calls.authorizer().require(call.context(), Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER);
         if (request.endpointType() != BROKER_ENDPOINTS) {
             throw Errors.MISMATCHED_ENDPOINT_TYPE.exception("this is a broker's listener; use bootstrap.servers");
         }

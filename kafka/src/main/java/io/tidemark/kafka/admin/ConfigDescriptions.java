@@ -82,7 +82,7 @@ final class ConfigDescriptions {
             }
             return ofTopic(topic.configs());
         }
-        calls.authorizer().require(call.context(), Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER);
+        calls.authorizer().require(call.context(), Permission.CLUSTER_DESCRIBE_CONFIGS, Authorizer.CLUSTER);
         if (!target.isOneBroker()) {
             return ofBroker().stream()
                     .filter(config -> config.configSource() == ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG.id())

@@ -49,11 +49,13 @@ final class TopicPartitionsApi {
         int room = Math.max(1, Math.min(PAGE_MAX_PARTITIONS, request.responsePartitionLimit()));
         for (String name : names(call, request, image).tailSet(cursor.topicName(), true)) {
             TopicImage topic = image.topic(name);
-            if (topic == null || !isVisible(call, name)) {
+            boolean denied = !request.topics().isEmpty()
+                    && calls.authorizer().check(call.context(), Permission.TOPIC_DESCRIBE, name) != null;
+            if (topic == null || denied) {
                 response.topics()
                         .add(new DescribeTopicPartitionsResponseTopic()
                                 .setName(name)
-                                .setErrorCode(absent(call, name).code()));
+                                .setErrorCode(absent(name, denied).code()));
                 continue;
             }
             int next = name.equals(cursor.topicName()) ? cursor.partitionIndex() : 0;
@@ -83,8 +85,8 @@ final class TopicPartitionsApi {
         return names.collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private Errors absent(KafkaCall call, String name) {
-        if (!isVisible(call, name)) {
+    private Errors absent(String name, boolean denied) {
+        if (denied) {
             return Errors.TOPIC_AUTHORIZATION_FAILED;
         }
         return TopicName.problem(name) == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_TOPIC_EXCEPTION;

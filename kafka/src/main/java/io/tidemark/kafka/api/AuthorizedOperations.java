@@ -24,14 +24,13 @@ public final class AuthorizedOperations {
         return switch (permission) {
             case TOPIC_READ, GROUP_READ -> Stream.of(AclOperation.READ);
             case TOPIC_WRITE -> Stream.of(AclOperation.WRITE);
-            case TOPIC_CREATE -> Stream.of(AclOperation.CREATE);
+            case TOPIC_CREATE, CLUSTER_CREATE -> Stream.of(AclOperation.CREATE);
             case TOPIC_DELETE, GROUP_DELETE -> Stream.of(AclOperation.DELETE);
-            case TOPIC_ALTER -> Stream.of(AclOperation.ALTER);
-            case TOPIC_DESCRIBE, GROUP_DESCRIBE -> Stream.of(AclOperation.DESCRIBE);
-            case TOPIC_ALTER_CONFIGS -> Stream.of(AclOperation.ALTER_CONFIGS);
-            case TOPIC_DESCRIBE_CONFIGS -> Stream.of(AclOperation.DESCRIBE_CONFIGS);
-            case CLUSTER_DESCRIBE -> Stream.of(AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS);
-            case CLUSTER_ALTER -> Stream.of(AclOperation.ALTER, AclOperation.ALTER_CONFIGS, AclOperation.CREATE);
+            case TOPIC_ALTER, CLUSTER_ALTER -> Stream.of(AclOperation.ALTER);
+            case TOPIC_DESCRIBE, GROUP_DESCRIBE, CLUSTER_DESCRIBE -> Stream.of(AclOperation.DESCRIBE);
+            case TOPIC_ALTER_CONFIGS, CLUSTER_ALTER_CONFIGS -> Stream.of(AclOperation.ALTER_CONFIGS);
+            case TOPIC_DESCRIBE_CONFIGS, CLUSTER_DESCRIBE_CONFIGS -> Stream.of(AclOperation.DESCRIBE_CONFIGS);
+
             case CLUSTER_IDEMPOTENT_WRITE -> Stream.of(AclOperation.IDEMPOTENT_WRITE);
             case CLUSTER_ACTION -> Stream.of(AclOperation.CLUSTER_ACTION);
             default -> Stream.empty();

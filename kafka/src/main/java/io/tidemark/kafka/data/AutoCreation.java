@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -45,7 +46,7 @@ final class AutoCreation {
         CompletableFuture<?>[] creations = names.stream()
                 .filter(name ->
                         image.topic(name) == null && TopicName.problem(name) == null && !TopicAccess.isInternal(name))
-                .filter(name -> backend.authorizer().allows(context, Permission.TOPIC_CREATE, name))
+                .filter(name -> backend.authorizer().check(context, Permission.TOPIC_CREATE, name) == null)
                 .limit(Math.max(0, IN_FLIGHT_MAX - inFlight.size()))
                 .map(name -> create(context, name))
                 .toArray(CompletableFuture<?>[]::new);
@@ -58,8 +59,10 @@ final class AutoCreation {
         if (earlier != null) {
             return earlier;
         }
-        topics.createTopic(
-                        context, CreateTopicRequest.newBuilder().setName(name).build())
+        // The permission may have been revoked since the check, and the entry must not stay in flight then.
+        Future<?> unused = CompletableFuture.completedFuture(
+                        CreateTopicRequest.newBuilder().setName(name).build())
+                .thenCompose(request -> topics.createTopic(context, request))
                 .whenComplete((response, failure) -> {
                     inFlight.remove(name);
                     ended.complete(true);

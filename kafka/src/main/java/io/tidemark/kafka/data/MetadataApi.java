@@ -93,8 +93,7 @@ final class MetadataApi {
 
         /** The distinct topics to describe. Unknown ids go straight into the response. */
         private Collection<String> names() {
-            if (request.topics() == null
-                    || (call.version() == 0 && request.topics().isEmpty())) {
+            if (listsAll()) {
                 return image.topicIds().keySet().stream()
                         .filter(this::isVisible)
                         .toList();
@@ -119,6 +118,11 @@ final class MetadataApi {
             return names;
         }
 
+        private boolean listsAll() {
+            return request.topics() == null
+                    || (call.version() == 0 && request.topics().isEmpty());
+        }
+
         private boolean isVisible(String topic) {
             return authorizer.allows(call.context(), Permission.TOPIC_DESCRIBE, topic);
         }
@@ -126,7 +130,7 @@ final class MetadataApi {
         private MetadataResponseTopic topic(String name) {
             MetadataResponseTopic described =
                     new MetadataResponseTopic().setName(name).setIsInternal(TopicAccess.isInternal(name));
-            if (!isVisible(name)) {
+            if (!listsAll() && authorizer.check(call.context(), Permission.TOPIC_DESCRIBE, name) != null) {
                 return described.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
             }
             TopicImage topic = image.topic(name);

@@ -43,7 +43,7 @@ final class ConsumerHeartbeatApi {
         RequestContext context = call.context();
         Predicate<String> isVisible = topic -> authorizer.allows(context, Permission.TOPIC_DESCRIBE, topic);
         try {
-            validate(request, isVisible);
+            validate(request, topic -> authorizer.check(context, Permission.TOPIC_DESCRIBE, topic) == null);
         } catch (ApiException invalid) {
             return CompletableFuture.completedFuture(
                     response(new Outcome(null, Errors.forException(invalid), invalid.getMessage()), ""));

@@ -72,7 +72,8 @@ final class OffsetFetchApi {
         // Repeating a partition must not multiply its metadata.
         Set<PartitionKey> seen = new HashSet<>();
         for (OffsetFetchRequestTopics topic : wanted.topics() == null ? all(call, offsets, image) : wanted.topics()) {
-            boolean isVisible = isVisible(call, topic.name());
+            boolean isVisible = wanted.topics() == null
+                    || path.authorizer().check(call.context(), Permission.TOPIC_DESCRIBE, topic.name()) == null;
             UUID topicId = isVisible ? image.topicIds().get(topic.name()) : null;
             OffsetFetchResponseTopics partitions = new OffsetFetchResponseTopics().setName(topic.name());
             for (int partition : topic.partitionIndexes()) {

@@ -13,7 +13,8 @@ final class MetadataSchema {
             BackupCommands.FAMILY,
             DemotionCommands.FAMILY,
             ListenerCommands.FAMILY,
-            SecurityCommands.FAMILY, TopicCommands.FAMILY,
+            SecurityCommands.FAMILY,
+            TopicCommands.FAMILY,
             TopicStateCommands.FAMILY,
             PartitionCommands.FAMILY,
             RecoveryCommands.FAMILY);

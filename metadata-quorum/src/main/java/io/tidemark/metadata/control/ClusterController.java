@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
-import io.tidemark.metadata.command.SecurityCommands;
 import io.tidemark.metadata.command.BackupCommands.RecordBackups;
 import io.tidemark.metadata.command.Caller;
 import io.tidemark.metadata.command.ClusterCommand;
@@ -28,6 +27,7 @@ import io.tidemark.metadata.command.ClusterCommand.UnfenceBroker;
 import io.tidemark.metadata.command.ClusterCommand.UnregisterBroker;
 import io.tidemark.metadata.command.ClusterCommand.UpgradeFeatures;
 import io.tidemark.metadata.command.CommandContext;
+import io.tidemark.metadata.command.SecurityCommands;
 import io.tidemark.metadata.command.SetDemotion;
 import io.tidemark.metadata.command.SetListeners;
 import io.tidemark.metadata.command.TopicStateCommands;
@@ -74,7 +74,10 @@ public final class ClusterController {
             on(ElectLeaders.class, RequestedElections::decide),
             on(AlterConfigs.class, ConfigDecider::decide),
             on(RecordBackups.class, BackupRecording::decide),
-            on(SecurityCommands.AlterUsers.class, SecurityChanges::alterUsers),on(SecurityCommands.AlterAcls.class, SecurityChanges::alterAcls),on(SecurityCommands.AlterQuotas.class, SecurityChanges::alterQuotas),on(AllocateProducerIds.class, ProducerIdBlocks::decide),
+            on(SecurityCommands.AlterUsers.class, SecurityChanges::alterUsers),
+            on(SecurityCommands.AlterAcls.class, SecurityChanges::alterAcls),
+            on(SecurityCommands.AlterQuotas.class, SecurityChanges::alterQuotas),
+            on(AllocateProducerIds.class, ProducerIdBlocks::decide),
             on(ReportRecoveredLogs.class, ClusterController::rejectReport),
             on(NoOp.class, (draft, command) -> draft.done()));
 

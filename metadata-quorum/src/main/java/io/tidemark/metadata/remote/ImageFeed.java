@@ -3,6 +3,7 @@ package io.tidemark.metadata.remote;
 
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.Table;
 import io.tidemark.metadata.image.TopicImage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class ImageFeed {
     private static final int STEPS_MAX = 4096;
     private static final int WEIGHT_MAX = 200_000;
+    /** A table row, such as an ACL, can take many times the heap of a partition. */
+    private static final int ROW_WEIGHT = 20;
 
     private final ArrayDeque<FeedStep> steps = new ArrayDeque<>();
     private final List<Runnable> wakers = new CopyOnWriteArrayList<>();
@@ -97,6 +100,9 @@ public final class ImageFeed {
         int sum = 1 + delta.brokers().size() + delta.partitions().size();
         for (TopicImage topic : delta.newTopics()) {
             sum += topic.partitions().size();
+        }
+        for (Table<?, ?> table : delta.tables().tables()) {
+            sum += ROW_WEIGHT * delta.tables().of(table).size();
         }
         return sum;
     }

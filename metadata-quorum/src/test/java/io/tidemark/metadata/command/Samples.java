@@ -120,7 +120,8 @@ final class Samples {
         commands.put(
                 "set-listeners",
                 new SetListeners(LIFE, new TreeMap<>(Map.of("kafka", new Endpoint("broker-1", 9094)))));
-        TopicStateSamples.addTo(commands); SecuritySamples.addTo(commands);
+        TopicStateSamples.addTo(commands);
+        SecuritySamples.addTo(commands);
         commands.put("upgrade-features", new ClusterCommand.UpgradeFeatures(2));
         commands.put(
                 "report-recovered-logs",

@@ -3,7 +3,7 @@ package io.tidemark.mirror.control;
 
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
 
-import com.google.protobuf.MessageLite;
+import com.google.protobuf.Message;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.ControlLimits;
@@ -14,6 +14,7 @@ import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.CreateMirrorRequest;
 import io.tidemark.v1.DeleteMirrorRequest;
 import io.tidemark.v1.DescribeMirrorRequest;
+import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ListMirrorsRequest;
 import io.tidemark.v1.ListMirrorsResponse;
 import io.tidemark.v1.MirrorDescription;
@@ -118,7 +119,7 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
     }
 
     private <R> void serve(
-            MessageLite request,
+            Message request,
             StreamObserver<R> observer,
             Permission permission,
             Supplier<CompletableFuture<R>> operation) {
@@ -128,7 +129,15 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
                     request.getSerializedSize(),
                     request instanceof ReverseMirrorRequest ? CommandParts.ENTRY_MAX_BYTES : REQUEST_MAX_BYTES,
                     "bytes");
-            return operation.get();
+            return permission == Permission.CLUSTER_ALTER
+                    ? authorizer.audit().recording(context, request, operation.get(), MirrorService::outcome)
+                    : operation.get();
         });
+    }
+
+    private static ErrorCode outcome(Object response) {
+        return response instanceof SwitchMirrorResponse switched
+                ? switched.getError()
+                : ((MirrorResponse) response).getError();
     }
 }

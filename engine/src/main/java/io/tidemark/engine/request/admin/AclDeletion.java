@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request.admin;
 
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.metadata.command.CommandAnswer;
+import io.tidemark.metadata.command.SecurityCommands;
+import io.tidemark.metadata.image.SecurityTables;
+import io.tidemark.security.Acls;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.AclFilter;
 import io.tidemark.v1.AclPermissionType;
-import io.tidemark.security.Acls;
-import java.util.ArrayList;
-import io.tidemark.v1.CommandAnswer;
-import java.util.Comparator;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import io.tidemark.v1.DeleteAclsRequest;
 import io.tidemark.v1.DeleteAclsResponse;
 import io.tidemark.v1.DeletedAcls;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import io.tidemark.engine.request.RequestContext;
-import io.tidemark.metadata.command.SecurityCommands;
-import io.tidemark.metadata.image.SecurityTables;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** One DeleteAcls call. The broker evaluates the filters, so the metadata log and the audit log name the exact ACLs. */
 final class AclDeletion {
@@ -35,10 +35,16 @@ final class AclDeletion {
     }
 
     CompletionStage<DeleteAclsResponse> run() {
-        // The empty change brings this broker's image up to date. Matching is too slow for the metadata delivery thread.
-        return submit(List.of()).thenComposeAsync(current -> remove(current, match()))
-                .thenApply(answer -> answer.isOk() ? response.build()
-                        : response.clearResults().setError(answer.error()).setErrorMessage(answer.message()).build());
+        // The empty change brings this broker's image up to date. Matching is too slow for the metadata delivery
+        // thread.
+        return submit(List.of())
+                .thenComposeAsync(current -> remove(current, match()))
+                .thenApply(answer -> answer.isOk()
+                        ? response.build()
+                        : response.clearResults()
+                                .setError(answer.error())
+                                .setErrorMessage(answer.message())
+                                .build());
     }
 
     private List<Acl> match() {
@@ -54,7 +60,8 @@ final class AclDeletion {
             }
         }
         // Denials go last, so that a partial deletion allows nothing that is denied both before and after.
-        matched.sort(Comparator.comparing(acl -> acl.getPermissionType() == AclPermissionType.ACL_PERMISSION_TYPE_DENY));
+        matched.sort(
+                Comparator.comparing(acl -> acl.getPermissionType() == AclPermissionType.ACL_PERMISSION_TYPE_DENY));
         return matched;
     }
 
@@ -63,8 +70,16 @@ final class AclDeletion {
             return CompletableFuture.completedFuture(previous);
         }
         List<Acl> batch = remaining.subList(0, Math.min(BATCH_ACLS, remaining.size()));
-        return backend.audited(context, "DeleteAcls", DeletedAcls.newBuilder().addAllAcls(batch).build(), submit(batch))
-                .thenCompose(answer -> remove(answer, remaining.subList(batch.size(), remaining.size())));
+        return submit(batch).thenCompose(answer -> {
+            backend.authorizer()
+                    .audit()
+                    .changed(
+                            context,
+                            "DeleteAcls",
+                            DeletedAcls.newBuilder().addAllAcls(batch).build(),
+                            answer.error());
+            return remove(answer, remaining.subList(batch.size(), remaining.size()));
+        });
     }
 
     private CompletionStage<CommandAnswer> submit(List<Acl> removed) {

@@ -2,9 +2,9 @@
 package io.tidemark.engine.request.admin;
 
 import com.google.protobuf.Message;
-import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.observe.BrokerSnapshot;
 import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.runtime.BrokerIdentity;
 import io.tidemark.engine.runtime.ImageProgress;
 import io.tidemark.engine.runtime.StartingBrokers;
@@ -71,12 +71,18 @@ public record AdminBackend(
         return validateOnly ? CompletableFuture.completedFuture(validate(command)) : submit(command);
     }
 
-    /** Writes the outcome of a change to the audit log. */
-CompletionStage<CommandAnswer> audited(RequestContext context, String operation, Message request, CompletionStage<CommandAnswer> change) {
-return authorizer.audit().recording(context, operation, request, change, CommandAnswer::error);
-}
+    /** Writes the outcome of a request to the audit log, unless it was only validated. */
+    CompletionStage<CommandAnswer> audited(
+            RequestContext context, Message request, CompletionStage<CommandAnswer> change, boolean validateOnly) {
+        return validateOnly ? change : authorizer.audit().recording(context, request, change, CommandAnswer::error);
+    }
 
-/** Applies the controller's rules to this node's image, and changes nothing. */
+    /** Submits the command for a request, and writes its outcome to the audit log. */
+    CompletionStage<CommandAnswer> submit(RequestContext context, Message request, ClusterCommand command) {
+        return audited(context, request, submit(command), false);
+    }
+
+    /** Applies the controller's rules to this node's image, and changes nothing. */
     CommandAnswer validate(ClusterCommand command) {
         ClusterImage image = metadata.image();
         return ClusterController.decide(image, command, new CommandContext(image.index() + 1, 0, 0, 0))

@@ -7,13 +7,18 @@ package io.tidemark.engine.request.admin;
  * error is returned in the response.
  */
 public record AdminRequests(
-        TopicRequests topics, ConfigRequests configs, ClusterRequests cluster, BackupRequests backups, SecurityRequests security) {
+        TopicRequests topics,
+        ConfigRequests configs,
+        ClusterRequests cluster,
+        BackupRequests backups,
+        SecurityRequests security) {
     /** Creates the operations of one broker. */
     public AdminRequests(AdminBackend backend) {
         this(
                 new TopicRequests(backend),
                 new ConfigRequests(backend),
                 new ClusterRequests(backend),
-                new BackupRequests(backend), new SecurityRequests(backend));
+                new BackupRequests(backend),
+                new SecurityRequests(backend));
     }
 }

@@ -10,11 +10,13 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.MetadataFormatException;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.DescribeBackupsRequest;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.RecordBackupsRequest;
 import io.tidemark.v1.RecordBackupsResponse;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
 /** Records and describes the last backup and restore drill of each topic. See {@link AdminRequests}. */
@@ -27,10 +29,17 @@ public final class BackupRequests {
         this.backend = backend;
     }
 
-    /** Writes results to the metadata log. */
+    /** Writes results to the metadata log. Read on the topics is enough, so a backup job need not be an administrator. */
     public CompletionStage<RecordBackupsResponse> recordBackups(RequestContext context, RecordBackupsRequest request) {
-        backend.authorizer().require(context, Permission.CLUSTER_ALTER, Authorizer.CLUSTER);
+        backend.authorizer().require(context, Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER);
         ControlLimits.check(request.getStatusesCount(), STATUSES_MAX, "topics");
+        if (!backend.authorizer().allows(context, Permission.CLUSTER_ALTER, Authorizer.CLUSTER)) {
+            ClusterImage image = backend.metadata().image();
+            request.getStatusesList().stream()
+                    .map(status -> image.topics().get(Uuids.of(status.getTopicId())))
+                    .filter(Objects::nonNull)
+                    .forEach(topic -> backend.authorizer().require(context, Permission.TOPIC_READ, topic.name()));
+        }
         CompletionStage<CommandAnswer> done;
         try {
             done = backend.submit(BackupCommands.read(request));

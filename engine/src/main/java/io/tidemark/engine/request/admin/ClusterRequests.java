@@ -42,9 +42,8 @@ public final class ClusterRequests {
         this.authorizer = backend.authorizer();
     }
 
-    /** Describes the brokers and the controller. */
+    /** Describes the brokers and the controller. Needs no ACL, because every client routes its requests with it. */
     public DescribeClusterResponse describeCluster(RequestContext context, DescribeClusterRequest request) {
-        authorizer.require(context, Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER);
         ClusterImage image = backend.metadata().image();
         DescribeClusterResponse.Builder response = DescribeClusterResponse.newBuilder()
                 .setClusterId(backend.clusterId())
@@ -79,8 +78,9 @@ public final class ClusterRequests {
         authorizer.require(context, Permission.CLUSTER_ALTER, Authorizer.CLUSTER);
         ControlLimits.check(request.getPartitionsCount(), ControlLimits.ENTRIES_MAX, "partitions");
         TopicImage topic = backend.metadata().image().topic(request.getTopic());
-        CompletionStage<CommandAnswer> done =
-                topic == null ? AdminBackend.noSuchTopic(request.getTopic()) : backend.submit(election(topic, request));
+        CompletionStage<CommandAnswer> done = topic == null
+                ? AdminBackend.noSuchTopic(request.getTopic())
+                : backend.submit(context, request, election(topic, request));
         return done.thenApply(answer -> ElectLeadersResponse.newBuilder()
                 .setError(answer.error())
                 .setErrorMessage(answer.message())
@@ -105,7 +105,10 @@ public final class ClusterRequests {
             RequestContext context, AlterReassignmentsRequest request) {
         authorizer.require(context, Permission.CLUSTER_ALTER, Authorizer.CLUSTER);
         ControlLimits.check(request.getReassignmentsCount(), ControlLimits.ENTRIES_MAX, "partitions");
-        return backend.submit(TopicChanges.reassign(backend.metadata().image(), request))
+        return backend.submit(
+                        context,
+                        request,
+                        TopicChanges.reassign(backend.metadata().image(), request))
                 .thenApply(answer -> AlterReassignmentsResponse.newBuilder()
                         .setError(answer.error())
                         .setErrorMessage(answer.message())
@@ -124,7 +127,10 @@ public final class ClusterRequests {
     /** Moves leadership off a broker, or cancels that. */
     public CompletionStage<DrainBrokerResponse> drainBroker(RequestContext context, DrainBrokerRequest request) {
         authorizer.require(context, Permission.CLUSTER_ALTER, Authorizer.CLUSTER);
-        return backend.submit(new ClusterCommand.DrainBroker(registration(request.getBrokerId()), !request.getCancel()))
+        return backend.submit(
+                        context,
+                        request,
+                        new ClusterCommand.DrainBroker(registration(request.getBrokerId()), !request.getCancel()))
                 .thenApply(answer -> DrainBrokerResponse.newBuilder()
                         .setError(answer.error())
                         .setErrorMessage(answer.message())
@@ -135,7 +141,8 @@ public final class ClusterRequests {
     public CompletionStage<UnregisterBrokerResponse> unregisterBroker(
             RequestContext context, UnregisterBrokerRequest request) {
         authorizer.require(context, Permission.CLUSTER_ALTER, Authorizer.CLUSTER);
-        return backend.submit(new ClusterCommand.UnregisterBroker(registration(request.getBrokerId())))
+        return backend.submit(
+                        context, request, new ClusterCommand.UnregisterBroker(registration(request.getBrokerId())))
                 .thenApply(answer -> UnregisterBrokerResponse.newBuilder()
                         .setError(answer.error())
                         .setErrorMessage(answer.message())

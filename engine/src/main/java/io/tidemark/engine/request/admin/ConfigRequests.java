@@ -39,7 +39,7 @@ public final class ConfigRequests {
     /** Returns the value in force on this broker, and its source, for every config. */
     public DescribeConfigsResponse describeConfigs(RequestContext context, DescribeConfigsRequest request) {
         String name = request.getTopic();
-        authorize(context, name, Permission.TOPIC_DESCRIBE_CONFIGS, Permission.CLUSTER_DESCRIBE);
+        authorize(context, name, Permission.TOPIC_DESCRIBE_CONFIGS, Permission.CLUSTER_DESCRIBE_CONFIGS);
         ClusterImage image = backend.metadata().image();
         TopicImage topic = image.topic(name);
         DescribeConfigsResponse.Builder response = DescribeConfigsResponse.newBuilder();
@@ -95,13 +95,14 @@ public final class ConfigRequests {
     /** Sets and removes configs, or only validates the request. */
     public CompletionStage<AlterConfigsResponse> alterConfigs(
             RequestContext context, AlterConfigsRequest request, boolean validateOnly) {
-        authorize(context, request.getTopic(), Permission.TOPIC_ALTER_CONFIGS, Permission.CLUSTER_ALTER);
+        authorizeChange(context, request.getTopic());
         ControlLimits.check(
                 (long) request.getSetCount() + request.getRemoveCount(), ControlLimits.CONFIGS_MAX, "configs");
-        return alter(request, validateOnly).thenApply(answer -> AlterConfigsResponse.newBuilder()
-                .setError(answer.error())
-                .setErrorMessage(answer.message())
-                .build());
+        return backend.audited(context, request, alter(request, validateOnly), validateOnly)
+                .thenApply(answer -> AlterConfigsResponse.newBuilder()
+                        .setError(answer.error())
+                        .setErrorMessage(answer.message())
+                        .build());
     }
 
     private CompletionStage<CommandAnswer> alter(AlterConfigsRequest request, boolean validateOnly) {
@@ -129,6 +130,11 @@ public final class ConfigRequests {
 
     static CompletionStage<CommandAnswer> refuse(List<String> problems) {
         return AdminBackend.refuse(ErrorCode.ERROR_CODE_INVALID_CONFIG, String.join(" | ", problems));
+    }
+
+    /** Throws unless the caller may change the configs. For adapters that read the configs to build their request. */
+    public void authorizeChange(RequestContext context, String topic) {
+        authorize(context, topic, Permission.TOPIC_ALTER_CONFIGS, Permission.CLUSTER_ALTER_CONFIGS);
     }
 
     private void authorize(RequestContext context, String topic, Permission onTopic, Permission onCluster) {

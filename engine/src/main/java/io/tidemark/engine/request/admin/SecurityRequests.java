@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request.admin;
 
-import io.tidemark.v1.Acl;
+import com.google.protobuf.Message;
+import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.ControlLimits;
+import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.metadata.command.CommandAnswer;
+import io.tidemark.metadata.command.SecurityCommands;
+import io.tidemark.metadata.image.SecurityTables;
 import io.tidemark.security.Acls;
+import io.tidemark.v1.Acl;
 import io.tidemark.v1.AlterQuotasRequest;
 import io.tidemark.v1.AlterQuotasResponse;
 import io.tidemark.v1.AlterUsersRequest;
 import io.tidemark.v1.AlterUsersResponse;
-import io.tidemark.engine.request.Authorizer;
-import io.tidemark.v1.CommandAnswer;
-import java.util.concurrent.CompletionStage;
-import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.v1.CreateAclsRequest;
 import io.tidemark.v1.CreateAclsResponse;
 import io.tidemark.v1.DeleteAclsRequest;
@@ -21,20 +25,15 @@ import io.tidemark.v1.DescribeQuotasRequest;
 import io.tidemark.v1.DescribeQuotasResponse;
 import io.tidemark.v1.DescribeUsersRequest;
 import io.tidemark.v1.DescribeUsersResponse;
-import java.util.HashSet;
-import java.util.List;
-import com.google.protobuf.Message;
-import io.tidemark.engine.request.Permission;
-import io.tidemark.engine.request.RequestContext;
 import io.tidemark.v1.ScramVerifier;
-import io.tidemark.metadata.command.SecurityCommands;
-import io.tidemark.metadata.image.SecurityTables;
-import java.util.Set;
-import io.tidemark.v1.UserChange;
 import io.tidemark.v1.UserDescription;
 import io.tidemark.v1.UserRecord;
 import io.tidemark.v1.WhoAmIRequest;
 import io.tidemark.v1.WhoAmIResponse;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
 
 /** Reads and changes users, ACLs and quotas. No response contains a verifier. See {@link AdminRequests}. */
 public final class SecurityRequests {
@@ -56,24 +55,23 @@ public final class SecurityRequests {
 
     /** Describes the caller. */
     public WhoAmIResponse whoAmI(RequestContext context, WhoAmIRequest request) {
-        return WhoAmIResponse.newBuilder().setPrincipal(context.principal().toString()).setHost(context.host())
-                .setSuperUser(authorizer.isSuperUser(context)).setAuthorization(authorizer.mode()).build();
+        return WhoAmIResponse.newBuilder()
+                .setPrincipal(context.principal().toString())
+                .setHost(context.host())
+                .setSuperUser(authorizer.isSuperUser(context))
+                .setAuthorization(authorizer.mode())
+                .build();
     }
 
     /** Sets and removes password verifiers, all or none. */
     public CompletionStage<AlterUsersResponse> alterUsers(RequestContext context, AlterUsersRequest request) {
         authorizer.require(context, Permission.CLUSTER_ALTER_SECURITY, Authorizer.CLUSTER);
         checkSize(request, request.getChangesCount(), "users");
-        return backend.audited(context, "AlterUsers", withoutSecrets(request), backend.submit(new SecurityCommands.AlterUsers(request.getChangesList())))
-                .thenApply(answer -> AlterUsersResponse.newBuilder().setError(answer.error()).setErrorMessage(answer.message()).build());
-    }
-
-    private static AlterUsersRequest withoutSecrets(AlterUsersRequest request) {
-        AlterUsersRequest.Builder redacted = request.toBuilder();
-        for (UserChange.Builder change : redacted.getChangesBuilderList()) {
-            change.getSetBuilderList().forEach(verifier -> verifier.clearSalt().clearStoredKey().clearServerKey());
-        }
-        return redacted.build();
+        return backend.submit(context, request, new SecurityCommands.AlterUsers(request.getChangesList()))
+                .thenApply(answer -> AlterUsersResponse.newBuilder()
+                        .setError(answer.error())
+                        .setErrorMessage(answer.message())
+                        .build());
     }
 
     /** Describes the named users that exist, or all users. */
@@ -82,11 +80,15 @@ public final class SecurityRequests {
         ControlLimits.check(request.getNamesCount(), NAMES_MAX, "users");
         Set<String> names = new HashSet<>(request.getNamesList());
         DescribeUsersResponse.Builder response = DescribeUsersResponse.newBuilder();
-        for (UserRecord user : backend.metadata().image().rows(SecurityTables.USERS).values()) {
+        for (UserRecord user :
+                backend.metadata().image().rows(SecurityTables.USERS).values()) {
             if (names.isEmpty() || names.contains(user.getName())) {
                 UserDescription.Builder description = response.addUsersBuilder().setName(user.getName());
                 for (ScramVerifier verifier : user.getVerifiersList()) {
-                    description.addCredentialsBuilder().setMechanism(verifier.getMechanism()).setIterations(verifier.getIterations());
+                    description
+                            .addCredentialsBuilder()
+                            .setMechanism(verifier.getMechanism())
+                            .setIterations(verifier.getIterations());
                 }
             }
         }
@@ -97,8 +99,11 @@ public final class SecurityRequests {
     public CompletionStage<CreateAclsResponse> createAcls(RequestContext context, CreateAclsRequest request) {
         authorizer.require(context, Permission.CLUSTER_ALTER_SECURITY, Authorizer.CLUSTER);
         checkSize(request, request.getAclsCount(), "ACLs");
-        return backend.audited(context, "CreateAcls", request, backend.submit(new SecurityCommands.AlterAcls(request.getAclsList(), List.of())))
-                .thenApply(answer -> CreateAclsResponse.newBuilder().setError(answer.error()).setErrorMessage(answer.message()).build());
+        return backend.submit(context, request, new SecurityCommands.AlterAcls(request.getAclsList(), List.of()))
+                .thenApply(answer -> CreateAclsResponse.newBuilder()
+                        .setError(answer.error())
+                        .setErrorMessage(answer.message())
+                        .build());
     }
 
     /** Removes the matching ACLs, including those just created through another broker. */
@@ -112,7 +117,8 @@ public final class SecurityRequests {
     public DescribeAclsResponse describeAcls(RequestContext context, DescribeAclsRequest request) {
         authorizer.require(context, Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER);
         List<Acl> acls = backend.metadata().image().rows(SecurityTables.ACLS).values().stream()
-                .filter(acl -> Acls.matches(request.getFilter(), acl)).toList();
+                .filter(acl -> Acls.matches(request.getFilter(), acl))
+                .toList();
         return DescribeAclsResponse.newBuilder().addAllAcls(acls).build();
     }
 
@@ -120,15 +126,22 @@ public final class SecurityRequests {
     public CompletionStage<AlterQuotasResponse> alterQuotas(RequestContext context, AlterQuotasRequest request) {
         authorizer.require(context, Permission.CLUSTER_ALTER_CONFIGS, Authorizer.CLUSTER);
         checkSize(request, request.getChangesCount(), "quotas");
-        CompletionStage<CommandAnswer> done = backend.submit(new SecurityCommands.AlterQuotas(request.getChangesList()), request.getValidateOnly());
-        return (request.getValidateOnly() ? done : backend.audited(context, "AlterQuotas", request, done))
-                .thenApply(answer -> AlterQuotasResponse.newBuilder().setError(answer.error()).setErrorMessage(answer.message()).build());
+        CompletionStage<CommandAnswer> done =
+                backend.submit(new SecurityCommands.AlterQuotas(request.getChangesList()), request.getValidateOnly());
+        return backend.audited(context, request, done, request.getValidateOnly())
+                .thenApply(answer -> AlterQuotasResponse.newBuilder()
+                        .setError(answer.error())
+                        .setErrorMessage(answer.message())
+                        .build());
     }
 
     /** Lists all quotas. */
     public DescribeQuotasResponse describeQuotas(RequestContext context, DescribeQuotasRequest request) {
         authorizer.require(context, Permission.CLUSTER_DESCRIBE_CONFIGS, Authorizer.CLUSTER);
-        return DescribeQuotasResponse.newBuilder().addAllQuotas(backend.metadata().image().rows(SecurityTables.QUOTAS).values()).build();
+        return DescribeQuotasResponse.newBuilder()
+                .addAllQuotas(
+                        backend.metadata().image().rows(SecurityTables.QUOTAS).values())
+                .build();
     }
 
     private static void checkSize(Message request, int count, String what) {

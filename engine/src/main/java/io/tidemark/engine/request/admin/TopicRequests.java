@@ -68,17 +68,21 @@ public final class TopicRequests {
             Function<CommandAnswer, CompletionStage<CommandAnswer>> revise) {
         authorizer.require(context, Permission.TOPIC_CREATE, request.getName());
         ControlLimits.check(request.getConfigsCount(), ControlLimits.CONFIGS_MAX, "configs");
-        return create(request, command).thenCompose(revise).thenApply(answer -> {
-            CreateTopicResponse.Builder response =
-                    CreateTopicResponse.newBuilder().setError(answer.error()).setErrorMessage(answer.message());
-            UUID topicId = answer.topicId();
-            TopicImage topic =
-                    topicId == null ? null : backend.metadata().image().topics().get(topicId);
-            if (answer.isOk() && topic != null) {
-                response.setTopic(Descriptions.of(topic));
-            }
-            return response.build();
-        });
+        return backend.audited(
+                        context, request, create(request, command).thenCompose(revise), request.getValidateOnly())
+                .thenApply(answer -> {
+                    CreateTopicResponse.Builder response = CreateTopicResponse.newBuilder()
+                            .setError(answer.error())
+                            .setErrorMessage(answer.message());
+                    UUID topicId = answer.topicId();
+                    TopicImage topic = topicId == null
+                            ? null
+                            : backend.metadata().image().topics().get(topicId);
+                    if (answer.isOk() && topic != null) {
+                        response.setTopic(Descriptions.of(topic));
+                    }
+                    return response.build();
+                });
     }
 
     private CompletionStage<CommandAnswer> create(CreateTopicRequest request, Supplier<ClusterCommand> command) {
@@ -111,8 +115,11 @@ public final class TopicRequests {
         TopicImage topic = target.topic();
         CompletionStage<CommandAnswer> done = topic == null
                 ? AdminBackend.refuse(target.error(), target.message())
-                : backend.submit(new ClusterCommand.DeleteTopic(
-                        topic.topicId(), request.hasGraceMs() ? request.getGraceMs() : null));
+                : backend.submit(
+                        context,
+                        request.toBuilder().setName(topic.name()).build(),
+                        new ClusterCommand.DeleteTopic(
+                                topic.topicId(), request.hasGraceMs() ? request.getGraceMs() : null));
         return done.thenApply(answer -> DeleteTopicResponse.newBuilder()
                 .setError(answer.error())
                 .setErrorMessage(answer.message())
@@ -127,8 +134,11 @@ public final class TopicRequests {
         ClusterImage image = backend.metadata().image();
         TopicImage topic = image.topics().get(TopicChanges.deletedId(image, request.getName(), request.getTopicId()));
         CompletionStage<CommandAnswer> done =
-                topic != null && authorizer.allows(context, Permission.TOPIC_CREATE, topic.name())
-                        ? backend.submit(new ClusterCommand.UndeleteTopic(topic.topicId()))
+                topic != null && authorizer.check(context, Permission.TOPIC_CREATE, topic.name()) == null
+                        ? backend.submit(
+                                context,
+                                request.toBuilder().setName(topic.name()).build(),
+                                new ClusterCommand.UndeleteTopic(topic.topicId()))
                         : AdminBackend.refuse(
                                 ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION,
                                 "no such deleted topic; a topic can be restored only within its delete.grace.ms");
@@ -148,10 +158,11 @@ public final class TopicRequests {
     public CompletionStage<CreatePartitionsResponse> createPartitions(
             RequestContext context, CreatePartitionsRequest request, boolean validateOnly) {
         authorizer.require(context, Permission.TOPIC_ALTER, request.getTopic());
-        return addPartitions(request, validateOnly).thenApply(answer -> CreatePartitionsResponse.newBuilder()
-                .setError(answer.error())
-                .setErrorMessage(answer.message())
-                .build());
+        return backend.audited(context, request, addPartitions(request, validateOnly), validateOnly)
+                .thenApply(answer -> CreatePartitionsResponse.newBuilder()
+                        .setError(answer.error())
+                        .setErrorMessage(answer.message())
+                        .build());
     }
 
     private CompletionStage<CommandAnswer> addPartitions(CreatePartitionsRequest request, boolean validateOnly) {
@@ -202,7 +213,7 @@ public final class TopicRequests {
         long repeated = 0;
         for (String name : names) {
             TopicImage topic = image.topic(name);
-            if (!isVisible(context, name)) {
+            if (request.getNamesCount() > 0 && topics.check(context, Permission.TOPIC_DESCRIBE, name) != null) {
                 response.addTopics(
                         TopicDescription.newBuilder().setName(name).setError(ErrorCode.ERROR_CODE_NOT_AUTHORIZED));
             } else if (topic == null) {

@@ -24,6 +24,7 @@ import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.CreateTopicResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TopicAlteration;
+import io.tidemark.v1.TopicState;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
@@ -50,6 +51,7 @@ public final class TopicStateRequests {
     public CompletionStage<CreateTopicResponse> createTopicInState(
             RequestContext context, CreateTopicInStateRequest request) {
         ControlLimits.check(request.getStatus().getSerializedSize(), REQUEST_MAX_BYTES, "bytes of status");
+        authorizeMirroring(context, request.getStatus().getState());
         UUID token = request.getRetryToken().isEmpty() ? UUID.randomUUID() : Uuids.of(request.getRetryToken());
         if (token.equals(Uuids.NONE)) {
             throw RejectedRequestException.invalid(
@@ -84,17 +86,18 @@ public final class TopicStateRequests {
         return creation.toCommand(request, topicId);
     }
 
-    /** Changes topics, all or none. A rename also needs the permissions to read and delete the old name and create the new. */
+    /** Changes topics, all or none. A rename also needs Read and Delete on the old name, and Create and Write on the new. */
     public CompletionStage<AlterTopicsResponse> alterTopics(RequestContext context, AlterTopicsRequest request) {
         ControlLimits.check(request.getTopicsCount(), TOPICS_MAX, "topics");
         ControlLimits.check(request.getSerializedSize(), REQUEST_MAX_BYTES, "bytes");
-        return alter(context, request.getTopicsList()).thenApply(answer -> AlterTopicsResponse.newBuilder()
+        return alter(context, request).thenApply(answer -> AlterTopicsResponse.newBuilder()
                 .setError(answer.error())
                 .setErrorMessage(answer.message())
                 .build());
     }
 
-    private CompletionStage<CommandAnswer> alter(RequestContext context, List<TopicAlteration> alterations) {
+    private CompletionStage<CommandAnswer> alter(RequestContext context, AlterTopicsRequest request) {
+        List<TopicAlteration> alterations = request.getTopicsList();
         Authorizer authorizer = backend.authorizer();
         ClusterImage image = backend.metadata().image();
         if (alterations.isEmpty()) {
@@ -103,7 +106,7 @@ public final class TopicStateRequests {
         for (TopicAlteration alteration : alterations) {
             UUID id = Uuids.of(alteration.getTopicId());
             TopicImage topic = image.topics().get(id);
-            if (topic == null || !authorizer.allows(context, Permission.TOPIC_DESCRIBE, topic.name())) {
+            if (topic == null || authorizer.check(context, Permission.TOPIC_DESCRIBE, topic.name()) != null) {
                 long brokerEpoch = backend.identity().brokerEpoch();
                 boolean starting = brokerEpoch < 0 || image.index() < brokerEpoch;
                 return AdminBackend.refuse(
@@ -111,10 +114,13 @@ public final class TopicStateRequests {
                         "no topic with id " + id);
             }
             authorizer.require(context, Permission.TOPIC_ALTER, topic.name());
+            authorizeMirroring(context, topic.state());
+            authorizeMirroring(context, alteration.getState());
             if (alteration.hasNewName()) {
                 authorizer.require(context, Permission.TOPIC_READ, topic.name());
                 authorizer.require(context, Permission.TOPIC_DELETE, topic.name());
                 authorizer.require(context, Permission.TOPIC_CREATE, alteration.getNewName());
+                authorizer.require(context, Permission.TOPIC_WRITE, alteration.getNewName());
             }
             if (TopicAccess.isInternal(topic.name()) || TopicAccess.isInternal(alteration.getNewName())) {
                 return AdminBackend.refuse(
@@ -122,6 +128,14 @@ public final class TopicStateRequests {
                         "the name and state of an internal topic cannot be changed or taken over");
             }
         }
-        return backend.submit(new TopicStateCommands.Alter(alterations));
+        return backend.audited(
+                context, request, backend.submit(new TopicStateCommands.Alter(alterations)), alterations.isEmpty());
+    }
+
+    /** A mirror topic receives whichever source topic its status names, read with the link's credentials. */
+    private void authorizeMirroring(RequestContext context, TopicState state) {
+        if (state == TopicState.TOPIC_STATE_MIRROR || state == TopicState.TOPIC_STATE_PROMOTING) {
+            backend.authorizer().require(context, Permission.CLUSTER_ALTER, Authorizer.CLUSTER);
+        }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request.group;
 
+import com.google.protobuf.Message;
 import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupSettings;
@@ -155,7 +156,7 @@ public final class GroupRequests {
     /** Deletes an empty group and its offsets. */
     public CompletionStage<DeleteGroupResponse> deleteGroup(RequestContext context, DeleteGroupRequest request) {
         admit(context, Permission.GROUP_DELETE, request.getGroupId());
-        return submit(new GroupRequest.Delete(request.getGroupId()))
+        return audited(context, request, submit(new GroupRequest.Delete(request.getGroupId())))
                 .thenApply(GroupWire::outcome)
                 .thenApply(answer -> DeleteGroupResponse.newBuilder()
                         .setError(answer.error())
@@ -170,7 +171,8 @@ public final class GroupRequests {
         GroupValidation.check(request.getTopicsList());
         OffsetDeleteCall call =
                 new OffsetDeleteCall(request, ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
-        return submit(call.toRequest()).thenApply(reply -> call.answer(reply, coordinatorOf(request.getGroupId())));
+        return audited(context, request, submit(call.toRequest()))
+                .thenApply(reply -> call.answer(reply, coordinatorOf(request.getGroupId())));
     }
 
     private void admit(RequestContext context, Permission permission, String groupId) {
@@ -182,6 +184,11 @@ public final class GroupRequests {
         CompletableFuture<GroupReply> reply = new CompletableFuture<>();
         host.request(request, reply::complete);
         return reply;
+    }
+
+    private CompletionStage<GroupReply> audited(
+            RequestContext context, Message request, CompletionStage<GroupReply> change) {
+        return authorizer.audit().recording(context, request, change, GroupWire::errorOf);
     }
 
     private GroupWire wire(RequestContext context) {

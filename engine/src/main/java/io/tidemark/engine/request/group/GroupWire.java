@@ -117,6 +117,10 @@ final class GroupWire {
         return new Outcome(ErrorCode.ERROR_CODE_UNSPECIFIED, "");
     }
 
+    static ErrorCode errorOf(GroupReply reply) {
+        return outcome(reply).error();
+    }
+
     static GroupRequest.Heartbeat heartbeat(ConsumerHeartbeatRequest request) {
         Member member = new Member(
                 request.getInstanceId(),

@@ -15,8 +15,11 @@ import io.tidemark.engine.runtime.GroupHost;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.v1.DeleteGroupRequest;
+import io.tidemark.v1.DeleteOffsetsRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -72,13 +75,25 @@ public final class KafkaGroupRequests {
 
     /** Deletes an empty group and its offsets. */
     public CompletionStage<GroupReply> delete(RequestContext context, String groupId) {
-        return send(context, Permission.GROUP_DELETE, new GroupRequest.Delete(groupId));
+        return authorizer
+                .audit()
+                .recording(
+                        context,
+                        DeleteGroupRequest.newBuilder().setGroupId(groupId).build(),
+                        send(context, Permission.GROUP_DELETE, new GroupRequest.Delete(groupId)),
+                        GroupWire::errorOf);
     }
 
     /** Deletes the offsets of partitions that no member subscribes to. */
     public CompletionStage<GroupReply> deleteOffsets(RequestContext context, String groupId, List<PartitionKey> keys) {
         ControlLimits.check(keys.size(), ControlLimits.ENTRIES_MAX, "partitions");
-        return send(context, Permission.GROUP_DELETE, new GroupRequest.DeleteOffsets(groupId, keys));
+        CompletionStage<GroupReply> deleted =
+                send(context, Permission.GROUP_DELETE, new GroupRequest.DeleteOffsets(groupId, keys));
+        DeleteOffsetsRequest request = DeleteOffsetsRequest.newBuilder()
+                .setGroupId(groupId)
+                .addAllTopics(new GroupWire(image, Authorizer.ALLOW_ALL, context).partitions(new TreeSet<>(keys)))
+                .build();
+        return authorizer.audit().recording(context, request, deleted, GroupWire::errorOf);
     }
 
     /** Returns this broker's groups that the caller may describe, or the failure of one of its coordinators. */

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.security.acl;
+
+import static io.tidemark.v1.AclOperation.ACL_OPERATION_ALTER;
+import static io.tidemark.v1.AclOperation.ACL_OPERATION_ALTER_CONFIGS;
+import static io.tidemark.v1.AclOperation.ACL_OPERATION_CREATE;
+import static io.tidemark.v1.AclOperation.ACL_OPERATION_DELETE;
+import static io.tidemark.v1.AclOperation.ACL_OPERATION_DESCRIBE;
+import static io.tidemark.v1.AclOperation.ACL_OPERATION_DESCRIBE_CONFIGS;
+import static io.tidemark.v1.AclOperation.ACL_OPERATION_IDEMPOTENT_WRITE;
+import static io.tidemark.v1.AclOperation.ACL_OPERATION_READ;
+import static io.tidemark.v1.AclOperation.ACL_OPERATION_WRITE;
+
+import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.security.Acls;
+import io.tidemark.security.SecurityNames;
+import io.tidemark.v1.Acl;
+import io.tidemark.v1.AclResourceType;
+import java.util.Collection;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** A set of ACLs by kind of resource and user, so that the ACLs of other users cost a check nothing. Immutable. */
+final class AclIndex {
+    private final Map<String, NameRules> topics;
+    private final Map<String, NameRules> groups;
+    private final Map<String, NameRules> cluster;
+
+    AclIndex(Collection<Acl> acls) {
+        topics = byUser(acls, AclResourceType.ACL_RESOURCE_TYPE_TOPIC);
+        groups = byUser(acls, AclResourceType.ACL_RESOURCE_TYPE_GROUP);
+        cluster = byUser(acls, AclResourceType.ACL_RESOURCE_TYPE_CLUSTER);
+    }
+
+    private static Map<String, NameRules> byUser(Collection<Acl> acls, AclResourceType type) {
+        return acls.stream()
+                .filter(acl -> acl.getResourceType() == type)
+                .collect(Collectors.groupingBy(
+                        acl -> acl.getPrincipal().substring(SecurityNames.USER_PREFIX.length()),
+                        Collectors.collectingAndThen(Collectors.toList(), NameRules::new)));
+    }
+
+    /** Whether the ACLs give a user the permission. */
+    boolean grants(RequestContext user, Permission permission, String resource) {
+        int mask =
+                switch (permission.resource()) {
+                    case TOPIC -> mask(topics, user, resource);
+                    case GROUP -> mask(groups, user, resource);
+                    case CLUSTER -> mask(cluster, user, Acls.CLUSTER_NAME);
+                };
+        return switch (permission) {
+            case TOPIC_READ, GROUP_READ -> Grant.permits(mask, ACL_OPERATION_READ);
+            case TOPIC_WRITE -> Grant.permits(mask, ACL_OPERATION_WRITE);
+            case TOPIC_DELETE, GROUP_DELETE -> Grant.permits(mask, ACL_OPERATION_DELETE);
+            case TOPIC_ALTER, CLUSTER_ALTER, CLUSTER_ALTER_SECURITY -> Grant.permits(mask, ACL_OPERATION_ALTER);
+            case TOPIC_DESCRIBE, GROUP_DESCRIBE, CLUSTER_DESCRIBE -> Grant.permits(mask, ACL_OPERATION_DESCRIBE);
+            case TOPIC_ALTER_CONFIGS, CLUSTER_ALTER_CONFIGS -> Grant.permits(mask, ACL_OPERATION_ALTER_CONFIGS);
+            case TOPIC_DESCRIBE_CONFIGS, CLUSTER_DESCRIBE_CONFIGS ->
+                Grant.permits(mask, ACL_OPERATION_DESCRIBE_CONFIGS);
+            case CLUSTER_CREATE -> Grant.permits(mask, ACL_OPERATION_CREATE);
+            case TOPIC_CREATE ->
+                Grant.permits(mask, ACL_OPERATION_CREATE)
+                        || grants(user, Permission.CLUSTER_CREATE, Authorizer.CLUSTER);
+            case TOPIC_IMPORT -> Grant.permits(mask, ACL_OPERATION_WRITE) && Grant.permits(mask, ACL_OPERATION_ALTER);
+            case CLUSTER_IDEMPOTENT_WRITE ->
+                Grant.permits(mask, ACL_OPERATION_IDEMPOTENT_WRITE) || writesAnyTopic(user);
+            case CLUSTER_ACTION -> false;
+        };
+    }
+
+    private static int mask(Map<String, NameRules> rules, RequestContext user, String name) {
+        return rules.getOrDefault(user.principal().name(), NameRules.NONE).mask(name, user)
+                | rules.getOrDefault(Acls.WILDCARD, NameRules.NONE).mask(name, user);
+    }
+
+    /** KIP-679: the topic need not exist. */
+    private boolean writesAnyTopic(RequestContext user) {
+        NameRules own = topics.getOrDefault(user.principal().name(), NameRules.NONE);
+        NameRules everyone = topics.getOrDefault(Acls.WILDCARD, NameRules.NONE);
+        return own.permitsAny(ACL_OPERATION_WRITE, everyone, user)
+                || everyone.permitsAny(ACL_OPERATION_WRITE, own, user);
+    }
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.security.audit;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.tidemark.metadata.image.Uuids;
+import java.util.List;
+
+/** Renders one admin request within a size limit. Binary fields other than topic ids, and a mirror's client settings, are hidden. */
+final class RequestJson {
+    private static final int TEXT_MAX_CHARS = 300;
+    private static final JsonPrimitive HIDDEN = new JsonPrimitive("[hidden]");
+
+    /** Enough for the largest change of users, ACLs or quotas. */
+    private int valuesLeft = 16_000;
+
+    private int charsLeft = 600_000;
+
+    private RequestJson() {}
+
+    static JsonObject of(Message request) {
+        return new RequestJson().object(request);
+    }
+
+    /** Shortens text from a client. Every valid name stays complete. */
+    static String bounded(String text) {
+        return text.length() <= TEXT_MAX_CHARS ? text : text.substring(0, TEXT_MAX_CHARS) + "...";
+    }
+
+    /** Includes zeros, which protobuf treats as absent: partition 0 and broker 0 are real. */
+    private JsonObject object(Message message) {
+        JsonObject json = new JsonObject();
+        for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+            Object value = message.getField(field);
+            if (value instanceof List<?> list) {
+                if (!list.isEmpty()) {
+                    json.add(field.getName(), field.getName().endsWith("client_configs") ? HIDDEN : array(field, list));
+                }
+            } else if (message.hasField(field) || (value instanceof Number && !field.hasPresence())) {
+                json.add(field.getName(), value(field, value));
+            }
+        }
+        return json;
+    }
+
+    private JsonArray array(FieldDescriptor field, List<?> values) {
+        JsonArray json = new JsonArray();
+        for (Object value : values) {
+            if (valuesLeft <= 0 || charsLeft <= 0) {
+                json.add("[" + (values.size() - json.size()) + " more]");
+                break;
+            }
+            json.add(value(field, value));
+        }
+        return json;
+    }
+
+    private JsonElement value(FieldDescriptor field, Object value) {
+        valuesLeft--;
+        return switch (field.getJavaType()) {
+            case MESSAGE -> object((Message) value);
+            case BYTE_STRING ->
+                field.getName().equals("topic_id")
+                        ? text(Uuids.of((ByteString) value).toString())
+                        : HIDDEN;
+            case BOOLEAN -> new JsonPrimitive((Boolean) value);
+            case INT, LONG -> new JsonPrimitive((Number) value);
+            default -> text(value.toString());
+        };
+    }
+
+    private JsonPrimitive text(String value) {
+        String text = bounded(value);
+        charsLeft -= text.length();
+        return new JsonPrimitive(text);
+    }
+}
