@@ -15,6 +15,7 @@ import io.tidemark.record.GoldenFile;
 import io.tidemark.v1.Admin;
 import io.tidemark.v1.BackupStatusOuterClass;
 import io.tidemark.v1.Controller;
+import io.tidemark.v1.Drill;
 import io.tidemark.v1.Errors;
 import io.tidemark.v1.Fetch;
 import io.tidemark.v1.Group;
@@ -52,6 +53,7 @@ class WireContractTest {
             MirrorRecord.getDescriptor(),
             TopicAdmin.getDescriptor(),
             TopicStateOuterClass.getDescriptor(),
+            Drill.getDescriptor(),
             Produce.getDescriptor(),
             io.tidemark.v1.Node.getDescriptor(),
             Transfer.getDescriptor(),

@@ -12,6 +12,7 @@ import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.format.Change;
 import io.tidemark.backup.format.Index;
 import io.tidemark.backup.format.RepositoryState;
+import io.tidemark.wire.ReservedNames;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,7 +51,8 @@ public final class Capture {
     }
 
     public Capture(RepositoryState state, Predicate<String> filter, Output output) {
-        this.filter = filter.or(TopicSettings.GROUP_OFFSETS::equals);
+        this.filter = filter.and(name -> !name.startsWith(ReservedNames.DRILL_PREFIX))
+                .or(TopicSettings.GROUP_OFFSETS::equals);
         this.output = output;
         this.pending = new PendingChanges(state.nextTimelineId());
         this.catalog = state.toCatalog();

@@ -6,6 +6,7 @@ import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.BrokerDescription;
+import io.tidemark.v1.ChangeDrillRequest;
 import io.tidemark.v1.ChangeQuorumRequest;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.CreateTopicRequest;
@@ -156,6 +157,11 @@ public interface Admin extends AutoCloseable {
     /** The last recorded backup and restore drill of each topic. Marked as not supported by older clusters. */
     default DescribeBackupsResponse describeBackups() {
         return DescribeBackupsResponse.getDefaultInstance();
+    }
+
+    /** Takes one step of a leader-loss drill and returns the name of its canary topic. Requires feature level 6. */
+    default String changeDrill(ChangeDrillRequest step) {
+        throw new UnsupportedOperationException("this Admin does not support drills");
     }
 
     /** The metadata quorum as one of its nodes sees it. */

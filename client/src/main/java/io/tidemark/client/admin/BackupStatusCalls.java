@@ -6,14 +6,17 @@ import io.tidemark.client.metadata.AnyNodeCalls;
 import io.tidemark.client.metadata.AnyNodeCalls.Question;
 import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.ChangeDrillRequest;
+import io.tidemark.v1.ChangeDrillResponse;
 import io.tidemark.v1.DescribeBackupsRequest;
 import io.tidemark.v1.DescribeBackupsResponse;
+import io.tidemark.v1.DrillServiceGrpc;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.RecordBackupsRequest;
 import io.tidemark.v1.RecordBackupsResponse;
 import java.util.List;
 
-/** The admin calls that record and describe backup results. */
+/** The admin calls that control drills, and record and describe the results of backups and drills. */
 record BackupStatusCalls(AnyNodeCalls calls, int timeoutMs) {
     private static final int STATUSES_PER_REQUEST = 1_000;
 
@@ -45,5 +48,16 @@ record BackupStatusCalls(AnyNodeCalls calls, int timeoutMs) {
             }
             throw e;
         }
+    }
+
+    String changeDrill(ChangeDrillRequest step) {
+        String what = "leader-loss drill";
+        ChangeDrillResponse response = calls.ask(
+                        new Question<>(
+                                what, DrillServiceGrpc.getChangeDrillMethod(), step, ChangeDrillResponse::getError),
+                        timeoutMs)
+                .value();
+        AdminErrors.check(what, response.getError(), response.getErrorMessage());
+        return response.getCanaryTopic();
     }
 }

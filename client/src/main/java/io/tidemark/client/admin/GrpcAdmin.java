@@ -25,6 +25,7 @@ import io.tidemark.v1.AlterTopicsRequest;
 import io.tidemark.v1.AlterTopicsResponse;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.BrokerDescription;
+import io.tidemark.v1.ChangeDrillRequest;
 import io.tidemark.v1.ChangeQuorumRequest;
 import io.tidemark.v1.ChangeQuorumResponse;
 import io.tidemark.v1.ConfigEntry;
@@ -401,6 +402,11 @@ final class GrpcAdmin implements Admin {
     @Override
     public void recordBackups(List<BackupStatus> statuses) {
         new BackupStatusCalls(calls, timeoutMs).record(statuses);
+    }
+
+    @Override
+    public String changeDrill(ChangeDrillRequest step) {
+        return new BackupStatusCalls(calls, timeoutMs).changeDrill(step);
     }
 
     @Override

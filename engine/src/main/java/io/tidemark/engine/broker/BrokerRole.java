@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import io.tidemark.engine.drill.BrokerOutage;
 import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.log.LogStore.StoredLog;
 import io.tidemark.engine.log.chronicle.QueueWarmUp;
@@ -11,6 +12,7 @@ import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.admin.AdminBackend;
 import io.tidemark.engine.request.admin.AdminRequests;
+import io.tidemark.engine.request.admin.DrillRequests;
 import io.tidemark.engine.request.admin.TopicStateRequests;
 import io.tidemark.engine.request.group.GroupRequests;
 import io.tidemark.engine.runtime.BrokerIdentity;
@@ -30,6 +32,7 @@ import io.tidemark.engine.runtime.TopicSettings;
 import io.tidemark.engine.runtime.UntoldReport;
 import io.tidemark.engine.runtime.VolumeStamp;
 import io.tidemark.engine.transport.AdminService;
+import io.tidemark.engine.transport.DrillService;
 import io.tidemark.engine.transport.EventLoops;
 import io.tidemark.engine.transport.FetchService;
 import io.tidemark.engine.transport.GroupService;
@@ -80,6 +83,7 @@ final class BrokerRole {
     private final VolumeStamp volumeStamp;
     private final GroupHost groups;
     private final BrokerHealth health;
+    private final BrokerOutage outage;
     private final ImageProgress progress = new ImageProgress();
     private final StartingBrokers starting;
     private final ExecutorService decoding = Executors.newFixedThreadPool(2, new NamedThreads("tidemark-decode"));
@@ -101,6 +105,7 @@ final class BrokerRole {
         this.parts = parts;
         starting = new StartingBrokers(parts.clock());
         identity = new BrokerIdentity(config.nodeId());
+        outage = new BrokerOutage(identity, parts.loops()::silenceClients);
         cleanShutdown = new CleanShutdownFile(directory.path());
         lastShutdown = cleanShutdown.take();
         registeredBoot = new RegisteredBoot(directory.path());
@@ -126,7 +131,7 @@ final class BrokerRole {
                         identity,
                         parts.metadata(),
                         parts.store(),
-                        fetchClient,
+                        outage.guard(fetchClient),
                         parts.metrics(),
                         parts.clock(),
                         parts.fatal()),
@@ -165,6 +170,7 @@ final class BrokerRole {
                         List.of(
                                 new AdminService(new AdminRequests(context.admin())),
                                 new SecurityService(new AdminRequests(context.admin()).security()),
+                                new DrillService(new DrillRequests(context.admin())),
                                 new TopicStateService(new TopicStateRequests(context.admin()))))
                 .withDirect(extensions.open(context));
     }
@@ -247,7 +253,7 @@ final class BrokerRole {
                 new LifecycleThread.Parts(
                         identity, parts.metadata(), engine, parts.clock(), parts.fatal(), this::onRegistered));
         life = started;
-        started.start(health.checks());
+        started.start(health.checks(), outage);
         groups.start();
     }
 
@@ -291,6 +297,9 @@ final class BrokerRole {
         LifecycleThread current = life;
         if (current == null) {
             return "recovering logs, or no metadata yet";
+        }
+        if (outage.isSilent()) {
+            return "broker is silent for a leader-loss drill";
         }
         String problem = health.problem(parts.metadata().image());
         if (!problem.isEmpty()) {

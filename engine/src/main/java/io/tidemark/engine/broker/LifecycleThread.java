@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import io.tidemark.engine.drill.BrokerOutage;
 import io.tidemark.engine.health.HealthChecks;
 import io.tidemark.engine.runtime.BrokerIdentity;
 import io.tidemark.engine.runtime.Clock;
@@ -43,6 +44,7 @@ public final class LifecycleThread implements LifecycleActions, ImageListener, A
     private final FatalListener fatal;
     private final Runnable registered;
     private volatile @Nullable HealthChecks health;
+    private volatile @Nullable BrokerOutage outage;
     private volatile BrokerLifecycle.Phase phase = BrokerLifecycle.Phase.REGISTERING;
 
     /**
@@ -95,6 +97,12 @@ public final class LifecycleThread implements LifecycleActions, ImageListener, A
         start();
     }
 
+    /** Starts with health checks, and drives the outages of drills on this thread. */
+    void start(HealthChecks checks, BrokerOutage drills) {
+        outage = drills;
+        start(checks);
+    }
+
     /** Starts without health checks. */
     public void start() {
         run(nowMs -> lifecycle.onStart());
@@ -104,6 +112,12 @@ public final class LifecycleThread implements LifecycleActions, ImageListener, A
     }
 
     private void onTick(long nowMs) {
+        BrokerOutage drills = outage;
+        if (drills != null && (phase == BrokerLifecycle.Phase.RUNNING || phase == BrokerLifecycle.Phase.FENCED)) {
+            drills.onTick(metadata.image(), nowMs);
+        } else if (drills != null) {
+            drills.end("the broker is shutting down");
+        }
         HealthChecks checks = health;
         if (checks != null && (phase == BrokerLifecycle.Phase.RUNNING || phase == BrokerLifecycle.Phase.FENCED)) {
             checks.onTick(metadata.image(), nowMs);
@@ -150,6 +164,10 @@ public final class LifecycleThread implements LifecycleActions, ImageListener, A
 
     @Override
     public void heartbeat(boolean wantUnfence, boolean wantShutdown, long sentMs) {
+        BrokerOutage drills = outage;
+        if (drills != null && drills.isSilent() && !wantShutdown) {
+            return;
+        }
         HealthChecks checks = health;
         HealthReport report = checks == null ? HealthReport.NONE : checks.report();
         Heartbeat heartbeat =

@@ -80,6 +80,11 @@ public final class EventLoops implements Helpers, AutoCloseable {
         return NodeDialer.orPlaintext(tls);
     }
 
+    /** Starts or stops dropping all traffic of clients, on every listener. */
+    public void silenceClients(boolean silent) {
+        connections.silenceClients(silent);
+    }
+
     /** The node's budgets. */
     public NodeMemory memory() {
         return memory;

@@ -5,6 +5,7 @@ import io.grpc.MethodDescriptor;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.ControllerServiceGrpc;
+import io.tidemark.v1.DrillServiceGrpc;
 import io.tidemark.v1.FetchServiceGrpc;
 import io.tidemark.v1.GroupServiceGrpc;
 import io.tidemark.v1.MirrorServiceGrpc;
@@ -52,6 +53,7 @@ final class RpcPermissions {
         declare(group, Permission.GROUP_DESCRIBE, "FindCoordinator", "FetchOffsets", "ListGroups", "DescribeGroup");
         declare(group, Permission.GROUP_DELETE, "DeleteGroup", "DeleteOffsets");
 
+        declare(DrillServiceGrpc.SERVICE_NAME, Permission.CLUSTER_ALTER, "ChangeDrill");
         declare(TopicStateServiceGrpc.SERVICE_NAME, Permission.TOPIC_CREATE, "CreateTopicInState");
         declare(TopicStateServiceGrpc.SERVICE_NAME, Permission.TOPIC_ALTER, "AlterTopics");
 

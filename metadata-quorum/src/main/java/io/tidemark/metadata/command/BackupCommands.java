@@ -8,9 +8,7 @@ import io.tidemark.v1.CommandRecord.CommandCase;
 import io.tidemark.v1.MirrorReceipt;
 import io.tidemark.v1.RecordBackupsRequest;
 import io.tidemark.v1.RestoreDrillResult;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -47,12 +45,21 @@ public final class BackupCommands {
      * @param restorableUntilMs 0 to keep the recorded time
      * @param drill null to keep the recorded drill
      * @param copy null to keep the recorded mirror
+     * @param leaderLoss null to keep the recorded leader-loss drill
+     * @param failover null to keep the recorded failover drill
      */
     public record Result(
             UUID topicId,
             long restorableUntilMs,
             @Nullable Drill drill,
-            @Nullable Copy copy) {
+            @Nullable Copy copy,
+            @Nullable Drill leaderLoss,
+            @Nullable Drill failover) {
+        /** A result of a backup run, a restore drill or a mirror. */
+        public Result(UUID topicId, long restorableUntilMs, @Nullable Drill drill, @Nullable Copy copy) {
+            this(topicId, restorableUntilMs, drill, copy, null, null);
+        }
+
         /** A result of a backup run or a restore drill. */
         public Result(UUID topicId, long restorableUntilMs, @Nullable Drill drill) {
             this(topicId, restorableUntilMs, drill, null);
@@ -64,9 +71,13 @@ public final class BackupCommands {
                     .setTopicId(IdCodec.write(topicId))
                     .setRestorableUntilMs(restorableUntilMs);
             if (drill != null) {
-                row.setDrill(RestoreDrillResult.newBuilder()
-                        .setPassed(drill.passed())
-                        .setRecoveryTimeMs(drill.recoveryTimeMs()));
+                row.setDrill(drill.toRow());
+            }
+            if (leaderLoss != null) {
+                row.setLeaderLossDrill(leaderLoss.toRow());
+            }
+            if (failover != null) {
+                row.setFailoverDrill(failover.toRow());
             }
             if (copy != null) {
                 row.getMirrorBuilder()
@@ -78,8 +89,19 @@ public final class BackupCommands {
         }
     }
 
-    /** The outcome of a restore drill. */
-    public record Drill(boolean passed, long recoveryTimeMs) {}
+    /** The outcome of a drill. */
+    public record Drill(boolean passed, long recoveryTimeMs) {
+        private static Drill of(RestoreDrillResult row) {
+            return new Drill(row.getPassed(), row.getRecoveryTimeMs());
+        }
+
+        private RestoreDrillResult toRow() {
+            return RestoreDrillResult.newBuilder()
+                    .setPassed(passed)
+                    .setRecoveryTimeMs(recoveryTimeMs)
+                    .build();
+        }
+    }
 
     /** A mirror of the topic in another cluster. */
     public record Copy(String clusterId, String link, long recoveryPointMs) {}
@@ -88,12 +110,13 @@ public final class BackupCommands {
     public static RecordBackups read(RecordBackupsRequest request) throws MetadataFormatException {
         List<Result> results = new ArrayList<>();
         for (BackupStatus status : request.getStatusesList()) {
-            RestoreDrillResult drill = status.getDrill();
             results.add(new Result(
                     IdCodec.read(status.getTopicId(), "topic id"),
                     status.getRestorableUntilMs(),
-                    status.hasDrill() ? new Drill(drill.getPassed(), drill.getRecoveryTimeMs()) : null,
-                    status.hasMirror() ? readCopy(status.getMirror()) : null));
+                    status.hasDrill() ? Drill.of(status.getDrill()) : null,
+                    status.hasMirror() ? readCopy(status.getMirror()) : null,
+                    status.hasLeaderLossDrill() ? Drill.of(status.getLeaderLossDrill()) : null,
+                    status.hasFailoverDrill() ? Drill.of(status.getFailoverDrill()) : null));
         }
         return new RecordBackups(List.copyOf(results));
     }
@@ -109,7 +132,6 @@ public final class BackupCommands {
     }
 
     private static UUID topicId(BackupStatus row) {
-        ByteBuffer id = ByteBuffer.wrap(Arrays.copyOf(row.getTopicId().toByteArray(), 2 * Long.BYTES));
-        return new UUID(id.getLong(), id.getLong());
+        return IdCodec.rowKey(row.getTopicId());
     }
 }

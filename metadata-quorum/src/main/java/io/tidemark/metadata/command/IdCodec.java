@@ -4,6 +4,7 @@ package io.tidemark.metadata.command;
 import com.google.protobuf.ByteString;
 import io.tidemark.metadata.image.PartitionKey;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.UUID;
 
 /** Ids as 16 bytes, big endian. */
@@ -29,5 +30,11 @@ final class IdCodec {
 
     static PartitionKey key(ByteString topicId, int partition) throws MetadataFormatException {
         return new PartitionKey(read(topicId, "topic id"), partition);
+    }
+
+    /** Never fails, because a table must be able to index any row. */
+    static UUID rowKey(ByteString bytes) {
+        ByteBuffer id = ByteBuffer.wrap(Arrays.copyOf(bytes.toByteArray(), ID_SIZE_BYTES));
+        return new UUID(id.getLong(), id.getLong());
     }
 }

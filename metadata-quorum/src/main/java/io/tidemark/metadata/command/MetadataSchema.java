@@ -12,6 +12,7 @@ final class MetadataSchema {
             BrokerCommands.FAMILY,
             BackupCommands.FAMILY,
             DemotionCommands.FAMILY,
+            DrillCommands.FAMILY,
             ListenerCommands.FAMILY,
             SecurityCommands.FAMILY,
             TopicCommands.FAMILY,

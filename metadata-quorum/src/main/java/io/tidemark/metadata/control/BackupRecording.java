@@ -2,13 +2,15 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.BackupCommands;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.MirrorReceipt;
+import io.tidemark.v1.RestoreDrillResult;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** Keeps the newest restorable point, the last restore drill and the best mirror of each topic. */
+/** Keeps the newest restorable point, the last drills and the best mirror of each topic. */
 final class BackupRecording {
     private BackupRecording() {}
 
@@ -21,6 +23,9 @@ final class BackupRecording {
                         .getOrDefault(result.topicId(), BackupStatus.getDefaultInstance());
                 BackupStatus before = rows.getOrDefault(result.topicId(), stored);
                 BackupStatus after = merge(before, result.toRow(), cluster.timeMs());
+                if (cluster.before().featureLevel() >= FeatureLevel.DRILLS) {
+                    after = withDrillHistory(after.toBuilder(), before, result.toRow(), cluster.timeMs());
+                }
                 if (!after.equals(before)) {
                     rows.put(result.topicId(), after);
                 }
@@ -46,6 +51,28 @@ final class BackupRecording {
             }
         }
         return row.build();
+    }
+
+    private static BackupStatus withDrillHistory(
+            BackupStatus.Builder row, BackupStatus before, BackupStatus reported, long nowMs) {
+        if (reported.hasDrill()) {
+            row.setDrill(next(before.getDrill(), reported.getDrill(), nowMs));
+        }
+        if (reported.hasLeaderLossDrill()) {
+            row.setLeaderLossDrill(next(before.getLeaderLossDrill(), reported.getLeaderLossDrill(), nowMs));
+        }
+        if (reported.hasFailoverDrill()) {
+            row.setFailoverDrill(next(before.getFailoverDrill(), reported.getFailoverDrill(), nowMs));
+        }
+        return row.build();
+    }
+
+    private static RestoreDrillResult next(RestoreDrillResult before, RestoreDrillResult reported, long nowMs) {
+        long lastPassedMs = before.getPassed() ? before.getTimeMs() : before.getLastPassedMs();
+        return reported.toBuilder()
+                .setTimeMs(nowMs)
+                .setLastPassedMs(reported.getPassed() ? 0 : lastPassedMs)
+                .build();
     }
 
     /** A link corrects its own receipt, but a lagging link does not hide a current one. */

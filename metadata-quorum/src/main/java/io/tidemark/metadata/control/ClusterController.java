@@ -27,6 +27,7 @@ import io.tidemark.metadata.command.ClusterCommand.UnfenceBroker;
 import io.tidemark.metadata.command.ClusterCommand.UnregisterBroker;
 import io.tidemark.metadata.command.ClusterCommand.UpgradeFeatures;
 import io.tidemark.metadata.command.CommandContext;
+import io.tidemark.metadata.command.DrillCommands.ChangeDrill;
 import io.tidemark.metadata.command.SecurityCommands;
 import io.tidemark.metadata.command.SetDemotion;
 import io.tidemark.metadata.command.SetListeners;
@@ -68,6 +69,7 @@ public final class ClusterController {
             on(UnregisterBroker.class, BrokerRemoval::decide),
             on(DrainBroker.class, Draining::decide),
             on(SetDemotion.class, Demoting::decide),
+            on(ChangeDrill.class, DrillRules::decide),
             on(SetListeners.class, ListenerRegistration::decide),
             on(UpgradeFeatures.class, FeatureUpgrade::decide),
             on(AlterPartitions.class, IsrRules::decide),

@@ -99,6 +99,8 @@ final class TopicDeletion {
             TopicImage topic = cluster.before().topics().get(topicId);
             if (topic != null && topic.isDeleted() && topic.purgeAtMs() <= cluster.timeMs()) {
                 cluster.delete(topicId);
+            } else if (DrillRules.isAbandoned(cluster.before(), topicId, cluster.timeMs())) {
+                DrillRules.finish(cluster, topicId);
             }
         }
         return cluster.done();

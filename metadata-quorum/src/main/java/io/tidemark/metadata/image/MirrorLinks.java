@@ -10,6 +10,7 @@ import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionRecord;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorReport;
+import io.tidemark.wire.ReservedNames;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
@@ -37,7 +38,7 @@ public final class MirrorLinks {
             .ownedByTopic(row -> Uuids.of(row.getTopicId()));
 
     /** The owner of topics that a failback or resync has renamed. They are not mirrored. */
-    public static final String DIVERGED_OWNER = "diverged";
+    public static final String DIVERGED_OWNER = ReservedNames.DIVERGED_OWNER;
 
     private static final String OWNER_PREFIX = "mirror:";
 

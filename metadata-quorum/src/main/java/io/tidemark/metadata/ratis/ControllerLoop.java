@@ -13,6 +13,7 @@ import io.tidemark.metadata.command.ClusterCommand.UpgradeFeatures;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.control.BrokerHeartbeat;
 import io.tidemark.metadata.control.ControllerDuties;
+import io.tidemark.metadata.control.DrillRules;
 import io.tidemark.metadata.control.DutyConfig;
 import io.tidemark.metadata.control.HealthGrade;
 import io.tidemark.metadata.control.HeartbeatVerdict;
@@ -265,11 +266,12 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         act();
     }
 
-    /** Topics whose grace period has ended go for good. */
+    /** Purges topics whose grace period has ended, and the canary topic of an abandoned drill. */
     private void purgeOverdue(ClusterImage image) {
         long timeMs = System.currentTimeMillis();
         List<UUID> overdue = image.topics().values().stream()
-                .filter(topic -> topic.isDeleted() && topic.purgeAtMs() <= timeMs)
+                .filter(topic -> (topic.isDeleted() && topic.purgeAtMs() <= timeMs)
+                        || DrillRules.isAbandoned(image, topic.topicId(), timeMs))
                 .map(TopicImage::topicId)
                 .toList();
         if (!overdue.isEmpty() && nowMs() - purgeDueMs >= 0) {

@@ -15,6 +15,7 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.v1.DrillAction;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -114,6 +115,9 @@ final class Samples {
                 "record-backups",
                 new BackupCommands.RecordBackups(
                         List.of(new BackupCommands.Result(key.topicId(), 1_000, new BackupCommands.Drill(true, 20)))));
+        commands.put(
+                "change-drill",
+                new DrillCommands.ChangeDrill(DrillAction.DRILL_ACTION_PREPARE, key.topicId(), 2, 5_000));
         commands.put("drain-broker", new ClusterCommand.DrainBroker(LIFE, true));
         commands.put("set-demotion", new SetDemotion(LIFE, new Demotion(Demotion.State.STALLED, 2)));
         commands.put("lift-demotion", new SetDemotion(LIFE, null));

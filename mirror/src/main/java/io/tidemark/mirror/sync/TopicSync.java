@@ -15,6 +15,7 @@ import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.TopicStatus;
+import io.tidemark.wire.ReservedNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -34,7 +35,7 @@ public record TopicSync(
         List<Pair> followed,
         List<MirrorProblem> problems) {
     /** A drill names its scratch topic and its own link alike. */
-    private static final String DRILL_PREFIX = "tidemark-drill-";
+    private static final String DRILL_PREFIX = ReservedNames.DRILL_PREFIX;
 
     /** A mirror topic and its source. */
     public record Pair(TopicImage local, SourceTopic source) {

@@ -18,6 +18,7 @@ public final class ConnectionLimits {
     private final boolean encrypted;
     private final MemoryLimits memory;
     private final Map<ConnectionKind, Integer> open = new EnumMap<>(ConnectionKind.class);
+    private final ClientBlackout blackout = new ClientBlackout();
     private long refused;
 
     /** With the limits that follow from the node's memory. TLS buffers as much again per connection, which halves the clients. */
@@ -43,8 +44,16 @@ public final class ConnectionLimits {
             return false;
         }
         count(kind, 1);
+        if (kind == ConnectionKind.CLIENT) {
+            blackout.add(connection);
+        }
         Future<?> unused = connection.closeFuture().addListener(closed -> count(kind, -1));
         return true;
+    }
+
+    /** Starts or stops dropping all traffic of clients. */
+    public void silenceClients(boolean silent) {
+        blackout.set(silent);
     }
 
     private synchronized void count(ConnectionKind kind, int change) {

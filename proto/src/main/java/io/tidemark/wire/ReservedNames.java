@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.wire;
+
+/** Names that have a meaning for both brokers and tools. */
+public final class ReservedNames {
+    /** The owner of a topic that a failback or resync renamed because it had diverged. */
+    public static final String DIVERGED_OWNER = "diverged";
+
+    /** The prefix of the temporary topics of drills. */
+    public static final String DRILL_PREFIX = "tidemark-drill-";
+
+    private ReservedNames() {}
+}
