@@ -13,10 +13,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Checks the results that backups and restore drills have recorded, and what restores have left to do. */
 final class BackupCheckup {
-    private static final String OFFSETS_TOPIC = "__consumer_offsets";
+    static final String OFFSETS_TOPIC = "__consumer_offsets";
 
     private final DescribeBackupsResponse backups;
     private final Duration maxAge;
@@ -41,11 +42,13 @@ final class BackupCheckup {
                     "is being restored, so clients cannot use it",
                     "if the restore has stopped, repeat its command or delete the topic"));
         }
-        BackupStatus status = byTopicId.getOrDefault(topic.getTopicId(), BackupStatus.getDefaultInstance());
+        BackupStatus status = status(topic);
         List<Finding> findings = new ArrayList<>(List.of(backup(resource, status.getRestorableUntilMs())));
         if (status.hasDrill()) {
             findings.add(drill(resource, status.getDrill()));
         }
+        failed(resource, "leader-loss", status.getLeaderLossDrill()).ifPresent(findings::add);
+        failed(resource, "failover", status.getFailoverDrill()).ifPresent(findings::add);
         if (topic.getStatus().getCleanupHeld() && state != TopicState.TOPIC_STATE_READ_ONLY) {
             findings.add(new Finding(
                     FindingCode.TOPIC_CLEANUP_HELD,
@@ -54,6 +57,20 @@ final class BackupCheckup {
                     "check its retention settings, then run 'tidemark topic release " + topic.getName() + "'"));
         }
         return findings;
+    }
+
+    BackupStatus status(TopicDescription topic) {
+        return byTopicId.getOrDefault(topic.getTopicId(), BackupStatus.getDefaultInstance());
+    }
+
+    private static Optional<Finding> failed(Resource topic, String kind, RestoreDrillResult drill) {
+        return drill.getTimeMs() == 0 || drill.getPassed()
+                ? Optional.empty()
+                : Optional.of(new Finding(
+                        FindingCode.TOPIC_DRILL_FAILED,
+                        topic,
+                        "failed a " + kind + " drill at " + Instant.ofEpochMilli(drill.getTimeMs()),
+                        "fix the cause, then repeat 'tidemark drill " + kind + "'"));
     }
 
     private Finding backup(Resource topic, long untilMs) {

@@ -16,6 +16,15 @@ final class ClusterHealth {
 
     static List<Finding> problems(QuorumHealth quorum, DescribeClusterResponse cluster, List<TopicDescription> topics) {
         List<Finding> findings = new ArrayList<>(quorum.problems());
+        if (quorum.isDown()) {
+            findings.add(
+                    0,
+                    new Finding(
+                            FindingCode.METADATA_STALE,
+                            Resource.QUORUM,
+                            "is down, so this view is stale: brokers and partitions may have failed without being listed",
+                            "restore the quorum, then check again"));
+        }
         for (BrokerDescription broker : cluster.getBrokersList()) {
             problem(broker).ifPresent(findings::add);
         }

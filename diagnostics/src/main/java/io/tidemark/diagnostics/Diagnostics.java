@@ -6,8 +6,11 @@ import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.wire.ReservedNames;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -45,6 +48,11 @@ public final class Diagnostics {
 
     /** Like {@link #doctor(List)}, with the age above which a backup is not recent. */
     public List<Finding> doctor(List<String> topics, Duration backupMaxAge) {
+        return report(topics, backupMaxAge).findings();
+    }
+
+    /** Like {@link #doctor(List, Duration)}, and answers the checklist for each topic. Internal topics have to be named. */
+    public DoctorReport report(List<String> topics, Duration backupMaxAge) {
         QuorumHealth quorum = QuorumHealth.check(admin);
         DescribeClusterResponse cluster = admin.describeCluster();
         List<Finding> findings =
@@ -56,12 +64,33 @@ public final class Diagnostics {
         BackupCheckup backups = new BackupCheckup(recorded, backupMaxAge);
         boolean hasQuorum = findings.stream().noneMatch(finding -> finding.code() == FindingCode.QUORUM_NO_LEADER);
         SiteCheckup sites = SiteCheckup.of(admin, recorded, hasQuorum);
-        for (TopicDescription topic : admin.describeTopics(topics)) {
-            findings.addAll(new TopicCheckup(topic, configs(topic.getName()), racks).run());
+        List<TopicDescription> described = admin.describeTopics(topics).stream()
+                .filter(topic -> !topics.isEmpty() || !topic.getName().startsWith(ReservedNames.DRILL_PREFIX))
+                .toList();
+        // Topics with equal overrides have equal effective configs, so a few requests serve thousands of topics.
+        Map<List<String>, Map<String, String>> configsByOverrides = new HashMap<>();
+        for (TopicDescription topic : described) {
+            Map<String, String> configs = configsByOverrides.computeIfAbsent(
+                    TopicCheckup.overrides(topic), unused -> configs(topic.getName()));
+            findings.addAll(new TopicCheckup(topic, configs, racks).run());
             findings.addAll(backups.run(topic));
             findings.addAll(sites.run(topic));
         }
-        return findings;
+        Map<Resource, List<Finding>> byResource = findings.stream().collect(Collectors.groupingBy(Finding::resource));
+        ReplicaSafety replicas = new ReplicaSafety(racks, quorum);
+        long nowMs = recorded.getWallTimeMs() > 0 ? recorded.getWallTimeMs() : System.currentTimeMillis();
+        List<TopicSafety> safety = described.stream()
+                .filter(topic -> !topics.isEmpty() || !topic.getName().equals(BackupCheckup.OFFSETS_TOPIC))
+                .sorted(Comparator.comparing(TopicDescription::getName))
+                .map(topic -> new Checklist(
+                                topic,
+                                byResource.getOrDefault(Resource.topic(topic.getName()), List.of()),
+                                backups.status(topic),
+                                replicas,
+                                nowMs)
+                        .answer())
+                .toList();
+        return new DoctorReport(nowMs, quorum.isDown(), findings, safety);
     }
 
     /** The reasons not to stop a node now; empty if reads, writes with acks=all and the quorum would continue. */

@@ -72,7 +72,11 @@ public enum FindingCode {
     /** Stopping the broker would take a partition below min.insync.replicas. */
     STOP_BREAKS_MIN_ISR(Severity.ERROR),
     /** The quorum would have no live majority after the broker stops. */
-    STOP_LOSES_QUORUM(Severity.ERROR);
+    STOP_LOSES_QUORUM(Severity.ERROR),
+    /** The quorum is down, so the reported state of brokers and partitions is the last known one. */
+    METADATA_STALE(Severity.WARNING),
+    /** The last leader-loss or failover drill that covered a topic failed. */
+    TOPIC_DRILL_FAILED(Severity.WARNING);
 
     private final Severity severity;
 

@@ -52,6 +52,11 @@ record QuorumHealth(boolean hasLeader, List<QuorumVoter> voters, Set<Integer> li
         return voters.size() / 2 + 1;
     }
 
+    /** Whether no change of the metadata can be committed. */
+    boolean isDown() {
+        return !hasLeader || (!voters.isEmpty() && live.size() < majority());
+    }
+
     List<Finding> problems() {
         List<Finding> findings = new ArrayList<>();
         if (!hasLeader) {

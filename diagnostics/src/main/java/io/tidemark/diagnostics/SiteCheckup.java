@@ -12,6 +12,7 @@ import io.tidemark.v1.MirrorProblemKind;
 import io.tidemark.v1.MirrorReceipt;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
+import io.tidemark.wire.ReservedNames;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,8 +26,6 @@ import java.util.Map;
 final class SiteCheckup {
     /** Several times the interval between receipts. */
     static final long BEHIND_MS = 300_000;
-
-    private static final String DIVERGED_OWNER = "diverged";
 
     private final DescribeBackupsResponse recorded;
     private final Map<ByteString, MirrorReceipt> receipts = new HashMap<>();
@@ -110,7 +109,7 @@ final class SiteCheckup {
 
     private Finding asSource(TopicDescription topic) {
         // Its last receipt predates the failover, and so the records that only this topic has.
-        if (topic.getStatus().getOwner().equals(DIVERGED_OWNER)) {
+        if (topic.getStatus().getOwner().equals(ReservedNames.DIVERGED_OWNER)) {
             return new Finding(
                     FindingCode.TOPIC_NOT_MIRRORED,
                     Resource.topic(topic.getName()),

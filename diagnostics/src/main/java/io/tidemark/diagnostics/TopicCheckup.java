@@ -11,6 +11,9 @@ import java.util.TreeSet;
 
 /** Checks one topic's settings and state, and reports which failures it tolerates. Pure. */
 final class TopicCheckup {
+    private static final String UNCLEAN_ELECTION = "unclean.leader.election.enable";
+    private static final String DURABILITY = "durability";
+
     private final TopicDescription topic;
     private final Map<String, String> configs;
     private final Map<Integer, String> racks;
@@ -28,12 +31,17 @@ final class TopicCheckup {
         this.racks = racks;
     }
 
+    /** The topic's own values of the configs that the checkup reads. */
+    static List<String> overrides(TopicDescription topic) {
+        return List.of(topic.getConfigsOrDefault(UNCLEAN_ELECTION, ""), topic.getConfigsOrDefault(DURABILITY, ""));
+    }
+
     List<Finding> run() {
         int replicas = fewestReplicas();
         int minIsr = Math.min(replicas, fewestMinIsr());
         checkReplicas(replicas, minIsr);
         checkRacks();
-        if (configs.getOrDefault("unclean.leader.election.enable", "false").equals("true")) {
+        if (configs.getOrDefault(UNCLEAN_ELECTION, "false").equals("true")) {
             add(
                     FindingCode.TOPIC_UNCLEAN_ELECTION_ENABLED,
                     "has unclean.leader.election.enable=true: acknowledged records can be lost if all in-sync replicas fail",
@@ -101,7 +109,7 @@ final class TopicCheckup {
     }
 
     private void survives(int replicas, int minIsr) {
-        boolean isFlushed = configs.getOrDefault("durability", "replicated").equals("flushed");
+        boolean isFlushed = configs.getOrDefault(DURABILITY, "replicated").equals("flushed");
         add(
                 FindingCode.TOPIC_FAULT_TOLERANCE,
                 "keeps acks=all records through the loss of " + (minIsr - 1) + " disk(s) and accepts them with "

@@ -8,8 +8,10 @@ import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Units;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.diagnostics.Diagnostics;
+import io.tidemark.diagnostics.DoctorReport;
 import io.tidemark.diagnostics.Finding;
 import io.tidemark.diagnostics.Severity;
+import io.tidemark.diagnostics.TopicSafety;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +32,10 @@ import picocli.CommandLine.Parameters;
 public final class DoctorCommand implements Callable<Integer> {
     private final Session session;
 
-    @Parameters(paramLabel = "NAME", arity = "0..*", description = "Topics. Default: all.")
+    @Parameters(
+            paramLabel = "NAME",
+            arity = "0..*",
+            description = "Topics to explain in detail. Default: an overview of all.")
     private List<String> names = new ArrayList<>();
 
     @Option(
@@ -39,6 +44,11 @@ public final class DoctorCommand implements Callable<Integer> {
             converter = Units.Millis.class,
             description = "Warn about topics whose last recorded backup is older than this. Default: 26h.")
     private long backupMaxAgeMs = Diagnostics.BACKUP_MAX_AGE.toMillis();
+
+    @Option(
+            names = "--all",
+            description = "List every finding and topic instead of summarizing repeated ones. JSON is always complete.")
+    private boolean all;
 
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
@@ -53,19 +63,25 @@ public final class DoctorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<Finding> findings;
+        DoctorReport report;
         try (Admin admin = session.clients().admin(cluster.clientConfig(Map.of()))) {
-            findings = new Diagnostics(admin).doctor(names, Duration.ofMillis(backupMaxAgeMs));
+            report = new Diagnostics(admin).report(names, Duration.ofMillis(backupMaxAgeMs));
         }
-        List<Findings.Entry> entries = Findings.entries(findings);
+        List<Finding> findings = report.findings();
         if (output.isJson()) {
-            session.terminal().json(new Report(entries));
+            session.terminal().json(new Report(Findings.entries(findings), report.stale(), report.topics()));
         } else {
-            entries.forEach(entry -> session.terminal().line(entry.line()));
+            DoctorText text = new DoctorText(session.terminal(), report, all);
+            text.printFindings();
+            if (names.isEmpty()) {
+                text.printOverview();
+            } else {
+                text.printDetails();
+            }
         }
         boolean hasError = findings.stream().anyMatch(finding -> finding.severity() == Severity.ERROR);
         return hasError ? ExitCode.UNHEALTHY : ExitCode.OK;
     }
 
-    record Report(List<Findings.Entry> findings) {}
+    record Report(List<Findings.Entry> findings, boolean stale, List<TopicSafety> topics) {}
 }

@@ -178,4 +178,20 @@ class HealthCommandTest {
 
         assertThat(CommandRun.of(cluster, "doctor", "orders").exitCode()).isEqualTo(3);
     }
+
+    @Test
+    void theDoctorSummarizesThousandsOfTopicsAndListsTheWeakestFirst() {
+        for (int i = 0; i < 2_000; i++) {
+            cluster.create("topic-" + i, 1, 3);
+        }
+        cluster.create("weak", 1, 1);
+
+        String out = CommandRun.of(cluster, "doctor").out();
+
+        assertThat(out.lines()).hasSizeLessThan(30);
+        assertThat(out).containsSubsequence("topic weak: has one replica", "\nweak ", "topic-0 and 1999 more");
+        assertThat(CommandRun.of(cluster, "doctor", "weak").out())
+                .contains("7 independent recovery", "leader-loss never");
+        assertThat(json("doctor weak").keySet()).containsExactly("findings", "stale", "topics");
+    }
 }
