@@ -10,6 +10,7 @@ import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.cli.terminal.ClusterOptions;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ExitCode;
+import io.tidemark.cli.terminal.GracefulStop;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Units;

@@ -13,6 +13,7 @@ public final class DrillCommand {
     /** The command with its subcommands. */
     public static CommandLine commandLine(Session session) {
         return new CommandLine(new DrillCommand())
+                .addSubcommand(new DrillLeaderLoss(session))
                 .addSubcommand(new DrillRestore(session))
                 .addSubcommand(new DrillFailover(session));
     }

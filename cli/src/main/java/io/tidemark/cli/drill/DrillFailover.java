@@ -15,7 +15,9 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.MirrorAdmin;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.diagnostics.MirrorProgress;
+import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorSpec;
 import java.time.Duration;
@@ -25,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -123,8 +127,20 @@ final class DrillFailover implements Callable<Integer> {
                         plan, session.clients(), mirrors, source, target, (step, text) -> session.terminal()
                                 .news(step + ": " + text));
                 TrialResult result = trial.run(() -> mirrors.pause(scratch.name()));
-                return report(spec.getName(), result, new MirrorProgress(mirrors.describe(spec.getName())));
+                MirrorDescription after = mirrors.describe(spec.getName());
+                int exitCode = report(spec.getName(), result, new MirrorProgress(after));
+                DrillReceipts receipts =
+                        new DrillReceipts(session.terminal(), exitCode == ExitCode.OK, result.recoveryTimeMs());
+                record(receipts, target, after.getPartitionsList().stream().map(MirrorPartitionStatus::getTopic));
+                record(receipts, source, after.getPartitionsList().stream().map(MirrorPartitionStatus::getSourceTopic));
+                return exitCode;
             }
+        }
+    }
+
+    private void record(DrillReceipts receipts, ClientConfig side, Stream<String> topics) {
+        try (Admin admin = session.clients().admin(side)) {
+            receipts.record(admin, topics.collect(Collectors.toSet()), BackupStatus.Builder::setFailoverDrill);
         }
     }
 

@@ -2,6 +2,7 @@
 package io.tidemark.cli.drill;
 
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.GracefulStop;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
@@ -10,22 +11,20 @@ import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.MirrorLink;
+import io.tidemark.wire.ReservedNames;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** The topic, group and link of a failover drill, which share a unique name. They are also deleted on Ctrl-C. */
 final class ScratchMirror implements AutoCloseable {
     /** Other links do not copy topics with this prefix. */
-    static final String PREFIX = "tidemark-drill-";
+    static final String PREFIX = ReservedNames.DRILL_PREFIX;
 
     private final String name = PREFIX + UUID.randomUUID().toString().substring(24);
     private final Session session;
     private final ClientConfig source;
     private final ClientConfig target;
-    private final CompletableFuture<Boolean> deleted = new CompletableFuture<>();
-    private final Thread hook;
+    private final GracefulStop onSignal;
     private boolean mayExist;
 
     ScratchMirror(Session session, ClientConfig source, ClientConfig target) {
@@ -34,13 +33,7 @@ final class ScratchMirror implements AutoCloseable {
         this.target = target;
         Thread owner = Thread.currentThread();
         // The owner cleans up, because its consumers must leave the group first.
-        this.hook = new Thread(
-                () -> {
-                    owner.interrupt();
-                    deleted.completeOnTimeout(false, 30, TimeUnit.SECONDS).join();
-                },
-                "drill-clean-up");
-        Runtime.getRuntime().addShutdownHook(hook);
+        this.onSignal = new GracefulStop(owner::interrupt);
     }
 
     String name() {
@@ -81,15 +74,10 @@ final class ScratchMirror implements AutoCloseable {
                 deleteFrom("source", source);
             }
         } finally {
-            deleted.complete(true);
+            onSignal.close();
             if (interrupted) {
                 Thread.currentThread().interrupt();
             }
-        }
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException exiting) {
-            // The hook is running and returns now.
         }
     }
 

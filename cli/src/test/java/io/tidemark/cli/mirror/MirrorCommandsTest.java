@@ -79,6 +79,8 @@ class MirrorCommandsTest {
         assertThat(report.get("verifiedRecords").getAsLong())
                 .isGreaterThan(report.get("acknowledgedRecords").getAsLong()
                         - report.get("lostRecords").getAsLong());
+        awaitOutput(east, "doctor real", "failover 0 min ago");
+        awaitOutput(west, "doctor real", "failover 0 min ago");
         assertThat(run(west, 3, "drill failover real --partitions 1 --records 1 --max-recovery-time 0"))
                 .contains("Recovery time");
         assertThat(run(west, 1, "drill failover real --source " + west.bootstrapServers()))

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.cli.backup;
+package io.tidemark.cli.terminal;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** On SIGINT or SIGTERM, asks a task to stop and delays the exit until this is closed, for at most 30 seconds. */
-final class GracefulStop implements AutoCloseable {
+public final class GracefulStop implements AutoCloseable {
     private static final long WAIT_S = 30;
 
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
     private final Thread hook;
 
-    GracefulStop(Runnable stop) {
+    /** Runs {@code stop} on a signal. */
+    public GracefulStop(Runnable stop) {
         hook = new Thread(
                 () -> {
                     stop.run();

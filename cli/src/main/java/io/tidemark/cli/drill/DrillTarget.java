@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.drill;
+
+import io.tidemark.cli.health.Findings;
+import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.metadata.NodeAddress;
+import io.tidemark.diagnostics.Diagnostics;
+import io.tidemark.diagnostics.Finding;
+import io.tidemark.v1.BrokerDescription;
+import io.tidemark.v1.DescribeClusterResponse;
+import io.tidemark.v1.PartitionRecord;
+import io.tidemark.v1.TopicDescription;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The broker that a leader-loss drill takes away.
+ *
+ * @param topics the topics with a replica on it
+ * @param ledPartitions how many partitions it leads
+ * @param otherBrokers the addresses of all other brokers
+ */
+record DrillTarget(
+        BrokerDescription broker,
+        List<TopicDescription> topics,
+        int ledPartitions,
+        boolean isController,
+        String otherBrokers) {
+    private static final long WEAK_WRITE_MS = Duration.ofHours(1).toMillis();
+    private static final int REASONS_SHOWN = 3;
+
+    /** Returns the wanted broker, or else the one that leads most among those that can be spared. Throws if that is unsafe. */
+    static DrillTarget choose(Admin admin, @Nullable Integer wanted, boolean acceptRisk) {
+        DescribeClusterResponse cluster = admin.describeCluster();
+        if (cluster.getBrokersCount() < 2) {
+            throw unsafe(List.of("no other broker can take over"), "add brokers");
+        }
+        List<TopicDescription> topics = admin.describeTopics(List.of());
+        List<DrillTarget> candidates = cluster.getBrokersList().stream()
+                .filter(broker -> wanted == null ? !broker.getDraining() : wanted == broker.getBrokerId())
+                .map(broker -> of(broker, cluster, topics))
+                .sorted(Comparator.comparing(DrillTarget::ledPartitions)
+                        .reversed()
+                        .thenComparing(DrillTarget::isController))
+                .toList();
+        if (candidates.isEmpty()) {
+            throw CommandException.failed((wanted == null ? "every broker is draining" : "there is no broker " + wanted)
+                    + "; see 'tidemark broker list'");
+        }
+        List<Finding> problems = new Diagnostics(admin).health();
+        if (!problems.isEmpty()) {
+            throw unsafe(Findings.summaries(problems), "wait until 'tidemark cluster health' passes");
+        }
+        List<CommandException> objections = new ArrayList<>();
+        for (DrillTarget candidate : candidates) {
+            CommandException objection = candidate.objection(admin, acceptRisk);
+            if (objection == null) {
+                return candidate;
+            }
+            objections.add(objection);
+        }
+        throw objections.get(0);
+    }
+
+    private static DrillTarget of(
+            BrokerDescription broker, DescribeClusterResponse cluster, List<TopicDescription> topics) {
+        int id = broker.getBrokerId();
+        List<TopicDescription> hosted = topics.stream()
+                .filter(topic -> hosted(topic, id).findAny().isPresent())
+                .toList();
+        long led = hosted.stream()
+                .flatMap(topic -> hosted(topic, id))
+                .filter(partition -> partition.getLeader() == id)
+                .count();
+        String others = cluster.getBrokersList().stream()
+                .filter(other -> other.getBrokerId() != id)
+                .map(other -> NodeAddress.of(other.getEndpoint()).toString())
+                .collect(Collectors.joining(","));
+        return new DrillTarget(broker, hosted, (int) led, cluster.getControllerId() == id, others);
+    }
+
+    int id() {
+        return broker.getBrokerId();
+    }
+
+    /** Whether the broker is in every ISR that it belongs in. */
+    boolean isInSync(List<TopicDescription> current) {
+        return current.stream()
+                .flatMap(topic -> hosted(topic, id()))
+                .allMatch(partition -> partition.getIsrList().contains(id())
+                        || partition.getAddingList().contains(id()));
+    }
+
+    private @Nullable CommandException objection(Admin admin, boolean acceptRisk) {
+        List<String> blockers =
+                topicsWhere(partition -> othersInSync(partition) < partition.getMinIsr(), "would refuse writes");
+        if (!blockers.isEmpty()) {
+            return unsafe(blockers, "add replicas with 'tidemark topic alter NAME --replication-factor N'");
+        }
+        List<String> risks = new ArrayList<>(
+                topicsWhere(partition -> othersInSync(partition) < 2, "would keep new records on one disk"));
+        admin.describeReplicas(broker, List.of()).getReplicasList().stream()
+                .filter(replica -> replica.hasSinceWeakWriteMs() && replica.getSinceWeakWriteMs() <= WEAK_WRITE_MS)
+                .map(replica -> "topic " + replica.getTopic()
+                        + " was written without acks=all in the last hour, and such records can be lost")
+                .distinct()
+                .forEach(risks::add);
+        return acceptRisk || risks.isEmpty() ? null : unsafe(risks, "change that, or pass --accept-risk");
+    }
+
+    private List<String> topicsWhere(Predicate<PartitionRecord> condition, String consequence) {
+        return topics.stream()
+                .filter(topic -> hosted(topic, id()).anyMatch(condition))
+                .map(topic -> "topic " + topic.getName() + " " + consequence + " without broker " + id())
+                .toList();
+    }
+
+    private long othersInSync(PartitionRecord partition) {
+        return partition.getIsrList().stream()
+                .filter(replica -> replica != id())
+                .count();
+    }
+
+    private static Stream<PartitionRecord> hosted(TopicDescription topic, int brokerId) {
+        return topic.getPartitionsList().stream()
+                .filter(partition -> partition.getReplicasList().contains(brokerId));
+    }
+
+    private static CommandException unsafe(List<String> reasons, String remedy) {
+        String more = reasons.size() > REASONS_SHOWN ? " (and " + (reasons.size() - REASONS_SHOWN) + " more)" : "";
+        return CommandException.failed("the drill is not safe now: "
+                + reasons.stream().limit(REASONS_SHOWN).collect(Collectors.joining("; ")) + more + "; " + remedy);
+    }
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.drill;
+
+import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.Terminal;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.metadata.MonotonicClock;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Starts the outage and follows it from outside, until the broker is back in sync. */
+record OutageWatch(Admin admin, Terminal terminal, DrillTarget target, CanaryLedger canary) {
+    private static final long POLL_MS = 25;
+    private static final long WARM_UP_MS = 30_000;
+
+    /**
+     * What was observed.
+     *
+     * @param fencedMs time from the start of the outage until the broker was fenced; null if it never was
+     * @param clientsRecovered whether the canary worked again while the broker was still silent
+     * @param endedEarly whether the broker returned before the planned end
+     * @param fullIsrMs time from the end of the outage until the broker was in every ISR; null after a timeout
+     */
+    record Timeline(
+            @Nullable Long fencedMs,
+            boolean clientsRecovered,
+            boolean endedEarly,
+            @Nullable Long fullIsrMs) {}
+
+    Timeline run(DrillClaim claim, long outageMs, long rejoinTimeoutMs) throws InterruptedException {
+        warmUp();
+        terminal.news("outage: broker " + target.id() + " is silent for " + outageMs + " ms");
+        long startMs = MonotonicClock.nowMs();
+        long plannedEndMs = startMs + outageMs;
+        claim.startOutage();
+        Long fencedMs = null;
+        boolean recovered = false;
+        boolean endedEarly = false;
+        if (await(plannedEndMs, this::isFenced)) {
+            fencedMs = MonotonicClock.nowMs() - startMs;
+            terminal.news("detected: the controller fenced it after " + fencedMs + " ms");
+            int sent = canary.sent();
+            recovered = await(plannedEndMs, () -> canary.flowsSince(sent));
+            endedEarly = await(plannedEndMs, () -> !isFenced()) && MonotonicClock.nowMs() < plannedEndMs;
+        }
+        long endMs = Math.min(plannedEndMs, MonotonicClock.nowMs());
+        terminal.news("rejoin: waiting for broker " + target.id() + " to catch up");
+        boolean rejoined = await(
+                MonotonicClock.nowMs() + rejoinTimeoutMs,
+                () -> !isFenced() && target.isInSync(admin.describeTopics(List.of())));
+        return new Timeline(fencedMs, recovered, endedEarly, rejoined ? MonotonicClock.nowMs() - endMs : null);
+    }
+
+    private void warmUp() throws InterruptedException {
+        await(
+                MonotonicClock.nowMs() + WARM_UP_MS,
+                () -> canary.flowsSince(0) || canary.result().errors() > 0);
+        String error = canary.result().firstError();
+        if (error != null || !canary.flowsSince(0)) {
+            throw CommandException.failed("no outage was started, because the canary cannot write and read: "
+                    + (error == null ? "timed out; check that this machine reaches every broker" : error));
+        }
+        canary.startMeasuring();
+    }
+
+    private boolean isFenced() {
+        return admin.describeCluster().getBrokersList().stream()
+                .noneMatch(broker -> broker.getBrokerId() == target.id() && !broker.getFenced());
+    }
+
+    private static boolean await(long deadlineMs, BooleanSupplier condition) throws InterruptedException {
+        for (long nowMs = MonotonicClock.nowMs(); nowMs < deadlineMs; nowMs = MonotonicClock.nowMs()) {
+            if (condition.getAsBoolean()) {
+                return true;
+            }
+            // Describing a large cluster is expensive, so a slow check is repeated less often.
+            Thread.sleep(Math.min(20 * POLL_MS, POLL_MS + MonotonicClock.nowMs() - nowMs));
+        }
+        return false;
+    }
+}

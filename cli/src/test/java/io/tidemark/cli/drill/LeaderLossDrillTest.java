@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.drill;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.tidemark.cli.CommandRun;
+import io.tidemark.cli.NetworkClients;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.metadata.NodeAddress;
+import io.tidemark.diagnostics.Diagnostics;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.testkit.EmbeddedCluster;
+import io.tidemark.v1.ChangeDrillRequest;
+import io.tidemark.v1.DrillAction;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(180)
+class LeaderLossDrillTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private static EmbeddedCluster cluster;
+    private static Admin admin;
+
+    @BeforeAll
+    static void start() {
+        cluster = EmbeddedCluster.of(3, Map.of("broker.session.timeout.ms", "1500", "broker.stall.timeout.ms", "0"));
+        admin = Admin.create(cluster.clientConfig());
+        admin.createTopic("orders", 3, 3, Map.of());
+    }
+
+    @AfterAll
+    static void stop() {
+        admin.close();
+        cluster.close();
+    }
+
+    @BeforeEach
+    void awaitHealth() {
+        await(() -> new Diagnostics(admin).health().isEmpty());
+    }
+
+    private static CommandRun run(int exitCode, String command) {
+        CommandRun run = CommandRun.of(
+                new NetworkClients(), (command + " --bootstrap-server " + cluster.bootstrapServers()).split(" "));
+        assertThat(run.exitCode()).as(run.out() + run.err()).isEqualTo(exitCode);
+        return run;
+    }
+
+    @Test
+    void aMissedBudgetExitsWith3AndNothingIsLostOrLeftBehind() {
+        JsonObject report = JsonParser.parseString(
+                        run(3, "drill leader-loss --duration 2s --max-pause 500ms --yes -o json")
+                                .out())
+                .getAsJsonObject();
+
+        assertThat(report.get("problems").toString()).contains("the pause exceeds 500 ms");
+        assertThat(report.get("acknowledged").getAsInt()).isPositive();
+        assertThat(List.of("lost", "duplicated", "reordered", "errors"))
+                .allMatch(key -> report.get(key).getAsInt() == 0);
+        assertThat(report.get("fullIsrMs").isJsonNull()).isFalse();
+        await(() -> run(0, "doctor orders").out().contains("failed a leader-loss drill"));
+        await(() -> admin.listTopics().size() == 1);
+        assertThat(admin.listDeletedTopics()).isEmpty();
+    }
+
+    @Test
+    @Tag("full")
+    void aPassIsRecordedForTheDoctor() {
+        assertThat(run(0, "drill leader-loss --broker 1 --yes").out()).contains("passed", " 0 lost");
+        await(() -> run(0, "doctor orders").out().contains("'tidemark drill leader-loss' passed"));
+    }
+
+    @Test
+    @Tag("full")
+    void anAbandonedDrillEndsWithoutAQuorumAndTheNextControllerDeletesItsTopic() {
+        abandon(1, 8_000);
+        cluster.kill(2);
+        cluster.kill(3);
+        NodeAddress silent = NodeAddress.parse(cluster.bootstrapServers().split(",", -1)[0]);
+        await(() -> admin.answers(silent));
+        await(() -> run(3, "cluster health").out().contains("this view is stale"));
+        cluster.start(2);
+        cluster.start(3);
+        cluster.awaitReady();
+        await(() -> admin.listTopics().size() == 1);
+    }
+
+    @Test
+    @Tag("full")
+    void aSecondFailureEndsTheOutage() {
+        ChangeDrillRequest.Builder drill = abandon(3, 120_000);
+        cluster.kill(2);
+        await(() -> !isFenced(3));
+        // The drill itself has not expired.
+        admin.changeDrill(drill.setAction(DrillAction.DRILL_ACTION_RENEW).build());
+        cluster.start(2);
+        cluster.awaitReady();
+        admin.changeDrill(drill.setAction(DrillAction.DRILL_ACTION_FINISH).build());
+    }
+
+    private static ChangeDrillRequest.Builder abandon(int brokerId, int outageMs) {
+        var drill = ChangeDrillRequest.newBuilder()
+                .setDrillId(Uuids.toBytes(UUID.randomUUID()))
+                .setBrokerId(brokerId)
+                .setOutageMs(outageMs);
+        admin.changeDrill(drill.setAction(DrillAction.DRILL_ACTION_PREPARE).build());
+        admin.changeDrill(drill.setAction(DrillAction.DRILL_ACTION_START).build());
+        await(() -> isFenced(brokerId));
+        return drill;
+    }
+
+    private static boolean isFenced(int brokerId) {
+        return admin.describeCluster().getBrokers(brokerId - 1).getFenced();
+    }
+
+    private static void await(BooleanSupplier condition) {
+        long endNs = System.nanoTime() + PATIENCE.toNanos();
+        while (!condition.getAsBoolean()) {
+            assertThat(endNs - System.nanoTime()).as("time left to wait").isPositive();
+            LockSupport.parkNanos(20_000_000);
+        }
+    }
+}
