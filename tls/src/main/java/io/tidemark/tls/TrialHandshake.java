@@ -28,7 +28,7 @@ final class TrialHandshake {
         }
     }
 
-    private static void run(SSLEngine client, SSLEngine server) throws SSLException {
+    static void run(SSLEngine client, SSLEngine server) throws SSLException {
         ByteBuffer toServer = ByteBuffer.allocate(BUFFER_BYTES);
         ByteBuffer toClient = ByteBuffer.allocate(BUFFER_BYTES);
         client.beginHandshake();
