@@ -5,11 +5,13 @@ import io.tidemark.engine.log.chronicle.ChronicleLogStore;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.observe.HttpEndpoint;
+import io.tidemark.engine.observe.TlsMetrics;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.FatalListener;
 import io.tidemark.engine.runtime.ProducerFold;
 import io.tidemark.engine.transport.EventLoops;
 import io.tidemark.engine.transport.GrpcServer;
+import io.tidemark.engine.transport.NodeService;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.control.HealthGrade;
@@ -103,6 +105,7 @@ public final class Node {
         NodeTls tls = ConfigKey.TLS.load(config);
         if (tls != null) {
             closing.add("TLS", tls);
+            TlsMetrics.watch(pages.metrics().registry(), tls);
             tls.reloadEvery(ConfigKey.TLS.reloadIntervalMs(config));
         }
         return tls;
@@ -167,7 +170,10 @@ public final class Node {
         closing.add("extensions", extensions);
         GrpcServer.Services services =
                 broker == null ? new GrpcServer.Services(List.of(), List.of()) : broker.services(extensions);
-        GrpcServer.Services all = services.withDirect(quorum == null ? List.of(startForwarder()) : quorum.services());
+        SecurityPosture posture = new SecurityPosture(config, loops.tls());
+        posture.log();
+        GrpcServer.Services all = services.withDirect(List.of(new NodeService(posture::describe)))
+                .withDirect(quorum == null ? List.of(startForwarder()) : quorum.services());
         Endpoint address = config.listener();
         try {
             GrpcServer started = GrpcServer.start(socketAddress(address), loops, config.maxMessageBytes(), all);

@@ -195,6 +195,18 @@ public enum Metric {
             Section.SECURITY,
             "tidemark_tls_reload_failures_total",
             "Failed attempts to load changed certificate or key files"),
+    TLS_RELOAD_FAILING(
+            Section.SECURITY,
+            "tidemark_tls_reload_failing",
+            "1 while the TLS files on disk are unusable and the previous ones stay in use"),
+    TLS_HANDSHAKE_FAILURES(
+            Section.SECURITY,
+            "tidemark_tls_handshake_failures_total",
+            "Failed TLS handshakes and refused plaintext calls"),
+    TLS_PLAINTEXT_CONNECTIONS(
+            Section.SECURITY,
+            "tidemark_tls_plaintext_connections",
+            "Open gRPC and Kafka connections without TLS on a node that has a certificate"),
     AUTHENTICATION_FAILURES(Section.SECURITY, "tidemark_authentication_failures_total", "Rejected logins", "listener"),
     AUTHORIZATION_DENIALS(
             Section.SECURITY, "tidemark_authorization_denials_total", "Operations that the ACLs do not allow"),

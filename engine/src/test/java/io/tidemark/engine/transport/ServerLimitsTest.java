@@ -14,7 +14,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.stub.ClientCalls;
@@ -24,6 +23,7 @@ import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.runtime.SteppedBroker;
 import io.tidemark.record.Compression;
+import io.tidemark.tls.NodeTls;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchRequest;
@@ -52,6 +52,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -71,7 +72,7 @@ class ServerLimitsTest {
     ServerLimitsTest(@TempDir Path directory) throws IOException {
         broker = new SteppedBroker(directory, new MemoryLimits(96 << 20, 8 << 20), Authorizer.ALLOW_ALL);
         memory = broker.path().memory();
-        loops = new EventLoops(1, memory);
+        loops = new EventLoops(1, memory, loadTls(directory));
         List<BindableService> services =
                 List.of(new FetchService(broker.path()), broker.produceService(), new Blocker());
         server = GrpcServer.start(
@@ -79,6 +80,11 @@ class ServerLimitsTest {
                 loops,
                 1 << 20,
                 new GrpcServer.Services(services, List.of()));
+    }
+
+    @Nullable
+    NodeTls loadTls(Path directory) throws IOException {
+        return null;
     }
 
     /** Occupies the clients' network thread. */
@@ -100,8 +106,8 @@ class ServerLimitsTest {
     }
 
     private ManagedChannel connect(ConnectionKind kind) {
-        ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
-                .usePlaintext()
+        ManagedChannel channel = loops.dialer()
+                .channelTo("127.0.0.1", server.port())
                 .directExecutor()
                 .disableRetry()
                 .flowControlWindow(65_535)
@@ -251,7 +257,7 @@ class ServerLimitsTest {
     void clientsAtTheConnectionLimitDoNotLockOutNodes() throws IOException {
         List<Socket> sockets = new ArrayList<>();
         try {
-            for (int i = 0; i < memory.limits().connections(); i++) {
+            for (int i = 0; i < memory.limits().connections() / (loops.tls() == null ? 1 : 2); i++) {
                 Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port());
                 sockets.add(socket);
                 // The preface and an empty SETTINGS frame.

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.transport;
+
+import io.tidemark.pki.CertificateAuthority;
+import io.tidemark.tls.NodeFiles;
+import io.tidemark.tls.NodeTls;
+import io.tidemark.tls.TlsMode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The memory and connection limits hold with TLS as they do without. */
+@Tag("full")
+class TlsServerLimitsTest extends ServerLimitsTest {
+    TlsServerLimitsTest(@TempDir Path directory) throws IOException {
+        super(directory);
+    }
+
+    @Override
+    NodeTls loadTls(Path directory) throws IOException {
+        CertificateAuthority ca = CertificateAuthority.create("nodes");
+        NodeFiles files = new NodeFiles(
+                directory.resolve("node.crt"), directory.resolve("node.key"), directory.resolve("ca.crt"), null);
+        ca.writeCertificate(files.nodeCa());
+        ca.issueNode(1, List.of("127.0.0.1")).write(files.certificate(), files.key());
+        return NodeTls.load(files, 1, Set.of(), TlsMode.REQUIRE, true);
+    }
+}
