@@ -127,6 +127,7 @@ final class KafkaPort extends ChannelInitializer<Channel> {
     private boolean isServing() {
         ClusterImage image = broker.metadata().image();
         return image.featureLevel() >= FeatureLevel.KAFKA_PROTOCOL
+                && broker.dataPath().authorizer().isReady()
                 && ListenerAdvertiser.registration(image, broker.identity()) != null;
     }
 

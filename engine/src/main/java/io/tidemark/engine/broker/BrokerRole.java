@@ -156,9 +156,9 @@ final class BrokerRole {
     }
 
     /** Creates the gRPC services and opens the extensions. Call once. */
-    GrpcServer.Services services(BrokerExtensions extensions) throws StartupException {
+    GrpcServer.Services services(BrokerExtensions extensions, Authorizer authorizer) throws StartupException {
         parts.metrics().watch(parts.loops().memory(), groups.budget());
-        BrokerContext context = context();
+        BrokerContext context = context(authorizer);
         DataPath shared = context.dataPath();
         return new GrpcServer.Services(
                         List.of(
@@ -175,11 +175,11 @@ final class BrokerRole {
                 .withDirect(extensions.open(context));
     }
 
-    private BrokerContext context() {
+    private BrokerContext context(Authorizer authorizer) {
         DataPath shared = new DataPath(
                 engine.directory(),
                 parts.metadata()::image,
-                Authorizer.ALLOW_ALL,
+                authorizer,
                 parts.loops().memory(),
                 parts.metrics(),
                 decoding);

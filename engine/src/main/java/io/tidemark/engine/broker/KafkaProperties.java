@@ -115,7 +115,7 @@ final class KafkaProperties {
                 "ssl.enabled.protocols",
                 "ssl.cipher.suites",
                 "ssl.endpoint.identification.algorithm");
-        settings.hint("authentication and ACLs are not supported", "sasl.", "security.", "authorizer.", "super.users");
+        settings.hint("authentication is not supported", "sasl.", "security.");
         settings.hint("the metadata log is stored under log.dirs; remove it", "metadata.log.dir");
         settings.hint("set compression.type on the producer", "compression.type");
         settings.hint("use `tidemark config set durability=flushed` to fsync before acknowledging", "log.flush.");

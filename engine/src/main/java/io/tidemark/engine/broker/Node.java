@@ -6,6 +6,7 @@ import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.observe.HttpEndpoint;
 import io.tidemark.engine.observe.TlsMetrics;
+import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.FatalListener;
 import io.tidemark.engine.runtime.ProducerFold;
@@ -50,6 +51,7 @@ public final class Node {
 
     private final NodePages pages = new NodePages();
     private final MetadataClient metadata;
+    private final Authorizer authorizer;
     private final FormattedDirectory directory;
     private final @Nullable QuorumNode quorum;
     private final @Nullable BrokerRole broker;
@@ -87,6 +89,7 @@ public final class Node {
                     config.voters().stream().map(VoterAddress::grpc).toList(),
                     loops.dialer());
             closing.add("metadata client", metadata);
+            authorizer = startAccess();
             broker = config.hasBrokerRole() ? brokerRole() : null;
             server = startServer();
             startPages();
@@ -109,6 +112,17 @@ public final class Node {
             tls.reloadEvery(ConfigKey.TLS.reloadIntervalMs(config));
         }
         return tls;
+    }
+
+    /** With TLS, logins need to know when the stored users are current, even if ACLs are off. */
+    private Authorizer startAccess() throws StartupException {
+        if (loops.tls() == null && ConfigKey.ACCESS.audit(config).isEmpty()) {
+            return Authorizer.ALLOW_ALL;
+        }
+        NodeAccess access = new NodeAccess(config, metadata, pages.metrics().registry());
+        closing.add("access control", access);
+        access.catchUp();
+        return access.authorizer();
     }
 
     private void enableHandover() {
@@ -168,15 +182,19 @@ public final class Node {
     private GrpcServer startServer() throws StartupException {
         BrokerExtensions extensions = new BrokerExtensions();
         closing.add("extensions", extensions);
-        GrpcServer.Services services =
-                broker == null ? new GrpcServer.Services(List.of(), List.of()) : broker.services(extensions);
+
+        GrpcServer.Services services = broker == null
+                ? new GrpcServer.Services(List.of(), List.of())
+                : broker.services(extensions, authorizer);
         SecurityPosture posture = new SecurityPosture(config, loops.tls());
         posture.log();
         GrpcServer.Services all = services.withDirect(List.of(new NodeService(posture::describe)))
                 .withDirect(quorum == null ? List.of(startForwarder()) : quorum.services());
+
         Endpoint address = config.listener();
         try {
-            GrpcServer started = GrpcServer.start(socketAddress(address), loops, config.maxMessageBytes(), all);
+            GrpcServer started =
+                    GrpcServer.start(socketAddress(address), loops, config.maxMessageBytes(), all, authorizer);
             closing.add("gRPC server", started);
             return started;
         } catch (IOException taken) {
@@ -226,6 +244,9 @@ public final class Node {
     public String notReady() {
         if (quorum != null && !quorum.isRunning()) {
             return "the quorum role is not running: it is waiting for the other voters or for 'tidemark quorum add'";
+        }
+        if (!authorizer.isReady()) {
+            return "waiting for the current users and ACLs from the metadata quorum";
         }
         if (broker != null) {
             return broker.notReady();

@@ -87,6 +87,7 @@ public final class NodeConfig {
     private void check() throws ConfigException {
         KafkaSettings.check(this);
         ConfigKey.TLS.check(this);
+        ConfigKey.ACCESS.check(this);
         require(
                 2 * heartbeatIntervalMs() <= sessionTimeoutMs(),
                 "broker.heartbeat.interval.ms must be at most half of broker.session.timeout.ms");

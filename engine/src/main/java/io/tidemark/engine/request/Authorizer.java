@@ -37,9 +37,14 @@ public interface Authorizer {
         }
     }
 
-    /** False until this node's image has caught up. Until then, listeners give clients a retriable error. */
+    /** False until this node's image has caught up. */
     default boolean isReady() {
         return true;
+    }
+
+    /** Whether the caller must retry later because its ACLs are not known yet. Super users can repair a quorum meanwhile. */
+    default boolean defers(RequestContext context) {
+        return !isReady() && mode() == AuthorizationMode.AUTHORIZATION_MODE_ENFORCE && !isSuperUser(context);
     }
 
     /** Whether the caller is exempt from ACLs. */

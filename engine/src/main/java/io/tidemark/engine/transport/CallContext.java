@@ -5,17 +5,11 @@ import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.Status;
-import io.tidemark.engine.request.Authorizer;
-import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.Principal;
-import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
-import io.tidemark.v1.ControllerServiceGrpc;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Objects;
@@ -26,14 +20,9 @@ final class CallContext implements ServerInterceptor {
     private static final String LISTENER = "grpc";
     private static final Metadata.Key<String> USER_AGENT =
             Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Context.Key<RequestContext> KEY =
-            Context.keyWithDefault("tidemark-request", RequestContext.LOCAL);
-
-    private final Authorizer authorizer;
-
-    CallContext(Authorizer authorizer) {
-        this.authorizer = authorizer;
-    }
+    /** Outside a call, the caller is anonymous. {@link RequestContext#LOCAL} would be exempt from ACLs. */
+    private static final Context.Key<RequestContext> KEY = Context.keyWithDefault(
+            "tidemark-request", new RequestContext(Principal.ANONYMOUS, LISTENER, "unknown", ""));
 
     /** The context of the call that this thread is handling. Read it in the service method, not in a later callback. */
     static RequestContext current() {
@@ -48,22 +37,13 @@ final class CallContext implements ServerInterceptor {
                 LISTENER,
                 peerOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
                 Objects.requireNonNullElse(headers.get(USER_AGENT), ""));
-        MethodDescriptor<Q, R> method = call.getMethodDescriptor();
-        if (ControllerServiceGrpc.SERVICE_NAME.equals(method.getServiceName())) {
-            Permission required = Objects.requireNonNullElse(
-                    RpcPermissions.of(method.getFullMethodName()), Permission.CLUSTER_ACTION);
-            Refusal denied = authorizer.check(context, required, Authorizer.CLUSTER);
-            if (denied != null) {
-                call.close(Status.PERMISSION_DENIED.withDescription(denied.message()), new Metadata());
-                return new ServerCall.Listener<>() {};
-            }
-        }
+
         return Contexts.interceptCall(Context.current().withValue(KEY, context), call, headers, next);
     }
 
     private static String peerOf(@Nullable SocketAddress address) {
         return address instanceof InetSocketAddress inet
-                ? inet.getHostString() + ":" + inet.getPort()
+                ? inet.getAddress().getHostAddress() + ":" + inet.getPort()
                 : String.valueOf(address);
     }
 }

@@ -64,8 +64,15 @@ public final class GrpcServer implements AutoCloseable {
         }
     }
 
-    /** Starts to listen; throws when the address is taken. */
+    /** Starts to listen without ACLs; throws when the address is taken. */
     public static GrpcServer start(InetSocketAddress address, EventLoops loops, int maxBatchBytes, Services services)
+            throws IOException {
+        return start(address, loops, maxBatchBytes, services, Authorizer.ALLOW_ALL);
+    }
+
+    /** Starts to listen; throws when the address is taken. */
+    public static GrpcServer start(
+            InetSocketAddress address, EventLoops loops, int maxBatchBytes, Services services, Authorizer authorizer)
             throws IOException {
         HealthStatusManager health = new HealthStatusManager();
         health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.NOT_SERVING);
@@ -78,9 +85,11 @@ public final class GrpcServer implements AutoCloseable {
         if (tls != null) {
             builder.intercept(new NodeCalls(tls.mode()));
         }
-        builder.intercept(new FaultInterceptor())
-                .intercept(new CallLimits(loops.memory()))
-                .intercept(new CallContext(Authorizer.ALLOW_ALL));
+        builder.intercept(new FaultInterceptor()).intercept(new CallLimits(loops.memory()));
+        if (!authorizer.equals(Authorizer.ALLOW_ALL)) {
+            builder.intercept(new AccessCalls(authorizer));
+        }
+        builder.intercept(new CallContext());
         if (tls != null && !tls.allowsPlaintextClients()) {
             builder.intercept(new PlaintextRefusal(tls));
         }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The permission that each RPC requires. The request layer checks it, because only that layer knows the resource.
- * {@link CallContext} checks it for the controller's service, which is outside the engine.
+ * {@link AccessCalls} checks it for the controller's service, which is outside the engine.
  */
 final class RpcPermissions {
     /** RPCs that need a login where one is required, but no ACL. */

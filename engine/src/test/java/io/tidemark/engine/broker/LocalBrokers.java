@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.observe.EngineMetrics;
+import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.transport.EventLoops;
 import io.tidemark.engine.transport.GrpcServer;
@@ -88,7 +89,7 @@ final class LocalBrokers {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), portOf(id)),
                 loops,
                 config.maxMessageBytes(),
-                role.services(new BrokerExtensions()));
+                role.services(new BrokerExtensions(), Authorizer.ALLOW_ALL));
         role.start();
         running.put(id, new Running(role, server, loops, metadata));
     }

@@ -5,6 +5,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -14,6 +15,8 @@ import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether a voter may found its part of the quorum or must recover it. The bootstrap marker of
@@ -21,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * means that this voter has never voted, and no marker that its Raft storage must be there.
  */
 final class QuorumBootstrap {
+    private static final Logger LOG = LoggerFactory.getLogger(QuorumBootstrap.class);
+
     private final QuorumIdentity identity;
     private final Path marker;
     private final Path quorumDirectory;
@@ -48,6 +53,7 @@ final class QuorumBootstrap {
     /** Creates the Raft storage of a generation that is not in use yet, from an image or empty, and fsyncs it. */
     void create(long term, @Nullable ClusterImage image) throws IOException {
         clearHalfFounded();
+        createPrivateDirectory();
         try (RaftStorage storage = RaftStorage.newBuilder()
                 .setDirectory(groupDirectory().toFile())
                 .setOption(StartupOption.FORMAT)
@@ -62,6 +68,20 @@ final class QuorumBootstrap {
             }
         }
         syncDirectories();
+    }
+
+    /** The log and the snapshots hold password verifiers and replica secrets. Also restricts a directory of an older version. */
+    private void createPrivateDirectory() throws IOException {
+        Files.createDirectories(quorumDirectory);
+        try {
+            Files.setPosixFilePermissions(quorumDirectory, PosixFilePermissions.fromString("rwx------"));
+        } catch (IOException | UnsupportedOperationException e) {
+            // A volume may be writable through its group only, and must keep opening.
+            LOG.warn(
+                    "Failed to restrict {} to its owner; it holds secrets, so check who can read it: {}",
+                    quorumDirectory,
+                    e.toString());
+        }
     }
 
     private void syncDirectories() throws IOException {
@@ -84,6 +104,7 @@ final class QuorumBootstrap {
                             + " replace the voter's disk and add it as a new voter");
         }
         if (founded) {
+            createPrivateDirectory();
             return StartupOption.RECOVER;
         }
         if (!Files.exists(marker)) {
@@ -92,7 +113,7 @@ final class QuorumBootstrap {
                             + " restore the disk, or reformat the node and add it as a new voter");
         }
         clearHalfFounded();
-        Files.createDirectories(quorumDirectory);
+        createPrivateDirectory();
         return StartupOption.FORMAT;
     }
 
