@@ -61,6 +61,8 @@ public final class Diagnostics {
         findings.addAll(BrokerCheckup.run(admin, cluster, topics));
         Map<Integer, String> racks = racks(cluster);
         DescribeBackupsResponse recorded = admin.describeBackups();
+        long nowMs = recorded.getWallTimeMs() > 0 ? recorded.getWallTimeMs() : System.currentTimeMillis();
+        findings.addAll(SecurityCheckup.run(admin, cluster, quorum, nowMs));
         BackupCheckup backups = new BackupCheckup(recorded, backupMaxAge);
         boolean hasQuorum = findings.stream().noneMatch(finding -> finding.code() == FindingCode.QUORUM_NO_LEADER);
         SiteCheckup sites = SiteCheckup.of(admin, recorded, hasQuorum);
@@ -78,7 +80,6 @@ public final class Diagnostics {
         }
         Map<Resource, List<Finding>> byResource = findings.stream().collect(Collectors.groupingBy(Finding::resource));
         ReplicaSafety replicas = new ReplicaSafety(racks, quorum);
-        long nowMs = recorded.getWallTimeMs() > 0 ? recorded.getWallTimeMs() : System.currentTimeMillis();
         List<TopicSafety> safety = described.stream()
                 .filter(topic -> !topics.isEmpty() || !topic.getName().equals(BackupCheckup.OFFSETS_TOPIC))
                 .sorted(Comparator.comparing(TopicDescription::getName))

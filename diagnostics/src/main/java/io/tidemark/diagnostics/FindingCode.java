@@ -76,7 +76,19 @@ public enum FindingCode {
     /** The quorum is down, so the reported state of brokers and partitions is the last known one. */
     METADATA_STALE(Severity.WARNING),
     /** The last leader-loss or failover drill that covered a topic failed. */
-    TOPIC_DRILL_FAILED(Severity.WARNING);
+    TOPIC_DRILL_FAILED(Severity.WARNING),
+    /** A certificate that a node uses or trusts expires within 30 days. */
+    CERTIFICATE_EXPIRING(Severity.WARNING),
+    /** A certificate that a node uses or trusts has expired. */
+    CERTIFICATE_EXPIRED(Severity.ERROR),
+    /** A node rejected its changed certificate files and still uses the previous ones. */
+    CERTIFICATE_RELOAD_FAILED(Severity.WARNING),
+    /** A node listens beyond loopback without TLS or without ACLs. */
+    NODE_UNSECURED(Severity.WARNING),
+    /** A node has a certificate but still accepts plaintext. */
+    SECURITY_MIGRATION_UNFINISHED(Severity.WARNING),
+    /** A node did not respond to the security check. */
+    NODE_SECURITY_UNKNOWN(Severity.WARNING);
 
     private final Severity severity;
 

@@ -12,6 +12,7 @@ import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.DescribeClusterResponse;
+import io.tidemark.v1.DescribeNodeSecurityResponse;
 import io.tidemark.v1.DescribeQuorumResponse;
 import io.tidemark.v1.DescribeReplicasResponse;
 import io.tidemark.v1.ElectionKind;
@@ -24,6 +25,7 @@ import io.tidemark.v1.TopicListing;
 import io.tidemark.v1.TopicStatus;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Describes and changes topics and the cluster. Thread-safe. Every call blocks for at most {@code
@@ -97,6 +99,11 @@ public interface Admin extends AutoCloseable {
 
     /** Whether the node at this address responds within two seconds. */
     boolean answers(NodeAddress node);
+
+    /** One node's security settings and certificate expiry; empty if its software predates the call. Makes one attempt of two seconds. */
+    default Optional<DescribeNodeSecurityResponse> describeNodeSecurity(NodeAddress node) {
+        return Optional.empty();
+    }
 
     /** Sets configs of a topic; the empty name is the cluster-wide default. */
     void alterConfigs(String topic, Map<String, String> set, List<String> remove);

@@ -42,6 +42,8 @@ import io.tidemark.v1.DescribeClusterRequest;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeConfigsRequest;
 import io.tidemark.v1.DescribeConfigsResponse;
+import io.tidemark.v1.DescribeNodeSecurityRequest;
+import io.tidemark.v1.DescribeNodeSecurityResponse;
 import io.tidemark.v1.DescribeQuorumRequest;
 import io.tidemark.v1.DescribeQuorumResponse;
 import io.tidemark.v1.DescribeReplicasRequest;
@@ -54,6 +56,7 @@ import io.tidemark.v1.ElectLeadersResponse;
 import io.tidemark.v1.ElectionKind;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ListTopicsRequest;
+import io.tidemark.v1.NodeServiceGrpc;
 import io.tidemark.v1.PartitionOutcome;
 import io.tidemark.v1.PlanReassignmentsRequest;
 import io.tidemark.v1.QuorumVoter;
@@ -70,6 +73,7 @@ import io.tidemark.v1.UnregisterBrokerResponse;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 
@@ -229,6 +233,21 @@ final class GrpcAdmin implements Admin {
             return askOne(what, node, AdminServiceGrpc.getDescribeReplicasMethod(), request);
         } catch (ExecutionException e) {
             CallFault fault = CallFault.of(e);
+            throw new TidemarkException(fault.code(), what + ": " + fault.message(), Outcome.NOT_WRITTEN);
+        }
+    }
+
+    @Override
+    public Optional<DescribeNodeSecurityResponse> describeNodeSecurity(NodeAddress node) {
+        var request = DescribeNodeSecurityRequest.getDefaultInstance();
+        String what = "describe the security of " + node;
+        try {
+            return Optional.of(askOne(what, node, NodeServiceGrpc.getDescribeNodeSecurityMethod(), request));
+        } catch (ExecutionException e) {
+            CallFault fault = CallFault.of(e);
+            if (fault.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST) {
+                return Optional.empty();
+            }
             throw new TidemarkException(fault.code(), what + ": " + fault.message(), Outcome.NOT_WRITTEN);
         }
     }
