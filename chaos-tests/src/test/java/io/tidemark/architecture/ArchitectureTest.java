@@ -39,6 +39,8 @@ class ArchitectureTest {
             "io.tidemark.engine.replication..",
             "io.tidemark.engine.group..",
             "io.tidemark.engine.security.acl..",
+            "io.tidemark.engine.quota..",
+            "io.tidemark.engine.drill..",
             "io.tidemark.mirror.copy..",
             "io.tidemark.metadata.image..",
             "io.tidemark.metadata.command..",

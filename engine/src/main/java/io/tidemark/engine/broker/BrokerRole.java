@@ -9,6 +9,7 @@ import io.tidemark.engine.observe.BrokerSnapshot;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.observe.PartitionSnapshot;
 import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.ClientQuotas;
 import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.admin.AdminBackend;
 import io.tidemark.engine.request.admin.AdminRequests;
@@ -182,7 +183,12 @@ final class BrokerRole {
                 authorizer,
                 parts.loops().memory(),
                 parts.metrics(),
-                decoding);
+                decoding,
+                ClientQuotas.of(
+                        parts.metadata()::image,
+                        parts.clock(),
+                        parts.loops().memory().limits(),
+                        parts.metrics()));
         AdminBackend admin = new AdminBackend(
                 parts.metadata(),
                 progress,

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param memory the node's budgets, shared by all listeners
  * @param metrics counts requests
  * @param decoding decompresses records for consumers that ask for plain ones
+ * @param quotas the byte-rate quotas, shared by all listeners
  */
 public record DataPath(
         PartitionDirectory directory,
@@ -26,13 +27,25 @@ public record DataPath(
         Authorizer authorizer,
         NodeMemory memory,
         EngineMetrics metrics,
-        Executor decoding) {
+        Executor decoding,
+        ClientQuotas quotas) {
     static final String SHARD_FULL = "the queue of this partition's shard is full";
     static final String TOO_MANY_OPEN = "the node has no memory for more open requests; retry with back-off";
 
     // Estimates of the heap behind a request, the listener's call and the response's fixed fields included.
     private static final int REQUEST_BYTES = 2_560;
     private static final int PARTITION_BYTES = 512;
+
+    /** Without quotas. */
+    public DataPath(
+            PartitionDirectory directory,
+            Supplier<ClusterImage> image,
+            Authorizer authorizer,
+            NodeMemory memory,
+            EngineMetrics metrics,
+            Executor decoding) {
+        this(directory, image, authorizer, memory, metrics, decoding, ClientQuotas.none());
+    }
 
     TopicAccess topics() {
         return new TopicAccess(image, authorizer);

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
  *   <li>With less than {@code min_bytes}, it drops what it has read and parks on every partition. It counts the bytes that
  *       arrive, and makes another pass when they are enough or the wait is over.
  *   <li>If any record is enough, the read that ends the wait is the response, without another pass.
+ *   <li>A caller that is still over its quota after its delay gets offsets and errors, but no records.
  * </ul>
  *
  * <p>Shards, the listener and a decoding thread call it; its monitor guards all state, that of its reads included.
@@ -49,6 +50,7 @@ final class FetchCall {
     private static final long HASH_FACTOR = 0x9E3779B97F4A7C15L;
 
     private final RequestContext context;
+    private final RequestContext caller;
     private final FetchRequest request;
     private final DataPath path;
     private final Responder<FetchResponse> out;
@@ -59,6 +61,8 @@ final class FetchCall {
 
     private Phase phase = Phase.READING;
     private boolean mayPark;
+    private boolean overQuota;
+    private int waitMs;
     /** Set by the shard that receives the first read. */
     private volatile long deadlineMs = Long.MIN_VALUE;
 
@@ -79,19 +83,26 @@ final class FetchCall {
 
     FetchCall(RequestContext context, FetchRequest request, DataPath path, Responder<FetchResponse> out) {
         this.context = context;
+        this.caller = context;
         this.request = request;
         this.path = path;
         this.out = out;
         this.lease = path.memory().fetch().lease(context.peer());
-        this.mayPark = request.getMaxWaitMs() > 0;
         TopicAccess topics = path.topics();
         List<Integer> near = topics.brokersIn(request.getRack());
         request.getPartitionsList()
                 .forEach(wanted -> reads.add(new PartitionRead(context, wanted, near, topics, request.getTransfer())));
     }
 
-    synchronized void start() {
-        startPass(maxBytes());
+    /** The time for which the quota delayed the fetch counts towards its wait. */
+    synchronized void start(int delayedMs) {
+        if (phase == Phase.CLOSED) {
+            return;
+        }
+        overQuota = delayedMs > 0 && path.quotas().fetch().throttleMs(caller) > 0;
+        waitMs = request.getMaxWaitMs() - delayedMs;
+        mayPark = waitMs > 0 && !overQuota;
+        startPass(overQuota ? 0 : maxBytes());
     }
 
     synchronized void close() {
@@ -101,7 +112,10 @@ final class FetchCall {
 
     private int maxBytes() {
         MemoryPool pool = path.memory().fetch();
-        return maxBytes(Math.max(pool.fairBytes(), Math.min(FAIR_MIN_BYTES, pool.shareBytes())));
+        int bytes = maxBytes(Math.max(pool.fairBytes(), Math.min(FAIR_MIN_BYTES, pool.shareBytes())));
+        // One second of the quota at a time keeps the pauses short.
+        long rate = path.quotas().fetch().rate(caller);
+        return rate == 0 ? bytes : (int) Math.min(bytes, rate);
     }
 
     private int maxBytes(long budgetBytes) {
@@ -202,7 +216,7 @@ final class FetchCall {
             return;
         }
         PartitionRead read = attempt.read;
-        int sizeBytes = slice.sizeBytes();
+        int sizeBytes = overQuota ? 0 : slice.sizeBytes();
         boolean counting = phase == Phase.PARKED && request.getMinBytes() > 1;
         boolean fits = foundBytes == 0 || foundBytes + sizeBytes <= passBytes;
         boolean taken = sizeBytes > 0 && !counting && fits && lease.tryHold(cost(foundBytes + sizeBytes));
@@ -316,7 +330,11 @@ final class FetchCall {
         reads.forEach(PartitionRead::dropBatches);
         if (phase != Phase.CLOSED) {
             path.metrics().fetchAnswered(foundBytes, System.nanoTime() - startNs);
-            out.respond(response);
+            int throttleMs = path.quotas().fetch().charge(caller, foundBytes == 0 ? 0 : sizeBytes);
+            out.respond(
+                    throttleMs == 0
+                            ? response
+                            : response.toBuilder().setThrottleTimeMs(throttleMs).build());
             lease.shrinkTo(sizeBytes);
         }
     }
@@ -337,7 +355,7 @@ final class FetchCall {
         boolean submit(long offset, int boundBytes, int wakeBytes) {
             boolean accepted = shard.submit(read.key(), this, (host, nowMs) -> {
                 if (deadlineMs == Long.MIN_VALUE) {
-                    deadlineMs = nowMs + request.getMaxWaitMs();
+                    deadlineMs = nowMs + waitMs;
                 }
                 long untilMs = wakeBytes == 0 ? nowMs : deadlineMs;
                 // A cancellation travels in the shard's other lane and may have arrived first.

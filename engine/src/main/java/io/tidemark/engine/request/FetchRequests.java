@@ -5,7 +5,7 @@ import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
 
-/** Consumer fetches. A fetch that waits for records or for memory holds no thread and no records. Thread-safe. */
+/** Consumer fetches. A fetch that waits for records, memory or its quota holds no thread and no records. Thread-safe. */
 public final class FetchRequests {
     private static final int MAX_WAIT_LIMIT_MS = 60_000;
     private static final Fetch REFUSED = () -> {};
@@ -48,7 +48,13 @@ public final class FetchRequests {
             return REFUSED;
         }
         FetchCall call = new FetchCall(context, request, path, out);
-        call.start();
+        ByteRateQuota quota = path.quotas().fetch();
+        int delayMs = Math.min(quota.throttleMs(context), ByteRateQuota.DELAY_MAX_MS);
+        if (delayMs == 0) {
+            call.start(0);
+        } else {
+            quota.runAt(context, quota.nowMs() + delayMs, state.bytes(), () -> call.start(delayMs));
+        }
         return () -> {
             call.close();
             state.release();

@@ -33,6 +33,7 @@ public final class ProduceRequests {
 
     private final DataPath path;
     private final TopicAccess topics;
+    private final ByteRateQuota quota;
     private final TopicSettings settings;
     private final BatchDecoder decoder;
     private final ProducerIds producerIds;
@@ -41,6 +42,7 @@ public final class ProduceRequests {
     /** The clock supplies the timestamp of records that have none, and log append times. */
     public ProduceRequests(DataPath path, TopicSettings settings, ProducerIds producerIds, Clock clock) {
         this.path = path;
+        this.quota = path.quotas().produce();
         this.topics = path.topics();
         this.settings = settings;
         this.decoder = new BatchDecoder(clock::wallMs, path.memory().limits().decompressedBytes());
@@ -59,6 +61,47 @@ public final class ProduceRequests {
      * @param answer called once, on any thread
      */
     public void produce(RequestContext context, ProduceRequest request, Consumer<ProduceResponse> answer) {
+        produce(context, request, () -> {}, answer);
+    }
+
+    /**
+     * Writes one batch. A caller that is over its quota gets a delayed response, which slows down a producer that waits for it. A caller that
+     * gets further ahead than one delay is refused. No batch waits in memory for the quota.
+     *
+     * @param delaying called before a response is delayed, when the batch is no longer held
+     */
+    public void produce(
+            RequestContext context, ProduceRequest request, Runnable delaying, Consumer<ProduceResponse> answer) {
+        if (!quota.mayDelay(context)) {
+            produceUnpaced(context, request, answer);
+            return;
+        }
+        long arrivalMs = quota.nowMs();
+        Consumer<ProduceResponse> paced = response -> {
+            delaying.run();
+            long dueMs = arrivalMs + Math.min(response.getThrottleTimeMs(), ByteRateQuota.DELAY_MAX_MS);
+            quota.runAt(
+                    context,
+                    dueMs,
+                    (long) WRITE_OVERHEAD_BYTES + response.getSerializedSize(),
+                    () -> answer.accept(response));
+        };
+        int throttleMs = quota.throttleMs(context);
+        if (throttleMs > ByteRateQuota.DELAY_MAX_MS) {
+            paced.accept(ProduceCall.refused(
+                            ErrorCode.ERROR_CODE_OVERLOADED,
+                            "the produce quota of " + context.principal()
+                                    + " is exceeded; retry with back-off, or raise it with 'tidemark quota'")
+                    .toBuilder()
+                    .setThrottleTimeMs(throttleMs)
+                    .build());
+        } else {
+            produceUnpaced(context, request, paced);
+        }
+    }
+
+    /** Writes and charges one batch without any delay, for a listener that waits out {@link ByteRateQuota#throttleMs} before it reads a request. */
+    public void produceUnpaced(RequestContext context, ProduceRequest request, Consumer<ProduceResponse> answer) {
         TopicAccess.Resolved target = topics.resolve(
                 context,
                 Permission.TOPIC_WRITE,
@@ -87,10 +130,25 @@ public final class ProduceRequests {
             return;
         }
         path.metrics().produced(batch.remaining());
-        if (!submit(topic, key, request, batch, new ProduceCall(key, topics, path.metrics(), lease, answer))) {
+        Consumer<ProduceResponse> charged = charge(context, batch.remaining(), answer);
+        if (!submit(topic, key, request, batch, new ProduceCall(key, topics, path.metrics(), lease, charged))) {
             lease.release();
-            overloaded(answer, DataPath.SHARD_FULL);
+            overloaded(charged, DataPath.SHARD_FULL);
         }
+    }
+
+    /** Charges before the append, so that concurrent writes see each other, and refunds a batch that was not appended. */
+    private Consumer<ProduceResponse> charge(RequestContext context, int bytes, Consumer<ProduceResponse> answer) {
+        if (quota.rate(context) == 0) {
+            return answer;
+        }
+        int throttleMs = quota.charge(context, bytes);
+        return response -> {
+            boolean appended = response.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED || response.getAppended();
+            answer.accept(response.toBuilder()
+                    .setThrottleTimeMs(appended ? throttleMs : quota.charge(context, -bytes))
+                    .build());
+        };
     }
 
     /** A batch keeps the whole array of its message alive. */

@@ -8,6 +8,7 @@ import io.tidemark.engine.request.RequestContext;
 import io.tidemark.v1.ProduceResponse;
 import io.tidemark.v1.ProduceStreamRequest;
 import io.tidemark.v1.ProduceStreamResponse;
+import java.util.function.Consumer;
 
 /**
  * One client's stream of writes. It reads the next message only while its unacknowledged bytes are within the window and the
@@ -21,6 +22,7 @@ final class ProduceStream implements StreamObserver<ProduceStreamRequest> {
     private final ProduceRequests writes;
     private final ServerCallStreamObserver<ProduceStreamResponse> out;
     private long unansweredBytes;
+    private int openWrites;
     private boolean paused;
     private boolean halfClosed;
     private boolean ended;
@@ -43,13 +45,41 @@ final class ProduceStream implements StreamObserver<ProduceStreamRequest> {
     @Override
     public void onNext(ProduceStreamRequest message) {
         int sizeBytes = message.getSerializedSize() + ProduceRequests.WRITE_OVERHEAD_BYTES;
-        long sequence = message.getSequence();
+        Write write = new Write(message.getSequence(), sizeBytes);
         begin(sizeBytes);
-        writes.produce(context, message.getProduce(), response -> answer(sequence, sizeBytes, response));
+        writes.produce(context, message.getProduce(), write, write);
+    }
+
+    /** A write whose response is delayed by a quota leaves the window: a paused stream would hold receive budget. */
+    private final class Write implements Runnable, Consumer<ProduceResponse> {
+        final long sequence;
+        int heldBytes;
+
+        Write(long sequence, int heldBytes) {
+            this.sequence = sequence;
+            this.heldBytes = heldBytes;
+        }
+
+        @Override
+        public void run() {
+            leaveWindow(this);
+        }
+
+        @Override
+        public void accept(ProduceResponse response) {
+            answer(this, response);
+        }
+    }
+
+    private synchronized void leaveWindow(Write write) {
+        unansweredBytes -= write.heldBytes;
+        write.heldBytes = 0;
+        resume();
     }
 
     private synchronized void begin(int sizeBytes) {
         unansweredBytes += sizeBytes;
+        openWrites++;
         paused = true;
         resume();
     }
@@ -61,13 +91,14 @@ final class ProduceStream implements StreamObserver<ProduceStreamRequest> {
         }
     }
 
-    private synchronized void answer(long sequence, int sizeBytes, ProduceResponse response) {
-        unansweredBytes -= sizeBytes;
+    private synchronized void answer(Write write, ProduceResponse response) {
+        unansweredBytes -= write.heldBytes;
+        openWrites--;
         if (ended) {
             return;
         }
         out.onNext(ProduceStreamResponse.newBuilder()
-                .setSequence(sequence)
+                .setSequence(write.sequence)
                 .setProduce(response)
                 .build());
         resume();
@@ -81,7 +112,7 @@ final class ProduceStream implements StreamObserver<ProduceStreamRequest> {
     }
 
     private void completeWhenDone() {
-        if (halfClosed && unansweredBytes == 0 && !ended) {
+        if (halfClosed && openWrites == 0 && !ended) {
             ended = true;
             out.onCompleted();
         }

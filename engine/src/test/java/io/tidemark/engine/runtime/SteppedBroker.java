@@ -11,6 +11,8 @@ import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.replication.ReplicationConfig;
 import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.ByteRateQuota;
+import io.tidemark.engine.request.ClientQuotas;
 import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.ProduceRequests;
@@ -27,7 +29,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 
@@ -37,6 +41,8 @@ public final class SteppedBroker implements AutoCloseable {
     public static final UUID TOPIC_ID = TestCluster.TOPIC_ID;
 
     private final ManualClock clock = new ManualClock();
+    private final Map<String, Long> rates = new HashMap<>();
+    private final List<Runnable> ticks = new ArrayList<>();
     private final PartitionEngine engine;
     private final DataPath path;
     private final ProduceRequests writes;
@@ -68,13 +74,28 @@ public final class SteppedBroker implements AutoCloseable {
                         Executors.newSingleThreadScheduledExecutor(),
                         null));
         path = new DataPath(
-                engine.directory(), metadata::image, authorizer, NodeMemory.of(limits), metrics, Runnable::run);
+                engine.directory(),
+                metadata::image,
+                authorizer,
+                NodeMemory.of(limits),
+                metrics,
+                Runnable::run,
+                new ClientQuotas(quota(), quota()));
         writes = new ProduceRequests(path, topics, new ProducerIds(metadata), clock);
         produceService = new ProduceService(path, topics, new ProducerIds(metadata), clock);
         engine.directory().onLease(Long.MAX_VALUE);
         new AssignmentTracker(1, engine.directory(), metrics).activate(metadata.image);
         engine.directory().idle().join();
         run();
+    }
+
+    private ByteRateQuota quota() {
+        return new ByteRateQuota(user -> rates.getOrDefault(user, 0L), clock, ticks::add, 1 << 20, throttleMs -> {});
+    }
+
+    /** Sets both quotas of a user; 0 removes them. */
+    public void limit(String user, long bytesPerSecond) {
+        rates.put(user, bytesPerSecond);
     }
 
     public static RequestContext peer(String name) {
@@ -131,6 +152,9 @@ public final class SteppedBroker implements AutoCloseable {
 
     public void advance(long elapsedMs) {
         clock.advance(elapsedMs);
+        List<Runnable> due = List.copyOf(ticks);
+        ticks.clear();
+        due.forEach(Runnable::run);
         run();
     }
 

@@ -211,7 +211,7 @@ final class FetchApi {
     }
 
     private FetchResponseData toKafka(short version, FetchRequestData request, FetchResponse fetched) {
-        FetchResponseData response = new FetchResponseData();
+        FetchResponseData response = new FetchResponseData().setThrottleTimeMs(fetched.getThrottleTimeMs());
         Iterator<FetchedPartition> results = fetched.getPartitionsList().iterator();
         for (var topic : request.topics()) {
             FetchableTopicResponse partitions =

@@ -181,7 +181,7 @@ final class ProduceApi {
                     .setTimeoutMs((int) Math.max(1, leftMs))
                     .setBatch(detach(write.batch()))
                     .build();
-            writes.produce(call.context(), request, outcome::complete);
+            writes.produceUnpaced(call.context(), request, outcome::complete);
             if (leftMs > 0 && outcome.isDone() && outcome.join().getError() == ErrorCode.ERROR_CODE_OVERLOADED) {
                 return false;
             }
@@ -239,7 +239,7 @@ final class ProduceApi {
                 // Only a closed connection makes such a producer refresh its metadata.
                 done.completeExceptionally(lastError.exception());
             } else {
-                done.complete(response);
+                done.complete(response.setThrottleTimeMs(path.quotas().produce().throttleMs(call.context())));
             }
         }
     }
