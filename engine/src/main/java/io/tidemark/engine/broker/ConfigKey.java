@@ -217,6 +217,7 @@ final class ConfigKey {
                     + " report their logs before it elects the most complete one. Read by voters.");
 
     static final TlsKeys TLS = new TlsKeys(ALL);
+    static final LoginKeys LOGIN = new LoginKeys(ALL);
     static final AccessKeys ACCESS = new AccessKeys(ALL);
 
     static {

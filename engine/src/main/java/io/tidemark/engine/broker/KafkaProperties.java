@@ -115,7 +115,6 @@ final class KafkaProperties {
                 "ssl.enabled.protocols",
                 "ssl.cipher.suites",
                 "ssl.endpoint.identification.algorithm");
-        settings.hint("authentication is not supported", "sasl.", "security.");
         settings.hint("the metadata log is stored under log.dirs; remove it", "metadata.log.dir");
         settings.hint("set compression.type on the producer", "compression.type");
         settings.hint("use `tidemark config set durability=flushed` to fsync before acknowledging", "log.flush.");

@@ -5,6 +5,7 @@ import io.tidemark.engine.log.chronicle.ChronicleLogStore;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.observe.HttpEndpoint;
+import io.tidemark.engine.observe.HttpPage;
 import io.tidemark.engine.observe.TlsMetrics;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.runtime.Clock;
@@ -13,6 +14,9 @@ import io.tidemark.engine.runtime.ProducerFold;
 import io.tidemark.engine.transport.EventLoops;
 import io.tidemark.engine.transport.GrpcServer;
 import io.tidemark.engine.transport.NodeService;
+import io.tidemark.engine.transport.login.HttpRoutes;
+import io.tidemark.engine.transport.login.Logins;
+import io.tidemark.engine.transport.login.SecureHttpEndpoint;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.control.HealthGrade;
@@ -29,7 +33,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,6 +96,7 @@ public final class Node {
                     loops.dialer());
             closing.add("metadata client", metadata);
             authorizer = startAccess();
+            startLogins();
             broker = config.hasBrokerRole() ? brokerRole() : null;
             server = startServer();
             startPages();
@@ -123,6 +130,21 @@ public final class Node {
         closing.add("access control", access);
         access.catchUp();
         return access.authorizer();
+    }
+
+    private void startLogins() throws StartupException {
+        NodeTls tls = loops.tls();
+        if (tls != null) {
+            Logins logins = NodeLogins.start(
+                    config,
+                    tls,
+                    metadata,
+                    authorizer,
+                    pages.metrics().registry(),
+                    loops.memory().limits());
+            closing.add("authenticator", logins.authenticator());
+            loops.authenticateWith(logins);
+        }
     }
 
     private void enableHandover() {
@@ -217,13 +239,24 @@ public final class Node {
         try {
             closing.add(
                     "HTTP endpoint",
-                    HttpEndpoint.start(
+                    startHttp(
                             socketAddress(address),
-                            pages.pages(directory.clusterId(), config.nodeId(), metadata, broker, this::notReady)));
+                            pages.pages(directory.clusterId(), config.nodeId(), metadata, broker, this::notReady)
+                                    .routes()));
         } catch (IOException taken) {
             throw new StartupException(
                     "cannot listen on " + address + " (" + rootOf(taken) + "); free it or set metrics.listener", taken);
         }
+    }
+
+    private AutoCloseable startHttp(InetSocketAddress address, Map<String, Supplier<HttpPage>> routes)
+            throws IOException {
+        Logins logins = loops.logins();
+        if (logins == null) {
+            return HttpEndpoint.start(address, routes);
+        }
+        return SecureHttpEndpoint.start(
+                address, logins, new HttpRoutes(routes, authorizer, config.get(ConfigKey.LOGIN.anonymousMetrics)));
     }
 
     private static InetSocketAddress socketAddress(Endpoint address) {

@@ -87,6 +87,7 @@ public final class NodeConfig {
     private void check() throws ConfigException {
         KafkaSettings.check(this);
         ConfigKey.TLS.check(this);
+        ConfigKey.LOGIN.check(this, ConfigKey.TLS);
         ConfigKey.ACCESS.check(this);
         require(
                 2 * heartbeatIntervalMs() <= sessionTimeoutMs(),

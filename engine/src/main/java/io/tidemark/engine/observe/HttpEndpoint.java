@@ -69,7 +69,8 @@ public final class HttpEndpoint implements AutoCloseable {
         return server.getAddress();
     }
 
-    private static HttpPage create(String path, Supplier<HttpPage> page) {
+    /** Creates a page, or a 500 response if that fails. */
+    public static HttpPage create(String path, Supplier<HttpPage> page) {
         try {
             return page.get();
         } catch (RuntimeException fault) {

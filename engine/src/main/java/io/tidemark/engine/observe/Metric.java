@@ -208,6 +208,22 @@ public enum Metric {
             "tidemark_tls_plaintext_connections",
             "Open gRPC and Kafka connections without TLS on a node that has a certificate"),
     AUTHENTICATION_FAILURES(Section.SECURITY, "tidemark_authentication_failures_total", "Rejected logins", "listener"),
+    AUTHENTICATION_BUSY(
+            Section.SECURITY, "tidemark_authentication_busy_total", "Logins that the client had to retry", "listener"),
+    AUTHENTICATION_EVICTIONS(
+            Section.SECURITY,
+            "tidemark_authentication_evictions_total",
+            "gRPC and Kafka connections closed for not logging in"),
+    PLAINTEXT_REQUESTS(
+            Section.SECURITY,
+            "tidemark_plaintext_requests_total",
+            "Unencrypted requests to a node that has TLS, except probes",
+            "listener"),
+    ANONYMOUS_REQUESTS(
+            Section.SECURITY,
+            "tidemark_anonymous_requests_total",
+            "Requests without a credential to a node that has TLS, except probes",
+            "listener"),
     AUTHORIZATION_DENIALS(
             Section.SECURITY, "tidemark_authorization_denials_total", "Operations that the ACLs do not allow"),
     AUDIT_EVENTS_DROPPED(

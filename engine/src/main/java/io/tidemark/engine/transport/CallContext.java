@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the {@link RequestContext} of each gRPC call. A service method obtains it from {@link #current}. */
 final class CallContext implements ServerInterceptor {
+    /** The caller, as authenticated by an earlier interceptor. */
+    static final Context.Key<Principal> PRINCIPAL = Context.keyWithDefault("tidemark-principal", Principal.ANONYMOUS);
+
     private static final String LISTENER = "grpc";
     private static final Metadata.Key<String> USER_AGENT =
             Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
@@ -33,7 +36,7 @@ final class CallContext implements ServerInterceptor {
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         RequestContext context = new RequestContext(
-                Principal.ANONYMOUS,
+                PRINCIPAL.get(),
                 LISTENER,
                 peerOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
                 Objects.requireNonNullElse(headers.get(USER_AGENT), ""));

@@ -22,7 +22,9 @@ import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.runtime.Helpers;
 import io.tidemark.engine.transport.connection.ConnectionGate;
 import io.tidemark.engine.transport.connection.ConnectionLimits;
+import io.tidemark.engine.transport.connection.ConnectionObserver;
 import io.tidemark.engine.transport.connection.RoutingGroup;
+import io.tidemark.engine.transport.login.Logins;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.tls.NodeDialer;
 import io.tidemark.tls.NodeTls;
@@ -49,6 +51,7 @@ public final class EventLoops implements Helpers, AutoCloseable {
     private final EventLoopGroup fetching = group("tidemark-fetch", 1);
     private final EventLoopGroup control = group("tidemark-control", 1);
     private final List<EventExecutor> loops = new ArrayList<>();
+    private volatile @Nullable Logins logins;
 
     /** Starts no thread until one is needed. */
     public EventLoops(int servingThreads) {
@@ -75,6 +78,16 @@ public final class EventLoops implements Helpers, AutoCloseable {
         return tls;
     }
 
+    /** Makes the listeners that start after this call authenticate their callers. */
+    public void authenticateWith(Logins logins) {
+        this.logins = logins;
+    }
+
+    /** Null if the node has no certificate. */
+    public @Nullable Logins logins() {
+        return logins;
+    }
+
     /** Connects to other nodes as this node. */
     public NodeDialer dialer() {
         return NodeDialer.orPlaintext(tls);
@@ -98,10 +111,12 @@ public final class EventLoops implements Helpers, AutoCloseable {
 
     /** A server on this address; its calls run on the network threads unless told otherwise. */
     NettyServerBuilder serverAt(InetSocketAddress address, int maxMessageBytes) {
+        ConnectionObserver observer = logins == null ? ConnectionObserver.NONE : logins.observer();
         return NettyServerBuilder.forAddress(address)
                 .channelFactory(() -> {
                     ServerChannel listener = epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel();
-                    listener.pipeline().addLast(new ConnectionGate(memory, connections, maxMessageBytes, tls));
+                    listener.pipeline()
+                            .addLast(new ConnectionGate(memory, connections, maxMessageBytes, tls, observer));
                     return listener;
                 })
                 .maxInboundMessageSize(maxMessageBytes)

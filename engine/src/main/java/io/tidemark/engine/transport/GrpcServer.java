@@ -13,6 +13,8 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.runtime.NamedThreads;
+import io.tidemark.engine.transport.login.LoginInterceptor;
+import io.tidemark.engine.transport.login.Logins;
 import io.tidemark.tls.NodeTls;
 import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.wire.BoundedRequests;
@@ -90,6 +92,10 @@ public final class GrpcServer implements AutoCloseable {
             builder.intercept(new AccessCalls(authorizer));
         }
         builder.intercept(new CallContext());
+        Logins logins = loops.logins();
+        if (logins != null) {
+            LoginInterceptor.install(builder, logins, CallContext.PRINCIPAL);
+        }
         if (tls != null && !tls.allowsPlaintextClients()) {
             builder.intercept(new PlaintextRefusal(tls));
         }

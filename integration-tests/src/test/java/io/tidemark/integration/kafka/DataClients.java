@@ -15,7 +15,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Kafka's Java clients with string records, and waits. The test's timeout ends a wait. */
-final class DataClients {
+public final class DataClients {
     private DataClients() {}
 
     static KafkaProducer<String, String> producer(String bootstrap, Map<String, Object> more) {
@@ -54,7 +54,7 @@ final class DataClients {
         return values;
     }
 
-    static void await(Callable<Boolean> condition) throws Exception {
+    public static void await(Callable<Boolean> condition) throws Exception {
         while (!condition.call()) {
             if (Thread.interrupted()) {
                 throw new InterruptedException("the condition never held");

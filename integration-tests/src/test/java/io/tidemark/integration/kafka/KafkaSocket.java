@@ -28,13 +28,16 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.RequestUtils;
 
 /** A bare connection to one broker, for requests that no client library would send, or not in that version. */
-final class KafkaSocket implements AutoCloseable {
+public final class KafkaSocket implements AutoCloseable {
     private final Socket socket;
     private final DataInputStream in;
 
-    KafkaSocket(String address) throws IOException {
-        HostPort broker = HostPort.parse(address);
-        socket = new Socket(broker.host(), broker.port());
+    public KafkaSocket(String address) throws IOException {
+        this(new Socket(HostPort.parse(address).host(), HostPort.parse(address).port()));
+    }
+
+    public KafkaSocket(Socket socket) throws IOException {
+        this.socket = socket;
         socket.setSoTimeout(60_000);
         socket.setTcpNoDelay(true);
         in = new DataInputStream(socket.getInputStream());
@@ -95,19 +98,23 @@ final class KafkaSocket implements AutoCloseable {
                 .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(topic)));
     }
 
-    void send(byte[] bytes) throws IOException {
+    public byte[] receiveFrame() throws IOException {
+        return in.readNBytes(in.readInt());
+    }
+
+    public void send(byte[] bytes) throws IOException {
         socket.getOutputStream().write(bytes);
     }
 
     <T extends ApiMessage> T receive(int version, T response) throws IOException {
-        ByteBufferAccessor bytes = new ByteBufferAccessor(ByteBuffer.wrap(in.readNBytes(in.readInt())));
+        ByteBufferAccessor bytes = new ByteBufferAccessor(ByteBuffer.wrap(receiveFrame()));
         new ResponseHeaderData().read(bytes, ApiKeys.forId(response.apiKey()).responseHeaderVersion((short) version));
         response.read(bytes, (short) version);
         assertThat(bytes.remaining()).isZero();
         return response;
     }
 
-    <T extends ApiMessage> T call(int version, ApiMessage request, T response) throws IOException {
+    public <T extends ApiMessage> T call(int version, ApiMessage request, T response) throws IOException {
         send(frame(version, request));
         return receive(version, response);
     }

@@ -36,7 +36,8 @@ final class ApiTable {
     KafkaApi find(short key, short version) {
         KafkaApi api = apis.get(key);
         if (api == null && !ApiKeys.hasId(key)) {
-            throw new BadConnectionException("it sent no Kafka request; this port serves neither TLS, HTTP nor gRPC");
+            throw new BadConnectionException(
+                    "it sent no Kafka request; this port serves neither HTTP nor gRPC, and TLS only if ssl.certificate.location is set");
         }
         if (api == null || !(api.supports(version) || api.key() == ApiKeys.API_VERSIONS)) {
             throw new BadConnectionException(ApiKeys.forId(key).name + " version " + version + " is not supported");

@@ -48,7 +48,13 @@ final class Exchange implements KafkaCall {
     private volatile boolean silent;
     private volatile boolean ended;
 
-    Exchange(KafkaConnection connection, ApiKeys key, WireCodec.Request request, String peer, MemoryPool.Lease lease) {
+    Exchange(
+            KafkaConnection connection,
+            ApiKeys key,
+            WireCodec.Request request,
+            Principal caller,
+            String peer,
+            MemoryPool.Lease lease) {
         this.lease = lease;
         this.connection = connection;
         this.key = key;
@@ -57,7 +63,7 @@ final class Exchange implements KafkaCall {
         this.bodyBytes = request.bodyBytes();
         this.sizeBytes = request.bodyBytes().remaining();
         this.context = new RequestContext(
-                Principal.ANONYMOUS,
+                caller,
                 BrokerListeners.KAFKA,
                 peer,
                 Objects.requireNonNullElse(request.header().clientId(), ""));

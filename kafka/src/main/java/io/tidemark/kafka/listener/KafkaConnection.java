@@ -7,8 +7,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.codec.DecoderException;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
+import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.transport.connection.Progress;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaCall;
@@ -28,6 +30,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +63,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private final NodeMemory memory;
     private final int produceFrameBytes;
     private final String peer;
+    /** Null on a node without TLS. */
+    private final @Nullable KafkaLogin login;
+
     private final FrameReader frames;
     private final ResponseQueue responses;
     private final Map<Class<?>, KafkaCall.ConnectionState> states = new HashMap<>();
@@ -76,6 +82,15 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private boolean closed;
 
     KafkaConnection(Channel channel, ApiTable apis, NodeMemory memory, int produceFrameBytes) {
+        this(channel, apis, memory, produceFrameBytes, null);
+    }
+
+    KafkaConnection(
+            Channel channel, ApiTable apis, NodeMemory memory, int produceFrameBytes, @Nullable KafkaLogin login) {
+        this.login = login;
+        if (login != null) {
+            states.put(KafkaLogin.class, login);
+        }
         this.channel = channel;
         this.apis = apis;
         this.memory = memory;
@@ -170,13 +185,19 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private void advance() {
         advancing = true;
         try {
+            if (login != null && responses.isFetching()) {
+                // A long poll must not return records that were written after its session ended.
+                login.checkSession();
+            }
             int started = 0;
             responses.flush();
             while (!closed && started < REQUESTS_PER_TURN && startNext()) {
                 started++;
                 responses.flush();
             }
-            if (started == REQUESTS_PER_TURN) {
+            if (login != null && login.hasFailed() && responses.isEmpty()) {
+                channel.close();
+            } else if (started == REQUESTS_PER_TURN) {
                 advanceLater();
             } else if (inputEnded && !responses.isProducing() && !(responses.isEmpty() && frames.hasBacklog())) {
                 // A producer with acks=0 closes without waiting, so its last requests are still carried out.
@@ -192,18 +213,26 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     }
 
     private boolean startNext() {
-        if (!frames.readPrefix()) {
+        if (!frames.readPrefix() || (login != null && login.hasFailed())) {
             return false;
         }
-        KafkaApi api = apis.find(frames.apiKey(), frames.version());
-        long limitBytes = api.key() == ApiKeys.PRODUCE
-                ? produceFrameBytes
-                : Math.min(produceFrameBytes, memory.limits().messageObjectBytes());
-        if (frames.sizeBytes() < HEADER_MIN_BYTES || frames.sizeBytes() > limitBytes) {
+        boolean bareToken = login != null && login.expectsBareToken();
+        KafkaApi api = bareToken
+                ? apis.find(ApiKeys.SASL_AUTHENTICATE.id, (short) 0)
+                : apis.find(frames.apiKey(), frames.version());
+        long limitBytes = limitBytes(api.key());
+        int minBytes = bareToken ? Integer.BYTES : HEADER_MIN_BYTES;
+        if (frames.sizeBytes() < minBytes || frames.sizeBytes() > limitBytes) {
             throw new BadConnectionException("its " + api.key().name + " request has " + frames.sizeBytes()
-                    + " bytes; the limits are " + HEADER_MIN_BYTES + " and " + limitBytes);
+                    + " bytes; the limits are " + minBytes + " and " + limitBytes);
         }
-        ByteBuffer frame = responses.hasRoomFor(api.key()) ? frames.read() : null;
+        if (!responses.hasRoomFor(api.key())) {
+            return false;
+        }
+        if (login != null) {
+            login.admit(api.key());
+        }
+        ByteBuffer frame = frames.read();
         if (frame == null) {
             return false;
         }
@@ -212,13 +241,24 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         if (awaitedBytes > 0 && !hold(lease, awaitedBytes)) {
             return false;
         }
-        WireCodec.Request request = WireCodec.parse(api, frame, memory.limits().messageObjectBytes());
+        WireCodec.Request request = bareToken
+                ? WireCodec.bareToken(frame)
+                : WireCodec.parse(api, frame, memory.limits().messageObjectBytes());
         awaitedBytes = EXCHANGE_BYTES + request.weightBytes() + (api.key() == ApiKeys.PRODUCE ? 0 : frame.remaining());
         if (!hold(lease, awaitedBytes)) {
             return false;
         }
         dispatch(api, request, lease);
         return true;
+    }
+
+    private long limitBytes(ApiKeys key) {
+        if (login != null && KafkaLogin.precedesLogin(key)) {
+            return KafkaLogin.FRAME_MAX_BYTES;
+        }
+        return key == ApiKeys.PRODUCE
+                ? produceFrameBytes
+                : Math.min(produceFrameBytes, memory.limits().messageObjectBytes());
     }
 
     /** One small request is covered by the connection limit, so that heartbeats pass on a crowded node. */
@@ -234,7 +274,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         if (api.key() != ApiKeys.PRODUCE) {
             frames.releaseFrame();
         }
-        Exchange exchange = new Exchange(this, api.key(), request, peer, lease);
+        Principal caller = login == null ? Principal.ANONYMOUS : login.onRequest(api.key());
+        Exchange exchange = new Exchange(this, api.key(), request, caller, peer, lease);
         responses.add(exchange);
         ApiMessage body = request.body();
         exchange.start(() -> body == null
@@ -259,7 +300,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
                 responses.sentBytes(),
                 memory.fetch().isExhausted() ? CONTENDED_CHECKS : PATIENT_CHECKS)) {
             fail(new BadConnectionException("it has stopped reading its responses"));
-        } else if (idleChecks > IDLE_CHECKS) {
+        } else if (idleChecks > IDLE_CHECKS
+                || (login != null && login.hasEnded() && (responses.isEmpty() || responses.isFetching()))) {
             channel.close();
         }
     }
@@ -267,7 +309,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     /** Logs bad input at most once a second, since clients reconnect at once. */
     private void fail(Throwable cause) {
         long second = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
-        if (closed || cause instanceof IOException) {
+        if (closed || cause instanceof IOException || cause instanceof DecoderException) {
             LOG.debug("The Kafka connection of {} failed", peer, cause);
         } else if (!(cause instanceof BadConnectionException)) {
             LOG.error("Closing the Kafka connection of {} after an unexpected error", peer, cause);

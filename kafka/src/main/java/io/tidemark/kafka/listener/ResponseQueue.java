@@ -24,7 +24,7 @@ final class ResponseQueue {
     private long requestBytes;
     private int unsent;
     private long unsentBytes;
-    private long sentBytes;
+    private long writtenBytes;
     private boolean leased;
 
     /** @param sent runs when a response has left the process */
@@ -81,13 +81,12 @@ final class ResponseQueue {
     }
 
     private void write(Exchange exchange, ByteBuf frame, int chargedBytes) {
-        int frameBytes = frame.readableBytes();
+        writtenBytes += frame.readableBytes();
         unsent++;
         unsentBytes += chargedBytes;
         Future<?> unused = channel.write(frame).addListener(done -> {
             unsent--;
             unsentBytes -= chargedBytes;
-            sentBytes += frameBytes;
             if (leased) {
                 unsentLease.shrinkTo(unsentBytes);
                 leased = unsentBytes > 0;
@@ -118,13 +117,18 @@ final class ResponseQueue {
         return !handling.isEmpty() && handling.element().key() == ApiKeys.PRODUCE;
     }
 
+    boolean isFetching() {
+        return !handling.isEmpty() && handling.element().key() == ApiKeys.FETCH;
+    }
+
     boolean isSending() {
         return unsent > 0;
     }
 
+    /** Approximate. TLS splits a response into many buffers, so the progress of the current one is not enough. */
     long sentBytes() {
         ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
-        return sentBytes + (outbound == null ? 0 : outbound.currentProgress());
+        return writtenBytes + (outbound == null ? 0 : outbound.currentProgress() - outbound.totalPendingWriteBytes());
     }
 
     /** Responses that were written end when Netty fails their writes. */

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.message.ResponseHeaderData;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -49,6 +50,14 @@ final class WireCodec {
             throw new BadConnectionException("cannot parse its " + api.key().name + " request of version " + version
                     + ": " + Objects.requireNonNullElse(malformed.getMessage(), "it is truncated"));
         }
+    }
+
+    /** A SASL message without a Kafka header, as the equivalent SaslAuthenticate request. */
+    static Request bareToken(ByteBuffer frame) {
+        byte[] token = new byte[frame.remaining()];
+        frame.duplicate().get(token);
+        return new Request(
+                new RequestHeaderData(), new SaslAuthenticateRequestData().setAuthBytes(token), frame, token.length);
     }
 
     /** The response that gives every entry of a request the same error. */

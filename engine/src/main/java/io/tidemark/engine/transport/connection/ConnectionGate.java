@@ -46,11 +46,18 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
     private final NodeMemory memory;
     private final int maxMessageBytes;
     private final ConnectionLimits limits;
+    private final ConnectionObserver observer;
     private final @Nullable Supplier<TlsTermination> terminations;
     private int arriving;
 
     /** For one listening channel. */
-    public ConnectionGate(NodeMemory memory, ConnectionLimits limits, int maxMessageBytes, @Nullable NodeTls tls) {
+    public ConnectionGate(
+            NodeMemory memory,
+            ConnectionLimits limits,
+            int maxMessageBytes,
+            @Nullable NodeTls tls,
+            ConnectionObserver observer) {
+        this.observer = observer;
         this.memory = memory;
         this.maxMessageBytes = maxMessageBytes;
         this.limits = limits;
@@ -58,9 +65,9 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
                 tls == null ? null : terminations(tls, memory.limits().connections());
     }
 
-    private static Supplier<TlsTermination> terminations(NodeTls tls, int connections) {
+    private Supplier<TlsTermination> terminations(NodeTls tls, int connections) {
         PendingHandshakes pending = new PendingHandshakes(Math.max(1, connections / CONNECTIONS_PER_HANDSHAKE));
-        return () -> new TlsTermination(tls, pending);
+        return () -> new TlsTermination(tls, pending, observer);
     }
 
     /** The kind of an admitted connection. */
@@ -139,6 +146,7 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
             connection.pipeline().fireChannelRegistered();
             if (connection.isActive()) {
                 ConnectionGuard.install(connection, kindOf(connection), memory, maxMessageBytes);
+                observer.onAdmitted(connection);
                 connection.config().setAutoRead(true);
                 // These bytes are already decrypted.
                 ChannelInboundInvoker start = tls == null

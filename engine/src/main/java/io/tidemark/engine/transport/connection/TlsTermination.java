@@ -39,13 +39,15 @@ final class TlsTermination extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(TlsTermination.class);
 
     private final NodeTls tls;
+    private final ConnectionObserver observer;
     private final PendingHandshakes pending;
     private Runnable endProbation = () -> {};
     private boolean started;
     private @Nullable SslHandler ssl;
     private @Nullable TlsPeer peer;
 
-    TlsTermination(NodeTls tls, PendingHandshakes pending) {
+    TlsTermination(NodeTls tls, PendingHandshakes pending, ConnectionObserver observer) {
+        this.observer = observer;
         this.tls = tls;
         this.pending = pending;
     }
@@ -102,6 +104,7 @@ final class TlsTermination extends ChannelInboundHandlerAdapter {
                 identify(ctx);
             } else if (!(handshake.cause() instanceof ClosedChannelException)) {
                 tls.onHandshakeFailed(ctx.channel().remoteAddress(), handshake.cause());
+                observer.onHandshakeFailed(ctx.channel(), handshake.cause());
             }
         } else if (event instanceof ProtocolNegotiationEvent negotiation) {
             // gRPC has no public API for the attributes of a connection whose TLS it does not terminate itself.
@@ -125,6 +128,7 @@ final class TlsTermination extends ChannelInboundHandlerAdapter {
             ctx.channel().closeFuture().addListener(closed -> unwatch.run());
         } catch (CertificateException e) {
             tls.onHandshakeFailed(ctx.channel().remoteAddress(), e);
+            observer.onHandshakeFailed(ctx.channel(), e);
             ctx.close();
         }
     }

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.transport.login;
+
+import io.tidemark.engine.observe.HttpPage;
+import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.Refusal;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.security.login.Peer;
+import io.tidemark.engine.security.login.Session;
+import io.tidemark.v1.ErrorCode;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pages of a node with TLS, and who may read them. A page that is not open needs Describe on the cluster.
+ *
+ * @param anonymousMetrics whether {@code /metrics} is open
+ */
+public record HttpRoutes(Map<String, Supplier<HttpPage>> pages, Authorizer authorizer, boolean anonymousMetrics) {
+    static boolean isProbe(String path) {
+        return path.equals("/ready") || path.equals("/in-sync");
+    }
+
+    boolean isOpen(String path) {
+        return isProbe(path) || (anonymousMetrics && path.equals("/metrics"));
+    }
+
+    /** Null if the caller may read the pages that are not open. */
+    @Nullable
+    HttpPage denial(Peer peer, Session session) {
+        RequestContext context = new RequestContext(session.principal(), peer.listener(), peer.address(), "");
+        Refusal denied = authorizer.check(context, Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER);
+        if (denied == null) {
+            return null;
+        }
+        return error(denied.error() == ErrorCode.ERROR_CODE_NOT_AUTHORIZED ? 403 : 503, denied.message());
+    }
+
+    static HttpPage error(int status, String reason) {
+        return HttpPage.text(status, HttpPage.PLAIN, reason + "\n");
+    }
+}

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.security.login;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PrincipalRulesTest {
+    @Test
+    void theFirstRuleThatMatchesTheWholeSubjectApplies() {
+        PrincipalRules rules =
+                PrincipalRules.parse("RULE:^CN=(.*?),OU=a\\/b$/$1/L, RULE:CN=(\\w+),O=(\\w+)/$1\\/$2/U,DEFAULT");
+        assertThat(Stream.of("CN=Al,OU=a/b", "CN=al,O=x", "CN=al,O=x,C=y", "CN=$1")
+                        .map(rules::userOf))
+                .containsExactly("al", "AL/X", "CN=al,O=x,C=y", "CN=$1");
+        assertThatThrownBy(() -> PrincipalRules.parse("RULE:CN=a/a/").userOf("CN=ab"))
+                .hasMessageContaining("no rule");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "default", "RULE:a/b", "RULE:(/b/", "RULE:(a)/$2/", "RULE:a/b/X", "DEFAULT,x"})
+    void aBadRuleIsRejectedWhenItIsConfigured(String text) {
+        assertThatThrownBy(() -> PrincipalRules.parse(text)).isInstanceOf(IllegalArgumentException.class);
+    }
+}

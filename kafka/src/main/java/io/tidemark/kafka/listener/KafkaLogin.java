@@ -1,0 +1,225 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.kafka.listener;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.tidemark.engine.request.Principal;
+import io.tidemark.engine.runtime.Clock;
+import io.tidemark.engine.security.login.Authenticator;
+import io.tidemark.engine.security.login.LoginException;
+import io.tidemark.engine.security.login.Peer;
+import io.tidemark.engine.security.login.SaslExchange;
+import io.tidemark.engine.security.login.SaslStep;
+import io.tidemark.engine.security.login.Session;
+import io.tidemark.engine.transport.login.WaitingConnections;
+import io.tidemark.kafka.api.KafkaApi;
+import io.tidemark.kafka.api.KafkaCall;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.SaslHandshakeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The identity of one connection on a node with TLS. A client that starts with SaslHandshake logs in by SASL and may
+ * re-authenticate (KIP-368). Any other is identified by its certificate, or is anonymous. Runs on the connection's thread.
+ */
+// A failed channel operation closes its channel, and nothing else remains to be done.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class KafkaLogin implements KafkaCall.ConnectionState {
+    static final int FRAME_MAX_BYTES = Authenticator.CREDENTIAL_MAX_CHARS + (4 << 10);
+
+    private final Authenticator authenticator;
+    private final WaitingConnections unauthenticated;
+    private final Clock clock;
+    private final Channel channel;
+    private final Peer peer;
+    private @Nullable Session session;
+    private @Nullable SaslExchange exchange;
+    private @Nullable String mechanism;
+    private boolean bareTokens;
+    private boolean failed;
+
+    KafkaLogin(
+            Authenticator authenticator, WaitingConnections unauthenticated, Clock clock, Channel channel, Peer peer) {
+        this.authenticator = authenticator;
+        this.unauthenticated = unauthenticated;
+        this.clock = clock;
+        this.channel = channel;
+        this.peer = peer;
+        try {
+            authenticator.identify(peer);
+            unauthenticated.remove(channel);
+        } catch (LoginException needsSasl) {
+            unauthenticated.add(channel);
+        }
+    }
+
+    static List<KafkaApi> apis() {
+        return List.of(
+                KafkaApi.of(
+                        ApiKeys.SASL_HANDSHAKE,
+                        0,
+                        1,
+                        SaslHandshakeRequestData.class,
+                        (call, request) -> CompletableFuture.completedFuture(
+                                of(call).handshake(call.version(), request.mechanism()))),
+                KafkaApi.of(
+                        ApiKeys.SASL_AUTHENTICATE,
+                        0,
+                        2,
+                        SaslAuthenticateRequestData.class,
+                        (call, request) -> of(call).authenticate(call, request.authBytes())));
+    }
+
+    private static KafkaLogin of(KafkaCall call) {
+        return call.connectionState(KafkaLogin.class, () -> {
+            throw new IllegalStateException("SASL is served only on connections that have a login");
+        });
+    }
+
+    static boolean precedesLogin(ApiKeys key) {
+        return key == ApiKeys.API_VERSIONS || key == ApiKeys.SASL_HANDSHAKE || key == ApiKeys.SASL_AUTHENTICATE;
+    }
+
+    /** After version 0 of SaslHandshake, SASL messages travel in frames without a Kafka header. */
+    boolean expectsBareToken() {
+        return bareTokens && exchange != null;
+    }
+
+    /** Whether the connection must close once its response is sent. */
+    boolean hasFailed() {
+        return failed;
+    }
+
+    /** Whether the credential has expired or was revoked, and the client is not renewing it. */
+    boolean hasEnded() {
+        return exchange == null && session != null && !session.isValid();
+    }
+
+    /** Throws {@link BadConnectionException} unless the connection may send this request now. Call it before reading the body. */
+    void admit(ApiKeys key) {
+        if (precedesLogin(key)) {
+            return;
+        }
+        try {
+            if (exchange != null) {
+                throw LoginException.refused("it sent " + key.name + " before its SASL login was complete");
+            }
+            if (session == null) {
+                session = authenticator.identify(peer);
+            }
+        } catch (LoginException refused) {
+            authenticator.events().onFailure(peer, "", refused);
+            throw new BadConnectionException(refused.reason());
+        }
+        checkSession();
+    }
+
+    void checkSession() {
+        if (hasEnded()) {
+            throw new BadConnectionException("its credential has expired or was changed");
+        }
+    }
+
+    /** Counts an admitted request and returns its caller. */
+    Principal onRequest(ApiKeys key) {
+        if (precedesLogin(key)) {
+            return Principal.ANONYMOUS;
+        }
+        Session current = Objects.requireNonNull(session);
+        authenticator.events().onRequest(peer, current);
+        return current.principal();
+    }
+
+    private SaslHandshakeResponseData handshake(short version, String requested) {
+        List<String> enabled = authenticator.mechanisms(peer);
+        SaslHandshakeResponseData response = new SaslHandshakeResponseData().setMechanisms(enabled);
+        if (!enabled.contains(requested)) {
+            refuse("the SASL mechanism is not one of " + enabled
+                    + (peer.encrypted() ? "" : ", which are enabled without TLS"));
+            return response.setErrorCode(Errors.UNSUPPORTED_SASL_MECHANISM.code());
+        }
+        if (exchange != null || (session != null && (version == 0 || !requested.equals(mechanism)))) {
+            refuse("SaslHandshake must come first, or repeat the mechanism of a completed login");
+            return response.setErrorCode(Errors.ILLEGAL_SASL_STATE.code());
+        }
+        mechanism = requested;
+        bareTokens = version == 0;
+        exchange = new SaslExchange(authenticator, peer, requested);
+        unauthenticated.add(channel);
+        return response;
+    }
+
+    private CompletableFuture<SaslAuthenticateResponseData> authenticate(KafkaCall call, byte[] message) {
+        if (exchange == null) {
+            return CompletableFuture.completedFuture(
+                    error(Errors.ILLEGAL_SASL_STATE, refuse("SaslAuthenticate must follow SaslHandshake")));
+        }
+        if (bareTokens) {
+            call.omitResponse();
+        }
+        return exchange.respond(message)
+                .handleAsync(
+                        (step, failure) -> failure == null ? onStep(step) : onFailure(call, LoginException.of(failure)),
+                        call.responseExecutor());
+    }
+
+    private SaslAuthenticateResponseData onStep(SaslStep step) {
+        byte[] token = step.response().getBytes(UTF_8);
+        SaslAuthenticateResponseData response = new SaslAuthenticateResponseData().setAuthBytes(token);
+        Session next = step.session();
+        if (next != null) {
+            if (session != null && !session.principal().equals(next.principal())) {
+                return error(
+                        Errors.SASL_AUTHENTICATION_FAILED,
+                        refuse("re-authentication cannot change the user " + session.principal()));
+            }
+            session = next;
+            exchange = null;
+            unauthenticated.remove(channel);
+            if (next.expiresAtMs() != Session.NEVER) {
+                // Clients convert the lifetime to nanoseconds, which must not overflow.
+                response.setSessionLifetimeMs(
+                        Math.max(1, Math.min(Integer.MAX_VALUE, next.expiresAtMs() - clock.wallMs())));
+            }
+        }
+        if (bareTokens) {
+            channel.writeAndFlush(Unpooled.buffer().writeInt(token.length).writeBytes(token));
+        }
+        return response;
+    }
+
+    /** Clients treat every SASL error code as final, and retry after a disconnect. */
+    private SaslAuthenticateResponseData onFailure(KafkaCall call, LoginException failure) {
+        failed = true;
+        if (failure.isRetriable()) {
+            call.omitResponse();
+        }
+        return error(Errors.SASL_AUTHENTICATION_FAILED, failure.reason());
+    }
+
+    private String refuse(String reason) {
+        failed = true;
+        authenticator.events().onFailure(peer, "", LoginException.refused(reason));
+        return reason;
+    }
+
+    private static SaslAuthenticateResponseData error(Errors error, String reason) {
+        return new SaslAuthenticateResponseData()
+                .setErrorCode(error.code())
+                .setErrorMessage("Authentication failed: " + reason);
+    }
+
+    @Override
+    public void close() {
+        failed = true;
+    }
+}
