@@ -4,9 +4,12 @@ package io.tidemark.cli.terminal;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import io.tidemark.client.metadata.ClientProperties;
 import io.tidemark.text.TextFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Where a local cluster lives, and the file in it that says where its nodes listen. */
@@ -51,5 +54,15 @@ public final class ClusterDirectory {
             throw CommandException.failed(file(directory) + " has no bootstrap address");
         }
         return cluster.get("bootstrap").getAsString();
+    }
+
+    /** The client settings that a secured cluster keeps for its administrator; empty if it has none. */
+    public static Map<String, String> clientSettings(Path directory) {
+        Path file = directory.resolve("client.properties");
+        try {
+            return Files.exists(file) ? ClientProperties.read(file) : Map.of();
+        } catch (IOException e) {
+            throw CommandException.failed(String.valueOf(e.getMessage()));
+        }
     }
 }

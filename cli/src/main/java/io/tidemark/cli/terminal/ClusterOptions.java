@@ -2,9 +2,6 @@
 package io.tidemark.cli.terminal;
 
 import io.tidemark.client.metadata.ClientConfig;
-import io.tidemark.text.TextFiles;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -13,14 +10,13 @@ import picocli.CommandLine.Option;
 
 /** Which cluster a command talks to, and with which client settings. */
 public final class ClusterOptions {
-    private static final String DEFAULT_BOOTSTRAP = "127.0.0.1:9092";
-    /** Longer than a quorum takes to elect a leader, and short for a person who waits for an answer. */
-    private static final String PATIENCE_MS = "10000";
+    private static final String CONFIG_VARIABLE = "TIDEMARK_CLIENT_CONFIG";
 
     @Option(
             names = {"--bootstrap-server", "--bootstrap"},
             paramLabel = "HOST:PORT[,...]",
-            description = "Nodes to connect to first. Default: the local cluster, otherwise " + DEFAULT_BOOTSTRAP + ".")
+            description = "Nodes to connect to first. Default: the local cluster, otherwise "
+                    + ClusterAccess.DEFAULT_BOOTSTRAP + ".")
     private @Nullable String bootstrapServer;
 
     @Option(
@@ -39,56 +35,33 @@ public final class ClusterOptions {
     @Option(
             names = "--client-config-file",
             paramLabel = "FILE",
-            description = "A .properties file of client settings. Other options override it.")
+            description =
+                    "A .properties file of client settings and credentials. Other options override it. Default, unless --cluster is given: $$"
+                            + CONFIG_VARIABLE + ".")
     private @Nullable Path clientConfigFile;
 
     /** Cached because the file may be a pipe, which can be read only once. */
-    private @Nullable Map<String, String> fileSettings;
+    private @Nullable ClusterAccess access;
 
-    private Map<String, String> fileSettings() {
-        if (fileSettings == null) {
-            try {
-                fileSettings = clientConfigFile == null ? Map.of() : TextFiles.readProperties(clientConfigFile);
-            } catch (IOException e) {
-                throw CommandException.usage(String.valueOf(e.getMessage()));
-            }
+    private ClusterAccess access() {
+        if (access == null) {
+            String named = System.getenv(CONFIG_VARIABLE);
+            // The variable describes the user's usual cluster, not one that is named by its directory.
+            boolean usesVariable =
+                    clientConfigFile == null && clusterDirectory == null && named != null && !named.isEmpty();
+            access = ClusterAccess.of(
+                    bootstrapServer, clusterDirectory, usesVariable ? Path.of(named) : clientConfigFile, clientConfig);
         }
-        return fileSettings;
+        return access;
     }
 
     /** Returns the bootstrap addresses, separated by commas. */
     public String bootstrap() {
-        if (bootstrapServer != null) {
-            return bootstrapServer;
-        }
-        String configured =
-                clientConfig.getOrDefault("bootstrap.servers", fileSettings().get("bootstrap.servers"));
-        if (configured != null && clusterDirectory == null) {
-            return configured;
-        }
-        Path directory = ClusterDirectory.resolve(clusterDirectory);
-        if (Files.exists(ClusterDirectory.file(directory))) {
-            return ClusterDirectory.bootstrapOf(directory);
-        }
-        if (clusterDirectory != null) {
-            throw CommandException.failed(clusterDirectory
-                    + " contains no cluster: create one with 'tidemark cluster start --dir " + clusterDirectory + "'");
-        }
-        return DEFAULT_BOOTSTRAP;
+        return access().bootstrap();
     }
 
     /** Returns the client settings: the file, overridden by the command's own, overridden by {@code --client-config}. */
     public ClientConfig clientConfig(Map<String, String> defaults) {
-        Map<String, String> values = new LinkedHashMap<>();
-        values.put("default.api.timeout.ms", PATIENCE_MS);
-        values.putAll(fileSettings());
-        values.putAll(defaults);
-        values.putAll(clientConfig);
-        values.put("bootstrap.servers", bootstrap());
-        try {
-            return new ClientConfig(values);
-        } catch (IllegalArgumentException e) {
-            throw CommandException.usage(String.valueOf(e.getMessage()));
-        }
+        return access().clientConfig(defaults);
     }
 }

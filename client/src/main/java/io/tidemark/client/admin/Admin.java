@@ -171,6 +171,11 @@ public interface Admin extends AutoCloseable {
         throw new UnsupportedOperationException("this Admin does not support drills");
     }
 
+    /** Users, ACLs and quotas. The result shares this client's connections. */
+    default SecurityAdmin security() {
+        throw new UnsupportedOperationException("this Admin implementation does not manage security");
+    }
+
     /** The metadata quorum as one of its nodes sees it. */
     DescribeQuorumResponse describeQuorum();
 

@@ -24,6 +24,7 @@ final class AdminErrors {
             case ERROR_CODE_INVALID_TOPIC_NAME -> "a name has 1 to 249 characters of [a-zA-Z0-9._-] and is not . or ..";
             case ERROR_CODE_INVALID_PARTITIONS -> "the number of partitions must be from 1 to 10000";
             case ERROR_CODE_INVALID_REPLICATION_FACTOR -> "the replication factor exceeds the number of brokers";
+            case ERROR_CODE_NOT_AUTHORIZED -> "not authorized; grant access with 'tidemark acl add'";
             default -> error.name();
         };
     }

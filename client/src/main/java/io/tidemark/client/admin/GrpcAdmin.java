@@ -88,7 +88,7 @@ final class GrpcAdmin implements Admin {
     private final int timeoutMs;
 
     GrpcAdmin(ClientConfig config) {
-        this.connections = new Connections(config.get(ClientKeys.CLIENT_ID));
+        this.connections = Connections.of(config);
         this.metadata = new ClusterMetadata(config, connections);
         this.calls = new AnyNodeCalls(metadata, connections);
         this.timeoutMs = config.get(ClientKeys.DEFAULT_API_TIMEOUT_MS);
@@ -148,6 +148,11 @@ final class GrpcAdmin implements Admin {
     @Override
     public MirrorAdmin mirrors() {
         return new MirrorAdmin(calls, timeoutMs);
+    }
+
+    @Override
+    public SecurityAdmin security() {
+        return new SecurityAdmin(calls, timeoutMs);
     }
 
     /** An earlier attempt, whose answer was lost, may have made the topic; what is there decides. */

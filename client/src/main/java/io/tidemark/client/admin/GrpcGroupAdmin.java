@@ -13,6 +13,7 @@ import io.tidemark.client.consumer.GroupOffsets;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.metadata.AnyNodeCalls;
 import io.tidemark.client.metadata.AnyNodeCalls.Answer;
+import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.ClusterMetadata;
@@ -67,7 +68,7 @@ final class GrpcGroupAdmin implements GroupAdmin {
 
     GrpcGroupAdmin(ClientConfig config) {
         this.config = config;
-        this.connections = new Connections(config.get(ClientKeys.CLIENT_ID));
+        this.connections = Connections.of(config);
         this.metadata = new ClusterMetadata(config, connections);
         this.anyNode = new AnyNodeCalls(metadata, connections);
         this.timeoutMs = config.get(ClientKeys.DEFAULT_API_TIMEOUT_MS);
@@ -111,6 +112,10 @@ final class GrpcGroupAdmin implements GroupAdmin {
                 }
                 problem = answer.getErrorMessage();
             } catch (ExecutionException failed) {
+                CallFault fault = CallFault.of(failed).at(node);
+                if (fault.isAccessFailure()) {
+                    throw fault.toException("list groups", Outcome.NOT_WRITTEN);
+                }
                 problem = String.valueOf(failed.getMessage());
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
@@ -205,7 +210,7 @@ final class GrpcGroupAdmin implements GroupAdmin {
         consumer.assign(missing);
         offsets.forEach(consumer::seek);
         while (!missing.isEmpty() && MonotonicClock.nowMs() < deadlineMs) {
-            for (ConsumerRecord record : consumer.poll(Duration.ofMillis(100))) {
+            for (ConsumerRecord record : pollPermitted(consumer)) {
                 TopicPartition partition = new TopicPartition(record.topic(), record.partition());
                 if (missing.remove(partition)) {
                     found.put(partition, record.timestampMs());
@@ -213,6 +218,18 @@ final class GrpcGroupAdmin implements GroupAdmin {
             }
         }
         return found;
+    }
+
+    /** A user who may only describe a topic gets its lag in records, without the time. */
+    private static List<ConsumerRecord> pollPermitted(Consumer consumer) {
+        try {
+            return consumer.poll(Duration.ofMillis(100));
+        } catch (TidemarkException e) {
+            if (e.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
+                throw e;
+            }
+            return List.of();
+        }
     }
 
     /** How the answers of a method are read. */

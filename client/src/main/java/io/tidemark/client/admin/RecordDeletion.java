@@ -99,7 +99,11 @@ final class RecordDeletion {
             lastProblem = reason(answer);
             return answer;
         } catch (ExecutionException e) {
-            lastProblem = node + " " + CallFault.of(e).message();
+            CallFault fault = CallFault.of(e).at(node);
+            if (fault.isAccessFailure()) {
+                throw fault.toException(what(partition), Outcome.UNKNOWN);
+            }
+            lastProblem = fault.message();
             return null;
         }
     }

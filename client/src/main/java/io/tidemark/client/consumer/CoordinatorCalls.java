@@ -145,6 +145,9 @@ public final class CoordinatorCalls {
             } catch (TidemarkException notFound) {
                 code = notFound.code();
                 problem = String.valueOf(notFound.getMessage());
+                if (CallFault.isAccessFailure(code)) {
+                    throw new TidemarkException(code, problem, isUnsure ? Outcome.UNKNOWN : Outcome.NOT_WRITTEN);
+                }
             } catch (InterruptedException interrupted) {
                 throw new Pause(question.what()).interrupted();
             }
@@ -171,6 +174,10 @@ public final class CoordinatorCalls {
                                     FindCoordinatorResponse::getError),
                             timeoutMs)
                     .value();
+            if (CallFault.isAccessFailure(answer.getError())) {
+                throw new TidemarkException(
+                        answer.getError(), "group " + groupId + ": " + answer.getErrorMessage(), Outcome.NOT_WRITTEN);
+            }
             known = Coordinator.of(answer.getCoordinator());
             coordinator = known;
             long leftMs = deadlineMs - MonotonicClock.nowMs();

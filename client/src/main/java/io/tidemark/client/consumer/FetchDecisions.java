@@ -30,6 +30,8 @@ final class FetchDecisions {
 
     private static final Logger LOG = LoggerFactory.getLogger(FetchDecisions.class);
     private static final int OTHER_ID_WAIT_MS = 1_000;
+    /** Keeps an application that ignores denials from flooding the audit log. */
+    private static final int DENIED_MS = 500;
 
     private final Leaders leaders;
     private final OffsetReset reset;
@@ -142,9 +144,13 @@ final class FetchDecisions {
                     state.fail(otherTopic(state.partition));
                 }
             }
-            case FINAL ->
+            case FINAL -> {
+                if (answer.getError() == ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
+                    state.pause(nowMs + DENIED_MS);
+                }
                 state.fail(new TidemarkException(
                         answer.getError(), state.partition + ": " + answer.getErrorMessage(), Outcome.NOT_WRITTEN));
+            }
         }
     }
 

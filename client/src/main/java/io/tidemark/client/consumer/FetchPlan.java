@@ -2,6 +2,7 @@
 package io.tidemark.client.consumer;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.ClusterView;
 import io.tidemark.client.metadata.LeaderView;
 import io.tidemark.client.metadata.NodeAddress;
@@ -84,6 +85,10 @@ final class FetchPlan {
 
     void pauseAll(long untilMs) {
         asked.forEach(each -> each.state().pause(untilMs));
+    }
+
+    void failAll(TidemarkException failure) {
+        asked.forEach(each -> each.state().fail(failure));
     }
 
     void shunNearAll(long untilMs) {

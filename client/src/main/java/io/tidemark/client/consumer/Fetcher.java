@@ -3,6 +3,7 @@ package io.tidemark.client.consumer;
 
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
+import io.tidemark.client.Outcome;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.ClientConfig;
@@ -179,6 +180,9 @@ final class Fetcher {
             connections.drop(fetch.plan().node(), Lane.FETCH, fetch.channel());
         }
         fetch.plan().topics().forEach(metadata::requestUpdate);
+        if (fault.isAccessFailure() && !fetch.plan().target().isNear()) {
+            fetch.plan().failAll(fault.at(fetch.plan().node()).toException("fetch", Outcome.NOT_WRITTEN));
+        }
         fetch.plan().pauseAll(nowMs + FetchDecisions.RETRY_MS);
         fetch.plan().shunNearAll(nowMs + FetchDecisions.SHUN_NEAR_MS);
     }

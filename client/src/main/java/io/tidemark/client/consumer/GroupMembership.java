@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
+import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.v1.ConsumerHeartbeatRequest;
 import io.tidemark.v1.ConsumerHeartbeatResponse;
@@ -178,14 +179,25 @@ final class GroupMembership implements AutoCloseable {
                 step();
             } catch (TidemarkException e) {
                 LOG.debug("Heartbeat of group {}: {}", settings.groupId(), e.getMessage());
-                if (!isOver()) {
-                    pause(PAUSE_MS);
-                }
+                onCallFailed(e);
             } catch (RuntimeException e) {
                 LOG.error("Heartbeat of group {} failed", settings.groupId(), e);
                 pause(intervalMs);
             }
         }
+    }
+
+    /** The next poll throws an access failure. Heartbeats continue, so the member recovers once access is granted. */
+    private void onCallFailed(TidemarkException cause) {
+        if (!CallFault.isAccessFailure(cause.code())) {
+            pause(PAUSE_MS);
+            return;
+        }
+        synchronized (this) {
+            failure = cause;
+        }
+        onNews.run();
+        pause(intervalMs);
     }
 
     private synchronized boolean isOver() {
@@ -286,7 +298,7 @@ final class GroupMembership implements AutoCloseable {
         } catch (CancellationException wokenUp) {
             return null;
         } catch (ExecutionException failed) {
-            pause(PAUSE_MS);
+            onCallFailed(CallFault.of(failed).toException("group " + settings.groupId(), Outcome.NOT_WRITTEN));
             return null;
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

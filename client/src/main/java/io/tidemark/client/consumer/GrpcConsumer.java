@@ -55,7 +55,7 @@ final class GrpcConsumer implements Consumer {
         this.reset = config.get(ClientKeys.AUTO_OFFSET_RESET);
         this.recordsMax = config.get(ClientKeys.MAX_POLL_RECORDS);
         this.timeoutMs = config.get(ClientKeys.DEFAULT_API_TIMEOUT_MS);
-        this.connections = new Connections(config.get(ClientKeys.CLIENT_ID));
+        this.connections = Connections.of(config);
         this.metadata = new ClusterMetadata(config, connections);
         this.fetcher = new Fetcher(config, metadata, connections, inbox, metrics);
         this.lookup = new OffsetLookup(metadata, connections);
@@ -298,6 +298,7 @@ final class GrpcConsumer implements Consumer {
                 if (failure != null) {
                     throw failure;
                 }
+                metadata.requireAccess(state.partition.topic());
             }
         }
         return records;

@@ -127,6 +127,7 @@ final class OffsetLookup {
     }
 
     private @Nullable LeaderView knownLeader(TopicPartition partition) {
+        metadata.requireAccess(partition.topic());
         ClusterView view = metadata.view();
         if (view.topic(partition.topic()) == null && metadata.isGone(partition.topic())) {
             throw new TidemarkException(
@@ -164,6 +165,9 @@ final class OffsetLookup {
                 connections.drop(attempt.node(), Lane.CONTROL, attempt.channel());
             }
             attempt.partitions().forEach(partition -> metadata.requestUpdate(partition.topic()));
+            if (fault.isAccessFailure()) {
+                throw fault.at(attempt.node()).toException("look up offsets", Outcome.NOT_WRITTEN);
+            }
         } catch (InterruptedException e) {
             throw PAUSE.interrupted();
         }

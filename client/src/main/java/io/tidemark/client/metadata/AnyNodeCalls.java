@@ -61,8 +61,10 @@ public final class AnyNodeCalls {
         boolean isUnsure = false;
         Pause pause = new Pause(question.what());
         CallFault last = new CallFault(ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT, metadata.lastFault(), true, false);
+        NodeRejections rejections = new NodeRejections();
         while (true) {
-            for (NodeAddress node : nodesLastGoodFirst()) {
+            List<NodeAddress> nodes = nodesLastGoodFirst();
+            for (NodeAddress node : nodes) {
                 long remainingMs = deadlineMs - MonotonicClock.nowMs();
                 if (remainingMs <= 0) {
                     throw timedOut(question.what(), timeoutMs, last, isUnsure);
@@ -79,14 +81,20 @@ public final class AnyNodeCalls {
                         lastGood = node;
                         return new Answer<>(value, isUnsure);
                     }
+                    rejections.onResponse();
                     last = new CallFault(error, node + " returned " + error, true, false);
                     isUnsure = true;
                 } catch (ExecutionException e) {
                     CallFault fault = onFailure(node, question.what(), CallFault.of(e), isUnsure);
+                    rejections.onFailure(node, CallFault.of(e), MonotonicClock.nowMs());
                     // An attempt that had almost no time left must not hide the cause of the earlier failures.
                     last = isUnsure && remainingMs < PAUSE_MS ? last : fault;
-                    isUnsure = true;
+                    isUnsure |= !fault.isAccessFailure();
                 }
+            }
+            CallFault rejection = rejections.verdict(nodes, MonotonicClock.nowMs());
+            if (rejection != null) {
+                throw rejection.toException(question.what(), isUnsure ? Outcome.UNKNOWN : Outcome.NOT_WRITTEN);
             }
             pause.between(PAUSE_MS, deadlineMs);
         }
@@ -102,13 +110,14 @@ public final class AnyNodeCalls {
     }
 
     private static CallFault onFailure(NodeAddress node, String what, CallFault fault, boolean isUnsure) {
-        if (!fault.isRetriable()) {
+        // One node with a bad certificate must not fail a call that another can serve.
+        if (!fault.isRetriable() && fault.code() != ErrorCode.ERROR_CODE_AUTHENTICATION_FAILED) {
             throw new TidemarkException(
                     fault.code(),
                     what + ": " + fault.message() + " at " + node,
                     isUnsure ? Outcome.UNKNOWN : Outcome.NOT_WRITTEN);
         }
-        return new CallFault(fault.code(), node + " " + fault.message(), true, fault.isConnectionFault());
+        return fault.at(node);
     }
 
     private static boolean isWorthAnotherNode(ErrorCode error) {

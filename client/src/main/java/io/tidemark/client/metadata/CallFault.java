@@ -2,6 +2,8 @@
 package io.tidemark.client.metadata;
 
 import io.grpc.Status;
+import io.tidemark.client.Outcome;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.v1.ErrorCode;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -31,12 +33,35 @@ public record CallFault(ErrorCode code, String message, boolean isRetriable, boo
         return switch (status.getCode()) {
             case UNAVAILABLE, CANCELLED ->
                 new CallFault(ErrorCode.ERROR_CODE_UNKNOWN_SERVER_ERROR, message, true, true);
+            // A new connection presents the current certificate.
+            case UNAUTHENTICATED -> new CallFault(ErrorCode.ERROR_CODE_AUTHENTICATION_FAILED, message, false, true);
+            case PERMISSION_DENIED -> new CallFault(ErrorCode.ERROR_CODE_NOT_AUTHORIZED, message, false, false);
             case DEADLINE_EXCEEDED -> new CallFault(ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT, message, true, false);
             case RESOURCE_EXHAUSTED -> new CallFault(ErrorCode.ERROR_CODE_OVERLOADED, message, true, false);
             case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE, UNIMPLEMENTED ->
                 new CallFault(ErrorCode.ERROR_CODE_INVALID_REQUEST, message, false, false);
             default -> new CallFault(ErrorCode.ERROR_CODE_UNKNOWN_SERVER_ERROR, message, true, false);
         };
+    }
+
+    /** Whether an error means that authentication or authorization failed. */
+    public static boolean isAccessFailure(ErrorCode code) {
+        return code == ErrorCode.ERROR_CODE_AUTHENTICATION_FAILED || code == ErrorCode.ERROR_CODE_NOT_AUTHORIZED;
+    }
+
+    /** Whether authentication or authorization failed. */
+    public boolean isAccessFailure() {
+        return isAccessFailure(code);
+    }
+
+    /** This fault with the node's address in its message. */
+    public CallFault at(NodeAddress node) {
+        return new CallFault(code, node + " " + message, isRetriable, isConnectionFault);
+    }
+
+    /** This fault as the failure of the operation {@code what}. */
+    public TidemarkException toException(String what, Outcome outcome) {
+        return new TidemarkException(code, what + ": " + message, outcome);
     }
 
     private static String describe(Status status) {

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Settings of a client by Kafka's names, checked at construction: an unknown key or an illegal value is an {@link
@@ -14,8 +16,10 @@ import java.util.TreeMap;
  * and documents all.
  *
  * @param values values by key as given
+ * @param tokenSupplier see {@link #withTokenSupplier}; null if there is none
  */
-public record ClientConfig(Map<String, String> values) {
+public record ClientConfig(
+        Map<String, String> values, @Nullable Supplier<String> tokenSupplier) {
     private static final int MAX_IDEMPOTENT_IN_FLIGHT = 5;
 
     public ClientConfig {
@@ -30,6 +34,11 @@ public record ClientConfig(Map<String, String> values) {
         checkIdempotence(values);
     }
 
+    /** Settings without a token supplier. */
+    public ClientConfig(Map<String, String> values) {
+        this(values, null);
+    }
+
     /** Default settings with the given bootstrap servers, as comma-separated host:port pairs. */
     public static ClientConfig of(String bootstrapServers) {
         return new ClientConfig(Map.of(ClientKeys.BOOTSTRAP_SERVERS.name(), bootstrapServers));
@@ -39,7 +48,24 @@ public record ClientConfig(Map<String, String> values) {
     public ClientConfig with(String key, String value) {
         Map<String, String> more = new TreeMap<>(values);
         more.put(key, value);
-        return new ClientConfig(more);
+        return new ClientConfig(more, tokenSupplier);
+    }
+
+    /**
+     * Returns a copy that logs in with the supplier's OIDC tokens. Each client calls it on a background thread about once a
+     * second while it sends requests, so it should cache a token until shortly before it expires. It may block for ten
+     * seconds. If it fails, the previous token stays in use.
+     */
+    public ClientConfig withTokenSupplier(Supplier<String> supplier) {
+        return new ClientConfig(values, supplier);
+    }
+
+    /** Hides passwords and tokens. */
+    @Override
+    public String toString() {
+        Map<String, String> shown = new TreeMap<>(values);
+        shown.replaceAll((name, value) -> ClientSecurity.isSecret(name) ? "[hidden]" : value);
+        return "ClientConfig[values=" + shown + "]";
     }
 
     /** The value of a setting, or its default. */

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClientKeys {
     static final Settings SETTINGS = new Settings("unknown client setting %s");
     private static final List<ConfigKey<?>> ALL = new ArrayList<>();
+    private static final ValueType<String> FILE = ValueType.TEXT.describedAs("a path");
 
     /** Nodes to contact first. */
     public static final ConfigKey<List<NodeAddress>> BOOTSTRAP_SERVERS = define(
@@ -227,6 +228,81 @@ public final class ClientKeys {
             "Maximum time between polls before the member leaves its group; also the time it has to revoke"
                     + " partitions.");
 
+    /** Whether connections use TLS. */
+    public static final ConfigKey<String> SECURITY_PROTOCOL = define(
+            "security.protocol",
+            "",
+            oneOf("", "PLAINTEXT", "SSL", "SASL_SSL").describedAs("PLAINTEXT, SSL, SASL_SSL or empty"),
+            "Whether connections use TLS. If empty, any ssl or sasl setting turns TLS on.");
+
+    /** PEM file with the CA certificates that nodes must chain to. */
+    public static final ConfigKey<String> SSL_CA = define(
+            "ssl.ca.location",
+            "",
+            FILE,
+            "PEM file with the CA certificates that nodes must chain to. If empty, the JVM's trust store is used.");
+
+    /** PEM file with the client's certificate chain. */
+    public static final ConfigKey<String> SSL_CERTIFICATE = define(
+            "ssl.certificate.location",
+            "",
+            FILE,
+            "PEM file with the client's certificate chain. New connections use its current content.");
+
+    /** PEM file with the client's private key. */
+    public static final ConfigKey<String> SSL_KEY = define(
+            "ssl.key.location",
+            "",
+            FILE,
+            "PEM file with the client's private key. If empty, the key is in the certificate file.");
+
+    /** Password of an encrypted private key. */
+    public static final ConfigKey<String> SSL_KEY_PASSWORD =
+            define("ssl.key.password", "", ValueType.TEXT, "Password of an encrypted private key.");
+
+    /** Whether a node's certificate must list the host that the client connects to. */
+    public static final ConfigKey<Boolean> SSL_VERIFY_HOST = define(
+            "ssl.endpoint.identification.algorithm",
+            "https",
+            oneOf("https", "none", "")
+                    .describedAs("https to check; none or empty to skip the check")
+                    .map("https"::equals),
+            "Whether a node's certificate must list the host that the client connects to.");
+
+    /** The kind of login. */
+    public static final ConfigKey<String> SASL_MECHANISM = define(
+            "sasl.mechanism",
+            "",
+            oneOf("", "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER")
+                    .describedAs("PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or empty"),
+            "The kind of login. Optional: over gRPC, every password mechanism sends the password inside TLS.");
+
+    /** User name for a password login. */
+    public static final ConfigKey<String> SASL_USERNAME =
+            define("sasl.username", "", ValueType.TEXT, "User name for a password login.");
+
+    /** The user's password. */
+    public static final ConfigKey<String> SASL_PASSWORD =
+            define("sasl.password", "", ValueType.TEXT, "The user's password.");
+
+    /** File with the user's password. */
+    public static final ConfigKey<String> SASL_PASSWORD_FILE = define(
+            "sasl.password.file",
+            "",
+            FILE,
+            "File with the user's password. It is read again every second while in use.");
+
+    /** An OIDC access token (JWT). */
+    public static final ConfigKey<String> SASL_TOKEN =
+            define("sasl.oauthbearer.token", "", ValueType.TEXT, "An OIDC access token (JWT).");
+
+    /** File with an OIDC access token. */
+    public static final ConfigKey<String> SASL_TOKEN_FILE = define(
+            "sasl.oauthbearer.token.file",
+            "",
+            FILE,
+            "File with an OIDC access token. It is read again every second while in use.");
+
     static {
         SETTINGS.hint("use delivery.timeout.ms, which bounds all retries", "retries");
         SETTINGS.hint(
@@ -241,7 +317,14 @@ public final class ClientKeys {
         SETTINGS.hint("partitions are always assigned by the broker; remove it", "group.protocol");
         SETTINGS.hint("topics are never created automatically; remove it", "allow.auto.create.topics");
         SETTINGS.hint("transactions are not supported", "transactional.id", "transaction.", "isolation.level");
-        SETTINGS.hint("TLS and authentication are not supported", "security.protocol", "ssl.", "sasl.");
+        SETTINGS.hint("use ssl.ca.location with a PEM file", "ssl.truststore.");
+        SETTINGS.hint("use ssl.certificate.location and ssl.key.location with PEM files", "ssl.keystore.");
+        SETTINGS.hint("use sasl.username and sasl.password", "sasl.jaas.config");
+        SETTINGS.hint(
+                "use sasl.oauthbearer.token.file or ClientConfig.withTokenSupplier",
+                "sasl.login.",
+                "sasl.oauthbearer.token.endpoint.url");
+        SETTINGS.hint("Kerberos is not supported", "sasl.kerberos.");
     }
 
     private ClientKeys() {}

@@ -40,6 +40,7 @@ public final class ClusterMetadata implements AutoCloseable {
     private final Set<String> watched = new TreeSet<>();
     private final Set<String> demanded = new LinkedHashSet<>();
     private final TopicAbsences absences = new TopicAbsences();
+    private final MetadataAccess access = new MetadataAccess();
     private final List<NodeAddress> bootstrap;
     private final int maxAgeMs;
     private final MetadataQueries queries;
@@ -57,7 +58,11 @@ public final class ClusterMetadata implements AutoCloseable {
     public ClusterMetadata(ClientConfig config, Connections connections) {
         this.bootstrap = config.get(ClientKeys.BOOTSTRAP_SERVERS);
         this.maxAgeMs = config.get(ClientKeys.METADATA_MAX_AGE_MS);
-        this.queries = new MetadataQueries(connections, this::onTopics, this::onCluster);
+        this.queries = new MetadataQueries(
+                connections,
+                this::onTopics,
+                this::onCluster,
+                (node, fault) -> access.onFailure(node, fault, nodes(), MonotonicClock.nowMs()));
         this.refresher = new Thread(this::refreshLoop, "tidemark-metadata");
         refresher.setDaemon(true);
         refresher.start();
@@ -99,10 +104,24 @@ public final class ClusterMetadata implements AutoCloseable {
         }
     }
 
+    /** Why recent refreshes of a topic failed authentication or authorization; null if they did not. */
+    public @Nullable CallFault accessFailure(String topic) {
+        return access.failure(topic, MonotonicClock.nowMs());
+    }
+
+    /** Throws a topic's {@link #accessFailure}, if it has one, and checks it again in the background. */
+    public void requireAccess(String topic) {
+        CallFault failure = accessFailure(topic);
+        if (failure != null) {
+            requestUpdate(topic);
+            throw failure.toException("topic " + topic, Outcome.NOT_WRITTEN);
+        }
+    }
+
     /**
      * Waits until a topic is known.
      *
-     * @throws TidemarkException when the topic does not exist, or no node has answered in time
+     * @throws TidemarkException when the topic does not exist, access to it fails, or no node has answered in time
      */
     public TopicView awaitTopic(String topic, long timeoutMs) {
         TopicView known = view.topic(topic);
@@ -170,6 +189,7 @@ public final class ClusterMetadata implements AutoCloseable {
                     absences.forget(topic);
                     throw unknownTopic(topic);
                 }
+                requireAccess(topic);
                 if (nowMs >= deadlineMs || closed) {
                     throw noMetadata(topic);
                 }
@@ -244,6 +264,7 @@ public final class ClusterMetadata implements AutoCloseable {
     private void onTopics(DescribeTopicsResponse answer) {
         change(() -> {
             topicAnswers++;
+            access.onResponse();
             for (TopicDescription topic : answer.getTopicsList()) {
                 onTopic(topic);
             }
@@ -251,6 +272,7 @@ public final class ClusterMetadata implements AutoCloseable {
     }
 
     private void onTopic(TopicDescription topic) {
+        access.onTopic(topic.getName(), topic.getError(), MonotonicClock.nowMs());
         if (topic.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED) {
             absences.forget(topic.getName());
             view = view.with(topic);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.metadata;
 
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
@@ -15,12 +17,15 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.tidemark.client.security.RejectionFilter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -60,6 +65,9 @@ public final class Connections implements AutoCloseable {
 
     private final Map<Destination, ManagedChannel> channels = new HashMap<>();
     private final Map<Destination, Backoff> redials = new HashMap<>();
+    private final Map<Destination, RejectionFilter> rejections = new HashMap<>();
+    private final AtomicBoolean wasAccepted = new AtomicBoolean();
+    private final Function<NodeAddress, NettyChannelBuilder> builders;
     private final LongSupplier nowMs;
     private final int windowBytes;
     private final EventLoopGroup eventLoops;
@@ -68,22 +76,51 @@ public final class Connections implements AutoCloseable {
 
     private record Destination(NodeAddress address, Lane lane) {}
 
-    /** Connections of the client with this id. */
+    /**
+     * Connections with a client's security settings.
+     *
+     * @throws IllegalArgumentException if those are invalid
+     */
+    public static Connections of(ClientConfig config) {
+        return of(config, FLOW_CONTROL_WINDOW_BYTES);
+    }
+
+    /** Like {@link #of(ClientConfig)}, with another HTTP/2 flow control window. */
+    public static Connections of(ClientConfig config, int windowBytes) {
+        return new Connections(
+                config.get(ClientKeys.CLIENT_ID),
+                MonotonicClock::nowMs,
+                windowBytes,
+                builders(new ClientSecurity(config).channelCredentials()));
+    }
+
+    /** Connections that take their transport security from {@code builders}. */
+    public static Connections using(String clientId, Function<NodeAddress, NettyChannelBuilder> builders) {
+        return new Connections(clientId, MonotonicClock::nowMs, FLOW_CONTROL_WINDOW_BYTES, builders);
+    }
+
+    private static Function<NodeAddress, NettyChannelBuilder> builders(ChannelCredentials credentials) {
+        return node -> NettyChannelBuilder.forAddress(node.host(), node.port(), credentials);
+    }
+
+    /** Plaintext connections of the client with this id. */
     public Connections(String clientId) {
         this(clientId, MonotonicClock::nowMs);
     }
 
-    /** Connections with another HTTP/2 flow control window, which limits the bytes received per round trip. */
+    /** Plaintext connections with another HTTP/2 flow control window, which limits the bytes received per round trip. */
     public Connections(String clientId, int windowBytes) {
-        this(clientId, MonotonicClock::nowMs, windowBytes);
+        this(clientId, MonotonicClock::nowMs, windowBytes, builders(InsecureChannelCredentials.create()));
     }
 
     Connections(String clientId, LongSupplier nowMs) {
-        this(clientId, nowMs, FLOW_CONTROL_WINDOW_BYTES);
+        this(clientId, nowMs, FLOW_CONTROL_WINDOW_BYTES, builders(InsecureChannelCredentials.create()));
     }
 
     @SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 pins, has only these event loop groups.
-    private Connections(String clientId, LongSupplier nowMs, int windowBytes) {
+    private Connections(
+            String clientId, LongSupplier nowMs, int windowBytes, Function<NodeAddress, NettyChannelBuilder> builders) {
+        this.builders = builders;
         this.nowMs = nowMs;
         this.windowBytes = windowBytes;
         boolean hasEpoll = Epoll.isAvailable();
@@ -170,9 +207,8 @@ public final class Connections implements AutoCloseable {
     }
 
     private ManagedChannel dial(Destination destination) {
-        return NettyChannelBuilder.forAddress(
-                        destination.address().host(), destination.address().port())
-                .usePlaintext()
+        return builders.apply(destination.address())
+                .intercept(rejections.computeIfAbsent(destination, unused -> new RejectionFilter(wasAccepted, nowMs)))
                 .eventLoopGroup(eventLoops)
                 .channelType(channelType)
                 .directExecutor()

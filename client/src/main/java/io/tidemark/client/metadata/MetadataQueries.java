@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ final class MetadataQueries {
     private final Connections connections;
     private final Consumer<DescribeTopicsResponse> onTopics;
     private final BiPredicate<NodeAddress, DescribeClusterResponse> onCluster;
+    private final BiConsumer<NodeAddress, CallFault> onFailure;
     private final Set<NodeAddress> open = ConcurrentHashMap.newKeySet();
     private volatile String lastFault = "no response yet";
     private int cursor;
@@ -38,7 +40,9 @@ final class MetadataQueries {
     MetadataQueries(
             Connections connections,
             Consumer<DescribeTopicsResponse> onTopics,
-            BiPredicate<NodeAddress, DescribeClusterResponse> onCluster) {
+            BiPredicate<NodeAddress, DescribeClusterResponse> onCluster,
+            BiConsumer<NodeAddress, CallFault> onFailure) {
+        this.onFailure = onFailure;
         this.connections = connections;
         this.onTopics = onTopics;
         this.onCluster = onCluster;
@@ -121,6 +125,7 @@ final class MetadataQueries {
         if (failure != null) {
             CallFault fault = CallFault.of(failure);
             lastFault = node + " " + fault.message();
+            onFailure.accept(node, fault);
             if (fault.isConnectionFault()) {
                 connections.drop(node, Lane.CONTROL, channel);
             }

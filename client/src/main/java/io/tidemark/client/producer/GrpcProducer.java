@@ -53,7 +53,7 @@ final class GrpcProducer implements Producer {
         this.maxBlockMs = config.get(ClientKeys.MAX_BLOCK_MS);
         this.batchSizeBytes = config.get(ClientKeys.BATCH_SIZE);
         this.maxRequestBytes = config.get(ClientKeys.MAX_REQUEST_SIZE);
-        this.connections = new Connections(config.get(ClientKeys.CLIENT_ID));
+        this.connections = Connections.of(config);
         this.metadata = new ClusterMetadata(config, connections);
         this.partitioner = new Partitioner(batchSizeBytes);
         this.bufferMemoryBytes = config.get(ClientKeys.BUFFER_MEMORY);

@@ -4,6 +4,7 @@ package io.tidemark.client.producer;
 import com.google.protobuf.ByteString;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
+import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.ClusterMetadata;
 import io.tidemark.client.metadata.ClusterView;
 import io.tidemark.client.metadata.LeaderView;
@@ -146,7 +147,7 @@ final class PartitionLane implements ProducerEffect.Handler {
             core.onProblem("the partition has no leader");
         }
         if (stream == null) {
-            context.metadata().requestUpdate(partition().topic());
+            awaitRoute();
         }
         long streamId = stream == null ? -1 : stream.streamId;
         core.onRoute(new ProducerRoute(topic.topicId(), leader.leaderEpoch(), streamId), this::carryOut);
@@ -161,7 +162,16 @@ final class PartitionLane implements ProducerEffect.Handler {
         if (context.metadata().isGone(topic)) {
             failAll(ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION, "topic " + topic + " does not exist any more");
         } else {
-            context.metadata().requestUpdate(topic);
+            awaitRoute();
+        }
+    }
+
+    /** Waiting is pointless if the cluster refuses to name the leader. */
+    private void awaitRoute() {
+        context.metadata().requestUpdate(partition().topic());
+        CallFault failure = context.metadata().accessFailure(partition().topic());
+        if (failure != null) {
+            failAll(failure.code(), failure.message());
         }
     }
 

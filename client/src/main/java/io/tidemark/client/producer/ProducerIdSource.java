@@ -16,6 +16,7 @@ import io.tidemark.v1.InitProducerIdRequest;
 import io.tidemark.v1.InitProducerIdResponse;
 import io.tidemark.v1.ProduceServiceGrpc;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,7 @@ final class ProducerIdSource {
     interface Listener {
         void onProducerId(long producerId, short producerEpoch);
 
-        void onNoProducerId(String problem);
+        void onNoProducerId(ErrorCode error, String problem);
     }
 
     /** Asks unless it asks already or pauses. */
@@ -86,7 +87,10 @@ final class ProducerIdSource {
         }
         backoff.onFailure(MonotonicClock.nowMs());
         String problem = failure != null ? CallFault.of(failure).message() : describe(answer);
-        listener.onNoProducerId("no producer id from " + node + ": " + problem);
+        ErrorCode error = failure != null
+                ? CallFault.of(failure).code()
+                : Objects.requireNonNull(answer).getError();
+        listener.onNoProducerId(error, "no producer id from " + node + ": " + problem);
     }
 
     private static String describe(@Nullable InitProducerIdResponse answer) {

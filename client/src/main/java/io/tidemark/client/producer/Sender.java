@@ -217,11 +217,16 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
     public void onLost(ProduceStream stream, Status status) {
         inbox.add(() -> {
             long nowMs = MonotonicClock.nowMs();
-            String problem = "broker " + stream.brokerId + " at " + stream.address + ": "
-                    + CallFault.of(status).message();
+            CallFault fault = CallFault.of(status);
+            String problem = "broker " + stream.brokerId + " at " + stream.address + ": " + fault.message();
             LOG.debug("Lost the produce stream to {}", problem);
             streams.onLost(stream, status, nowMs);
             lanes.values().forEach(lane -> lane.onStreamLost(stream, problem, nowMs));
+            if (fault.isAccessFailure()) {
+                busy.stream()
+                        .filter(lane -> lane.isLedBy(stream.brokerId))
+                        .forEach(lane -> lane.failAll(fault.code(), problem));
+            }
         });
     }
 
@@ -233,10 +238,13 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
     }
 
     @Override
-    public void onNoProducerId(String problem) {
+    public void onNoProducerId(ErrorCode error, String problem) {
         lanes.values().forEach(lane -> {
             if (lane.core().wantsProducerId()) {
                 lane.core().onProblem(problem);
+                if (error == ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
+                    lane.failAll(error, problem + "; a producer needs Write on its topic");
+                }
             }
         });
     }

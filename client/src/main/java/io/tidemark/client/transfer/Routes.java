@@ -6,7 +6,6 @@ import io.grpc.MethodDescriptor;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.ClientConfig;
-import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.ClusterMetadata;
 import io.tidemark.client.metadata.ClusterView;
 import io.tidemark.client.metadata.Connections;
@@ -29,7 +28,7 @@ final class Routes implements AutoCloseable {
     private final ClusterMetadata metadata;
 
     Routes(ClientConfig config) {
-        this.connections = new Connections(config.get(ClientKeys.CLIENT_ID));
+        this.connections = Connections.of(config);
         this.metadata = new ClusterMetadata(config, connections);
     }
 
@@ -60,6 +59,10 @@ final class Routes implements AutoCloseable {
 
     /** Why {@link #leaderOf} is empty. */
     CallFault noLeader(TransferPartition partition) {
+        CallFault denied = metadata.accessFailure(partition.topic());
+        if (denied != null) {
+            return denied;
+        }
         if (metadata.isGone(partition.topic())) {
             return new CallFault(
                     ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION, "the topic does not exist", true, false);

@@ -52,6 +52,7 @@ public final class FakeCluster implements AutoCloseable {
     private final Map<Integer, Integer> ports = new HashMap<>();
     private final Map<Integer, Server> servers = new TreeMap<>();
     private final AtomicInteger topicIds = new AtomicInteger();
+    private final BiFunction<Integer, NettyServerBuilder, NettyServerBuilder> setUp;
 
     /** A topic. */
     static final class FakeTopic {
@@ -66,6 +67,12 @@ public final class FakeCluster implements AutoCloseable {
 
     /** Starts brokers 1 to {@code brokerCount}. */
     public FakeCluster(int brokerCount) {
+        this(brokerCount, (id, server) -> server);
+    }
+
+    /** The same, with TLS or interceptors for each broker id. */
+    public FakeCluster(int brokerCount, BiFunction<Integer, NettyServerBuilder, NettyServerBuilder> setUp) {
+        this.setUp = setUp;
         for (int id = 1; id <= brokerCount; id++) {
             start(id);
         }
@@ -76,7 +83,7 @@ public final class FakeCluster implements AutoCloseable {
         try {
             InetSocketAddress address =
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.getOrDefault(brokerId, 0));
-            Server server = NettyServerBuilder.forAddress(address)
+            Server server = setUp.apply(brokerId, NettyServerBuilder.forAddress(address))
                     .permitKeepAliveTime(1, TimeUnit.SECONDS)
                     .maxInboundMessageSize(4 << 20)
                     .addService(new FakeProduceService(this, brokerId))

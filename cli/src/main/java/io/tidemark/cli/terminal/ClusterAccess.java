@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.terminal;
+
+import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.metadata.ClientKeys;
+import io.tidemark.client.metadata.ClientProperties;
+import io.tidemark.client.metadata.ClientSecurity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The addresses and client settings of one cluster, combined from options, a settings file and a cluster directory. */
+public final class ClusterAccess {
+    static final String DEFAULT_BOOTSTRAP = "127.0.0.1:9092";
+
+    private static final String SERVERS = "bootstrap.servers";
+    /** Longer than a quorum takes to elect a leader, and short for a person who waits for an answer. */
+    private static final String PATIENCE_MS = "10000";
+
+    private final String bootstrap;
+    private final Map<String, String> settings;
+    private final Map<String, String> overrides;
+
+    private ClusterAccess(String bootstrap, Map<String, String> settings, Map<String, String> overrides) {
+        this.bootstrap = bootstrap;
+        this.settings = settings;
+        this.overrides = overrides;
+    }
+
+    /**
+     * Finds the cluster. A directory's credentials are used only for the addresses that it lists.
+     *
+     * @param servers addresses from the command line
+     * @param directory a cluster directory from the command line
+     * @param overrides settings from the command line
+     */
+    public static ClusterAccess of(
+            @Nullable String servers, @Nullable Path directory, @Nullable Path file, Map<String, String> overrides) {
+        overrides.keySet().stream().filter(ClientSecurity::isSecret).findFirst().ifPresent(name -> {
+            throw CommandException.usage(
+                    name + " must not be an argument, which other users can list; put it in the --client-config-file");
+        });
+        Map<String, String> own = new TreeMap<>(file == null ? Map.of() : read(file));
+        own.putAll(overrides);
+        return locate(servers, directory, own, overrides);
+    }
+
+    /** Finds the second cluster of a command. It has no default, so its credentials go only to addresses that the user gave. */
+    public static ClusterAccess ofSource(@Nullable String servers, @Nullable Path directory, @Nullable Path file) {
+        Map<String, String> own = file == null ? Map.of() : read(file);
+        if (servers == null && directory == null && !own.containsKey(SERVERS)) {
+            throw CommandException.usage(
+                    file + " has no " + SERVERS + "; add the source's addresses, or pass --source");
+        }
+        return locate(servers, directory, own, Map.of());
+    }
+
+    private static ClusterAccess locate(
+            @Nullable String servers,
+            @Nullable Path directory,
+            Map<String, String> own,
+            Map<String, String> overrides) {
+        String given = servers == null && directory == null ? own.get(SERVERS) : servers;
+        Path local = ClusterDirectory.resolve(directory);
+        boolean exists = Files.exists(ClusterDirectory.file(local));
+        if (given != null) {
+            boolean isLocal = directory != null
+                    && exists
+                    && addresses(ClusterDirectory.bootstrapOf(local)).containsAll(addresses(given));
+            return new ClusterAccess(given, isLocal ? withCredentials(local, own) : own, overrides);
+        }
+        if (exists) {
+            return new ClusterAccess(ClusterDirectory.bootstrapOf(local), withCredentials(local, own), overrides);
+        }
+        if (directory != null) {
+            throw CommandException.failed(directory
+                    + " contains no cluster: create one with 'tidemark cluster start --dir " + directory + "'");
+        }
+        return new ClusterAccess(DEFAULT_BOOTSTRAP, own, overrides);
+    }
+
+    String bootstrap() {
+        return bootstrap;
+    }
+
+    /** Returns the settings. {@code defaults} override those of files, but not those of the command line. */
+    public ClientConfig clientConfig(Map<String, String> defaults) {
+        Map<String, String> values = new TreeMap<>(Map.of("default.api.timeout.ms", PATIENCE_MS));
+        values.putAll(settings);
+        values.putAll(defaults);
+        values.putAll(overrides);
+        values.put(SERVERS, bootstrap);
+        try {
+            ClientConfig config = new ClientConfig(values);
+            // Reports unusable credentials as a usage error, whichever client the command creates.
+            new ClientSecurity(config).channelCredentials();
+            return config;
+        } catch (IllegalArgumentException e) {
+            throw CommandException.usage(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** A user with security settings of their own inherits only the CA, and never acts as the administrator by accident. */
+    private static Map<String, String> withCredentials(Path directory, Map<String, String> own) {
+        boolean hasSecurity = own.keySet().stream().anyMatch(ClientSecurity::isSecuritySetting);
+        if (own.containsKey(ClientKeys.SSL_CA.name())) {
+            return own;
+        }
+        Map<String, String> merged = new TreeMap<>(ClusterDirectory.clientSettings(directory));
+        if (hasSecurity) {
+            merged.keySet().retainAll(Set.of(ClientKeys.SSL_CA.name()));
+        }
+        merged.putAll(own);
+        return merged;
+    }
+
+    private static List<String> addresses(String servers) {
+        return List.of(servers.strip().split("\\s*,\\s*"));
+    }
+
+    private static Map<String, String> read(Path file) {
+        try {
+            return ClientProperties.read(file);
+        } catch (IOException e) {
+            throw CommandException.usage(String.valueOf(e.getMessage()));
+        }
+    }
+}

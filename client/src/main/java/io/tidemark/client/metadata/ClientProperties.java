@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.client.metadata;
+
+import io.tidemark.text.TextFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+
+/** Reads client settings from a {@code .properties} file. */
+public final class ClientProperties {
+    private static final List<ConfigKey<String>> PATHS = List.of(
+            ClientKeys.SSL_CA,
+            ClientKeys.SSL_CERTIFICATE,
+            ClientKeys.SSL_KEY,
+            ClientKeys.SASL_PASSWORD_FILE,
+            ClientKeys.SASL_TOKEN_FILE);
+
+    private ClientProperties() {}
+
+    /**
+     * Returns the settings for a {@link ClientConfig}. Relative paths start at the file's directory, and {@code ~/} at the home directory.
+     *
+     * @throws IOException with a message that names the file and the cause
+     */
+    public static SortedMap<String, String> read(Path file) throws IOException {
+        SortedMap<String, String> settings = TextFiles.readProperties(file);
+        // A secret on a line of its own would be quoted as the name of an unknown setting.
+        if (settings.entrySet().stream()
+                .anyMatch(
+                        entry -> entry.getValue().matches("=?") && ClientKeys.SETTINGS.named(entry.getKey()) == null)) {
+            throw new IOException(
+                    file + " has a line that is not SETTING=VALUE; keep each value on the line of its setting");
+        }
+        for (ConfigKey<String> key : PATHS) {
+            try {
+                settings.computeIfPresent(key.name(), (name, value) -> resolve(file, value));
+            } catch (InvalidPathException e) {
+                throw new IOException(file + ": " + key.name() + " is not a valid path", e);
+            }
+        }
+        return settings;
+    }
+
+    private static String resolve(Path file, String value) {
+        if (value.startsWith("~/")) {
+            return System.getProperty("user.home") + value.substring(1);
+        }
+        // A pipe has no directory.
+        return value.isEmpty() || !Files.isRegularFile(file)
+                ? value
+                : file.toAbsolutePath().resolveSibling(value).toString();
+    }
+}

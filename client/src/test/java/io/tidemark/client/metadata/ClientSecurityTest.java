@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.client.metadata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ClientSecurityTest {
+    private static final ClientConfig BASE = ClientConfig.of("127.0.0.1:1");
+
+    @ParameterizedTest
+    @CsvSource({
+        "sasl.password=hunter2, needs sasl.username",
+        "sasl.username=a, needs sasl.username and either",
+        "sasl.username=User:a sasl.password=hunter2, colon",
+        "sasl.username=a sasl.password=hunter2 security.protocol=plaintext, only over TLS",
+        "sasl.username=a sasl.password=hunter2 sasl.oauthbearer.token=hunter2, only one of",
+        "sasl.username=a sasl.password=hunter2 sasl.mechanism=OAUTHBEARER, needs a token",
+        "sasl.username=a sasl.password.file=absent, no such file",
+        "sasl.oauthbearer.token=\"hunter2\", without quotes",
+        "security.protocol=SASL_SSL, or a token",
+        "sasl.jaas.config=hunter2, use sasl.username",
+        "ssl.key.location=k, needs ssl.certificate.location"
+    })
+    void invalidSettingsAreExplainedWithoutTheSecret(String settings, String reason) {
+        Map<String, String> values = new TreeMap<>(BASE.values());
+        Stream.of(settings.split(" ")).map(each -> each.split("=")).forEach(pair -> values.put(pair[0], pair[1]));
+
+        assertThatThrownBy(() -> Connections.of(new ClientConfig(values)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(reason)
+                .hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void toStringHidesSecrets() {
+        assertThat(BASE.with("sasl.password", "hunter2")
+                        .with("ssl.key.password", "hunter2")
+                        .with("sasl.oauthbearer.token", "hunter2")
+                        .toString())
+                .contains("127.0.0.1:1")
+                .doesNotContain("hunter2");
+    }
+
+    @Test
+    void aSecuritySettingTurnsTlsOn() {
+        assertThat(new ClientSecurity(BASE).usesTls()).isFalse();
+        assertThat(new ClientSecurity(BASE.with("ssl.ca.location", "ca.pem")).usesTls())
+                .isTrue();
+        assertThat(new ClientSecurity(BASE.withTokenSupplier(() -> "t").with("acks", "1")).usesTls())
+                .isTrue();
+    }
+
+    @Test
+    void pathsInAFileStartAtItsDirectory(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("c.properties"), "\uFEFFssl.ca.location = ca.pem \r\n");
+        assertThat(ClientProperties.read(file))
+                .containsEntry("ssl.ca.location", directory.resolve("ca.pem").toString());
+    }
+
+    @Test
+    void aSecretOnItsOwnLineIsNotQuoted(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("c.properties"), "sasl.password=\nhunter2==\n");
+        assertThatThrownBy(() -> ClientProperties.read(file))
+                .hasMessageContaining("SETTING=VALUE")
+                .hasMessageNotContaining("hunter2");
+    }
+}
