@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli;
 
+import io.tidemark.cli.access.AclCommand;
+import io.tidemark.cli.access.QuotaCommand;
+import io.tidemark.cli.access.UserCommand;
 import io.tidemark.cli.archive.ArchiveClasses;
 import io.tidemark.cli.archive.Rehearse;
 import io.tidemark.cli.backup.BackupCommand;
@@ -77,6 +80,9 @@ final class TidemarkCommand {
                 .addSubcommand(BrokerCommand.commandLine(session))
                 .addSubcommand(PartitionCommand.commandLine(session))
                 .addSubcommand(GroupCommand.commandLine(session))
+                .addSubcommand(UserCommand.commandLine(session))
+                .addSubcommand(AclCommand.commandLine(session))
+                .addSubcommand(QuotaCommand.commandLine(session))
                 .addSubcommand(QuorumCommand.commandLine(session))
                 .addSubcommand(FeaturesCommand.commandLine(session))
                 .addSubcommand(new Produce(session))
