@@ -15,6 +15,7 @@ public final class Layout {
     public static final String PACKS = "packs/";
     public static final String INDEXES = "indexes/";
     public static final String INDEX_COPIES = "index_copies/";
+    public static final String ACLS = "acls/";
 
     private static final Pattern NUMBERED = Pattern.compile("\\w+/00(\\d{18})");
     private static final Pattern OWNED = Pattern.compile("\\w+/(\\d{1,18})/(\\d{1,6})/(\\d{3})");
@@ -53,7 +54,11 @@ public final class Layout {
         return String.format(Locale.ROOT, "%s%020d", CHECKPOINTS, number);
     }
 
-    /** The number of a commit or checkpoint; nothing for a key that Tidemark did not write. */
+    public static String acls(long seenMs) {
+        return String.format(Locale.ROOT, "%s%020d", ACLS, seenMs);
+    }
+
+    /** The number of a commit, checkpoint or ACL snapshot; nothing for a key that Tidemark did not write. */
     public static OptionalLong number(String key) {
         Matcher parts = NUMBERED.matcher(key);
         return parts.matches() ? OptionalLong.of(Long.parseLong(parts.group(1))) : OptionalLong.empty();

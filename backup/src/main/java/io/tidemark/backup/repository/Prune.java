@@ -74,6 +74,7 @@ public final class Prune {
         writer.commit(
                 state -> retention.toChange(state, snapshot.state().indexes().size(), rewritten.indexes(), retired));
         writer.finish();
+        writer.acls().prune(retention.cutoffMs());
         return new Sweep(writer.snapshot())
                 .run(new Plan(retention.cutoffMs(), retention.removedTopics(), rewritten.freedBytes()));
     }

@@ -100,6 +100,11 @@ public final class Repository {
         return catalog;
     }
 
+    /** The ACL snapshots that the store holds now. */
+    public AclHistory acls() {
+        return new AclHistory(storage);
+    }
+
     /** The state as it is stored, including the commit number and the latest writers. */
     public RepositoryState state() {
         return state;

@@ -69,6 +69,10 @@ public final class RepositoryWriter {
         return state;
     }
 
+    public AclHistory acls() {
+        return new AclHistory(storage);
+    }
+
     public PackBuilder newPackBuilder() {
         return new PackBuilder(storage.encryption());
     }

@@ -83,8 +83,12 @@ record Storage(ObjectStore store, RepositoryConfig config, Encryption encryption
     }
 
     NavigableSet<Long> checkpoints() {
+        return numbers(Layout.CHECKPOINTS);
+    }
+
+    NavigableSet<Long> numbers(String prefix) {
         NavigableSet<Long> numbers = new TreeSet<>();
-        store.forEach(Layout.CHECKPOINTS, entry -> Layout.number(entry.key()).ifPresent(numbers::add));
+        store.forEach(prefix, entry -> Layout.number(entry.key()).ifPresent(numbers::add));
         return numbers;
     }
 

@@ -7,6 +7,7 @@ import io.tidemark.backup.catalog.Chunk;
 import io.tidemark.backup.catalog.Gap;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.catalog.Timeline;
+import io.tidemark.backup.format.AclSnapshot;
 import io.tidemark.backup.format.ChunkDecoder;
 import io.tidemark.backup.format.Commit;
 import io.tidemark.backup.format.Index;
@@ -48,6 +49,7 @@ final class Verifier {
         Optional.ofNullable(replay.problem()).ifPresent(this::addProblem);
         checkJournal(Layout.CHECKPOINTS, RepositoryState.class);
         checkJournal(Layout.COMMITS, Commit.class);
+        checkJournal(Layout.ACLS, AclSnapshot.class);
         for (String key : replay.state().indexes()) {
             List<Index> intact = new ArrayList<>();
             for (String copy : List.of(key, Layout.copyOf(key))) {

@@ -2,6 +2,7 @@
 package io.tidemark.backup.run;
 
 import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.format.Author;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.repository.RepositoryWriter;
@@ -12,7 +13,7 @@ import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.MonotonicClock;
 
 /**
- * Backs up a cluster's topics and group offsets, creating the repository on first use. All progress is in the
+ * Backs up a cluster's topics, group offsets and ACLs, creating the repository on first use. All progress is in the
  * repository, so any run continues where the previous one last committed.
  *
  * <p>One thread at a time runs it; any thread may call {@link #stop} and {@link #status}. A run fails with {@link
@@ -91,6 +92,10 @@ public final class Backup implements AutoCloseable {
                 throw new BackupException(BackupException.Kind.REFUSED, message);
             }
             options.listener.onWarning(message);
+        }
+        if (source.isHidden(TopicSettings.GROUP_OFFSETS)) {
+            options.listener.onWarning("Group offsets are not backed up: that needs Read on the topic "
+                    + TopicSettings.GROUP_OFFSETS + ".");
         }
         Repository repository = Repository.openOrCreate(store, options.passphrase, clusterId, options.singleWriter);
         if (!options.takeOver) {

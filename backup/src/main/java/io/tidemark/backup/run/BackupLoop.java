@@ -8,10 +8,14 @@ import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
+import io.tidemark.backup.repository.AclHistory;
 import io.tidemark.backup.repository.RepositoryWriter;
 import io.tidemark.backup.source.BackupSource;
+import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.v1.ErrorCode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +40,10 @@ final class BackupLoop implements AutoCloseable {
     private final Recorder recorder;
     private final Capture capture;
     private final ReadQueue queue;
+    private final AclHistory acls;
     private long progressedMs = MonotonicClock.nowMs();
     private @Nullable String listingProblem;
+    private boolean isListingDenied;
     private Set<UUID> reported = Set.of();
     private long nextReportMs = Long.MIN_VALUE;
 
@@ -53,6 +59,7 @@ final class BackupLoop implements AutoCloseable {
         this.progress = progress;
         this.recorder = new Recorder(writer, options);
         this.capture = new Capture(writer.state(), options::selects, recorder);
+        this.acls = writer.acls();
         this.queue = new ReadQueue(source, new Throttle(options.bytesPerSecond, progressedMs));
     }
 
@@ -102,6 +109,13 @@ final class BackupLoop implements AutoCloseable {
             long before = progressedMs;
             cycle(targetMs, MonotonicClock.nowMs() + Math.min(options.intervalMs, options.timeoutMs));
             Optional<String> problem = problem(targetMs);
+            if (problem.isPresent() && (isListingDenied || queue.isDenied())) {
+                finish();
+                throw new BackupException(
+                        BackupException.Kind.REFUSED,
+                        "The backup lacks access. " + problem.get()
+                                + ". Everything read so far is saved. Correct the credentials or ACLs, then run the backup again.");
+            }
             if (problem.isPresent()
                     && before == progressedMs
                     && MonotonicClock.nowMs() - progressedMs >= options.timeoutMs) {
@@ -141,13 +155,31 @@ final class BackupLoop implements AutoCloseable {
             long beforeMs = source.nowMs();
             Map<UUID, TopicSettings> topics = source.topics();
             long afterMs = source.nowMs();
+            requireVisible(topics.keySet());
+            source.acls().ifPresent(current -> acls.save(beforeMs, current));
             capture.onListing(topics, new Window(Math.min(beforeMs, afterMs), afterMs));
             listingProblem = null;
+            isListingDenied = false;
         } catch (TidemarkException e) {
             listingProblem = "Cannot list the topics: " + e.getMessage();
+            isListingDenied = CallFault.isAccessFailure(e.code());
         }
         recorder.commit(capture);
         progress.accept(recorder.progress(capture.partitions()));
+    }
+
+    /** A topic that an ACL hides must not count as deleted, because a prune would then remove its backup. */
+    private void requireVisible(Set<UUID> listed) {
+        for (TopicHistory topic : capture.catalog().topics()) {
+            boolean isWanted = options.selects(topic.name()) || topic.name().equals(TopicSettings.GROUP_OFFSETS);
+            if (topic.isActive() && isWanted && !listed.contains(topic.id()) && source.isHidden(topic.name())) {
+                throw new TidemarkException(
+                        ErrorCode.ERROR_CODE_NOT_AUTHORIZED,
+                        "no longer authorized to see " + topic.name()
+                                + "; grant Read on it, or leave it out of the topic filter",
+                        Outcome.NOT_WRITTEN);
+            }
+        }
     }
 
     /** Why the catalog is not complete up to a time. */

@@ -22,6 +22,7 @@ final class ReadQueue {
     private final Throttle throttle;
     private final Map<PartitionCapture, Backoff> waiting = new LinkedHashMap<>();
     private long targetMs;
+    private boolean wasDenied;
 
     ReadQueue(BackupSource source, Throttle throttle) {
         this.throttle = throttle;
@@ -31,6 +32,7 @@ final class ReadQueue {
     /** Queues the partitions that are not complete up to a time. Those already waiting keep their turn. */
     void fill(List<PartitionCapture> partitions, long timeMs) {
         targetMs = timeMs;
+        wasDenied = false;
         waiting.keySet().retainAll(new HashSet<>(partitions));
         partitions.stream()
                 .filter(partition -> !partition.isCompleteUntil(timeMs))
@@ -40,6 +42,11 @@ final class ReadQueue {
 
     boolean isEmpty() {
         return waiting.isEmpty();
+    }
+
+    /** Whether all that remains are partitions that the backup may not read. They are tried once per {@link #fill}. */
+    boolean isDenied() {
+        return wasDenied && waiting.isEmpty();
     }
 
     /** When the first partition may be read, on the monotonic clock. */
@@ -76,6 +83,10 @@ final class ReadQueue {
                 boolean behind = partition.lag() > 0 && (moved || (bytes > 0 && read instanceof BackupSource.Records));
                 progressed |= moved || partition.isCompleteUntil(targetMs);
                 requeue(partition, moved, behind, nowMs);
+                if (read instanceof BackupSource.Unavailable failure && failure.isDenied()) {
+                    waiting.remove(partition);
+                    wasDenied = true;
+                }
             }
         }
         return progressed;

@@ -3,8 +3,10 @@ package io.tidemark.backup.source;
 
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.v1.Acl;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -44,8 +46,12 @@ public interface BackupSource extends AutoCloseable {
     /** The log no longer has the history that led to the position, as after an unclean election. */
     record Diverged() implements Read {}
 
-    /** The partition cannot be read at the moment. */
-    record Unavailable(String reason) implements Read {}
+    /** The partition cannot be read at the moment. {@code isDenied} if authentication or authorization failed. */
+    record Unavailable(String reason, boolean isDenied) implements Read {
+        public Unavailable(String reason) {
+            this(reason, false);
+        }
+    }
 
     String clusterId();
 
@@ -60,6 +66,16 @@ public interface BackupSource extends AutoCloseable {
      * be left out of the result.
      */
     Map<Position, Read> read(List<Position> positions, int maxBytes);
+
+    /** Whether ACLs keep a name out of {@link #topics}, so that the topic may exist although it is not listed. */
+    default boolean isHidden(String topic) {
+        return false;
+    }
+
+    /** All ACLs, in a stable order; nothing if the source does not support them. */
+    default Optional<List<Acl>> acls() {
+        return Optional.empty();
+    }
 
     /** Reports the last restorable time of each topic to the cluster, for its health checks. */
     default void report(Map<UUID, Long> restorableUntilMs) {}

@@ -9,6 +9,7 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.client.transfer.TransferClient;
+import io.tidemark.v1.Acl;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.ConfigEntry;
@@ -21,6 +22,7 @@ import io.tidemark.v1.TopicState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -103,6 +105,24 @@ public final class ClusterSource implements BackupSource {
     @Override
     public Map<Position, Read> read(List<Position> positions, int maxBytes) {
         return reads.read(positions, maxBytes, brokerCount);
+    }
+
+    @Override
+    public boolean isHidden(String topic) {
+        return !admin.security().mayDescribeTopic(topic);
+    }
+
+    @Override
+    public Optional<List<Acl>> acls() {
+        try {
+            return Optional.of(admin.security().describeAcls());
+        } catch (TidemarkException e) {
+            // Only a node that predates ACLs finds the request invalid.
+            if (e.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     @Override

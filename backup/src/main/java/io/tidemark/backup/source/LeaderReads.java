@@ -5,6 +5,7 @@ import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.source.BackupSource.Position;
 import io.tidemark.backup.source.BackupSource.Read;
+import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.UnaryCall;
 import io.tidemark.client.transfer.LeaderFetch;
 import io.tidemark.client.transfer.RawBatches;
@@ -88,7 +89,10 @@ final class LeaderReads implements AutoCloseable {
             case DIVERGED -> new BackupSource.Diverged();
             case OUT_OF_RANGE ->
                 result.from().offset() < result.logStartOffset() ? records(result) : new BackupSource.Diverged();
-            case RETRY, TOPIC_GONE, FAILED -> new BackupSource.Unavailable(result.message());
+            case RETRY, TOPIC_GONE, FAILED ->
+                new BackupSource.Unavailable(
+                        result.message(),
+                        CallFault.isAccessFailure(result.response().getError()));
         };
     }
 

@@ -2,6 +2,7 @@
 package io.tidemark.cli.backup;
 
 import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.restore.Restore;
 import io.tidemark.backup.restore.RestoreResult;
 import io.tidemark.backup.restore.RestoreTarget;
@@ -121,9 +122,13 @@ final class BackupRestore implements Callable<Integer> {
         RestoreOutput printer = new RestoreOutput(session.terminal(), output);
         try (ObjectStore store = snapshot.openStore();
                 RestoreTarget target = RestoreTarget.connect(config)) {
-            Restore restore = Restore.prepare(snapshot.open(store), target, options);
+            Repository repository = snapshot.open(store);
+            Restore restore = Restore.prepare(repository, target, options);
             RestorePlan plan = restore.plan();
             printer.plan(plan);
+            if (!repository.acls().isEmpty()) {
+                session.terminal().news("ACLs are restored separately, by 'tidemark backup restore-acls'");
+            }
             if (!plan.problems().isEmpty() || !consent.isConfirmed()) {
                 printer.notRun(plan);
                 return plan.problems().isEmpty() ? ExitCode.OK : ExitCode.ERROR;
@@ -180,9 +185,15 @@ final class BackupRestore implements Callable<Integer> {
             return options;
         }
         try {
-            return options.withTime(
-                    EPOCH_MILLIS.matcher(toTime).matches() ? Long.parseLong(toTime) : Times.parseEpochMillis(toTime),
-                    basis);
+            return options.withTime(parseTime(toTime), basis);
+        } catch (IllegalArgumentException e) {
+            throw CommandException.usage("--to-time: " + e.getMessage());
+        }
+    }
+
+    static long parseTime(String text) {
+        try {
+            return EPOCH_MILLIS.matcher(text).matches() ? Long.parseLong(text) : Times.parseEpochMillis(text);
         } catch (IllegalArgumentException e) {
             throw CommandException.usage("--to-time: " + e.getMessage());
         }
