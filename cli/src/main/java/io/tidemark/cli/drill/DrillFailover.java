@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.drill;
 
+import io.tidemark.cli.terminal.ClusterAccess;
 import io.tidemark.cli.terminal.ClusterOptions;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ExitCode;
@@ -14,12 +15,14 @@ import io.tidemark.cli.trial.TrialResult;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.MirrorAdmin;
 import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.metadata.ClientSecurity;
 import io.tidemark.diagnostics.MirrorProgress;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorSpec;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -58,6 +61,19 @@ final class DrillFailover implements Callable<Integer> {
             paramLabel = "HOST:PORT[,...]",
             description = "Source nodes, as this command reaches them. Default: the link's addresses.")
     private @Nullable String sourceAddresses;
+
+    @Option(
+            names = "--source-client-config-file",
+            paramLabel = "FILE",
+            description =
+                    "Client settings and credentials for the source, whose addresses must then be in the file or in --source. The target's credentials are never sent to the source.")
+    private @Nullable Path sourceConfigFile;
+
+    @Option(
+            names = "--source-cluster",
+            paramLabel = "DIR",
+            description = "Directory of a local source cluster, for its addresses and credentials.")
+    private @Nullable Path sourceDirectory;
 
     @Option(names = "--partitions", paramLabel = "N", description = "Partitions of the scratch topic. Default: 6.")
     private int partitions = 6;
@@ -167,8 +183,14 @@ final class DrillFailover implements Callable<Integer> {
                     "cannot drill mirror " + spec.getName()
                             + ": the drill writes to the source, which is Apache Kafka. Create a second link with --prefix and fail that over instead");
         }
+        if (sourceConfigFile != null || sourceDirectory != null) {
+            return ClusterAccess.ofSource(sourceAddresses, sourceDirectory, sourceConfigFile)
+                    .clientConfig(Map.of());
+        }
         try {
             Map<String, String> settings = new HashMap<>(spec.getClientConfigsMap());
+            // The link is another user's input, and must not make this command read files.
+            settings.keySet().removeIf(ClientSecurity::isSecuritySetting);
             settings.put("bootstrap.servers", sourceAddresses == null ? spec.getSource() : sourceAddresses);
             settings.putIfAbsent("default.api.timeout.ms", "15000");
             return new ClientConfig(settings);

@@ -61,6 +61,7 @@ final class ScratchMirror implements AutoCloseable {
                             .clearGroups()
                             .addGroups(name)
                             .setSkipGroups(false)
+                            .clearSyncAcls()
                             .build());
         }
     }

@@ -17,6 +17,7 @@ record LinkSettings(
         List<String> topicPatterns,
         List<String> groupPatterns,
         boolean copiesGroups,
+        boolean copiesAcls,
         String prefix,
         long throttleBytesPerSecond) {
     static LinkSettings of(MirrorDescription mirror) {
@@ -32,6 +33,7 @@ record LinkSettings(
                 List.copyOf(spec.getTopicsList()),
                 List.copyOf(spec.getGroupsList()),
                 !spec.getSkipGroups(),
+                spec.getSyncAcls(),
                 spec.getPrefix(),
                 spec.getThrottleBytesPerS());
     }

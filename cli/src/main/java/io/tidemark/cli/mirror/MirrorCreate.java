@@ -49,6 +49,12 @@ final class MirrorCreate extends LinkCommand {
     private boolean skipGroups;
 
     @Option(
+            names = "--sync-acls",
+            description =
+                    "Copy the ACLs of the mirrored topics and groups, replacing this cluster's literal ACLs for them.")
+    private boolean syncAcls;
+
+    @Option(
             names = "--prefix",
             paramLabel = "TEXT",
             description =
@@ -78,7 +84,8 @@ final class MirrorCreate extends LinkCommand {
     @Option(
             names = "--source-config",
             paramLabel = "KEY=VALUE",
-            description = "A setting of the clients that read the source; may be repeated. Stored in plain text.")
+            description =
+                    "A setting of the clients that read the source; may be repeated. Stored in plain text; TLS settings and credentials belong in the brokers' mirror.credentials.dir.")
     private Map<String, String> sourceConfigs = new LinkedHashMap<>();
 
     MirrorCreate(Session session) {
@@ -99,6 +106,7 @@ final class MirrorCreate extends LinkCommand {
                 .addAllTopics(topics)
                 .addAllGroups(groups)
                 .setSkipGroups(skipGroups)
+                .setSyncAcls(syncAcls)
                 .setPrefix(prefix)
                 .setThrottleBytesPerS(throttle)
                 .setReplicationFactor(replicationFactor)

@@ -193,6 +193,11 @@ final class ConfigKey {
             "3000",
             millis(0, 3_600_000),
             "How long the first rebalance of an empty classic Kafka group waits for another member.");
+    static final Setting<Optional<Path>> MIRROR_CREDENTIALS_DIR = ALL.define(
+            "mirror.credentials.dir",
+            "",
+            ConfigType.DIRECTORY.optional(),
+            "Directory with one client .properties file for each mirror source. If it is set, this broker mirrors only from the clusters that those files list.");
     static final Setting<Long> QUORUM_ELECTION_TIMEOUT_MIN_MS = ALL.define(
             "quorum.election.timeout.min.ms",
             "600",

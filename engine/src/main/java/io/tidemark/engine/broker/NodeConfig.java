@@ -137,6 +137,11 @@ public final class NodeConfig {
         return get(ConfigKey.LOG_DIRS);
     }
 
+    /** The directory with the client settings of mirror sources. */
+    public Optional<Path> mirrorCredentialsDirectory() {
+        return get(ConfigKey.MIRROR_CREDENTIALS_DIR);
+    }
+
     /** Where the gRPC listener binds. */
     public Endpoint listener() {
         return get(ConfigKey.LISTENERS);

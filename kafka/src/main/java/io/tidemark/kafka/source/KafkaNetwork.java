@@ -20,6 +20,7 @@ import org.apache.kafka.clients.MetadataRecoveryStrategy;
 import org.apache.kafka.clients.NetworkClient;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ChannelBuilder;
 import org.apache.kafka.common.network.InvalidReceiveException;
@@ -155,7 +156,15 @@ final class KafkaNetwork implements AutoCloseable {
         } else if (client.connectionFailed(connection)) {
             connecting.remove(connection);
             busy.remove(connection);
-            fail(call);
+            AuthenticationException rejected = client.authenticationException(connection);
+            if (rejected == null) {
+                fail(call);
+            } else {
+                call.result()
+                        .completeExceptionally(new SourceException(
+                                "cannot authenticate to Kafka broker " + call.address() + ": " + rejected.getMessage(),
+                                rejected));
+            }
         }
     }
 

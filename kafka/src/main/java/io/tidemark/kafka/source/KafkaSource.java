@@ -6,6 +6,7 @@ import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.SourceOffset;
 import io.tidemark.mirror.source.SourceTopic;
+import io.tidemark.v1.Acl;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,6 +26,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.jspecify.annotations.Nullable;
@@ -131,6 +133,21 @@ final class KafkaSource implements MirrorSource {
         return offsets;
     }
 
+    @Override
+    public List<Acl> acls() {
+        return get(admin().describeAcls(AclBindingFilter.ANY).values()).stream()
+                .map(acl -> Acl.newBuilder()
+                        .setResourceTypeValue(acl.pattern().resourceType().code())
+                        .setResourceName(acl.pattern().name())
+                        .setPatternTypeValue(acl.pattern().patternType().code())
+                        .setPrincipal(acl.entry().principal())
+                        .setHost(acl.entry().host())
+                        .setOperationValue(acl.entry().operation().code())
+                        .setPermissionTypeValue(acl.entry().permissionType().code())
+                        .build())
+                .toList();
+    }
+
     /** Created on first use, because the client fails if no host name resolves. */
     private synchronized Admin admin() {
         if (closed) {
@@ -161,7 +178,9 @@ final class KafkaSource implements MirrorSource {
         Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
         return new SourceException(
                 "cannot read the Kafka cluster at " + config.get("bootstrap.servers") + ": " + cause.getMessage()
-                        + "; check that it runs and that this is a PLAINTEXT listener",
+                        + "; check that it runs and that this is a "
+                        + config.getOrDefault("security.protocol", "PLAINTEXT")
+                        + " listener, and the settings in mirror.credentials.dir",
                 cause);
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.kafka.source;
 
+import io.tidemark.client.metadata.ClientSecurity;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.mirror.source.BatchSource;
 import io.tidemark.mirror.source.MirrorSource;
@@ -46,7 +47,7 @@ public final class KafkaSources implements SourceProvider {
 
     private static AdminClientConfig config(SourceAddress address) {
         // A buffer size of -1 leaves it to the kernel, which grows it for a long round trip.
-        Map<String, String> values = new TreeMap<>(Map.of(
+        Map<String, Object> values = new TreeMap<>(Map.of(
                 "client.id",
                 "tidemark-mirror",
                 "default.api.timeout.ms",
@@ -58,6 +59,9 @@ public final class KafkaSources implements SourceProvider {
                 "metric.reporters",
                 ""));
         address.settings().forEach((key, value) -> {
+            if (ClientSecurity.isSecuritySetting(key)) {
+                return;
+            }
             if (!SETTINGS.contains(key)) {
                 throw new IllegalArgumentException(
                         "a Kafka source does not support the setting " + key + "; use one of " + SETTINGS);
@@ -67,6 +71,7 @@ public final class KafkaSources implements SourceProvider {
         values.put(
                 "bootstrap.servers",
                 servers(address).stream().map(NodeAddress::toString).distinct().collect(Collectors.joining(",")));
+        values.putAll(SourceSecurity.kafkaSettings(address));
         try {
             return new AdminClientConfig(values);
         } catch (KafkaException invalid) {

@@ -20,6 +20,8 @@ import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.OffsetToCommit;
 import io.tidemark.v1.PartitionCommit;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
 
 /** Copies the committed offsets of a link's groups. One thread at a time. */
@@ -33,6 +35,7 @@ final class GroupFollower {
     private final TargetCluster target;
     private final MirrorSource source;
     private final ExecutorService pool;
+    private final Set<String> followed = new ConcurrentSkipListSet<>();
 
     /** The offsets to commit for a group, or why it was skipped. A failure does not hold up the other groups. */
     private record Work(String groupId, List<OffsetToCommit> offsets, boolean usedLocally, String failure) {}
@@ -43,12 +46,18 @@ final class GroupFollower {
         this.pool = pool;
     }
 
+    /** The groups that the last {@link #sync} found to read mirrored topics and not to be in local use. */
+    Set<String> followed() {
+        return followed;
+    }
+
     /** Returns whether every group that is not in local use is up to date. */
     boolean sync(
             MirrorLink link,
             List<TopicSync.Pair> topics,
             List<MirrorPartitionStatus> partitions,
             MirrorReport.Builder report) {
+        followed.clear();
         if (link.getSpec().getSkipGroups() || topics.isEmpty()) {
             return true;
         }
@@ -91,6 +100,9 @@ final class GroupFollower {
                 return new Work(groupId, List.of(), false, "");
             }
             GroupSync.Commits commits = sync.decide(offsets, target.describeGroup(groupId));
+            if (!commits.usedLocally()) {
+                followed.add(groupId);
+            }
             return new Work(groupId, commits.offsets(), commits.usedLocally(), "");
         } catch (SourceException | TidemarkException failure) {
             // Ends the synchronization if the whole source is gone, instead of timing out once per group.

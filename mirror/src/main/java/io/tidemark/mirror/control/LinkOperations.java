@@ -62,7 +62,10 @@ final class LinkOperations {
                 spec.getReplicationFactor() <= image.brokers().size(),
                 "the replication factor exceeds this cluster's "
                         + image.brokers().size() + " brokers");
-        try (MirrorSource source = MirrorSource.open(spec.getSource(), spec.getClientConfigsMap())) {
+        try (MirrorSource source = MirrorSource.open(target.resolve(spec.getSource(), spec))) {
+            if (spec.getSyncAcls()) {
+                target.requireAclSync();
+            }
             String clusterId = source.clusterId();
             Links.require(!clusterId.isEmpty(), "the source is still starting; retry");
             Links.require(
@@ -115,8 +118,7 @@ final class LinkOperations {
         }
         Links.validate(next.getSpec());
         if (request.hasSource()) {
-            try (MirrorSource source =
-                    MirrorSource.open(request.getSource(), link.getSpec().getClientConfigsMap())) {
+            try (MirrorSource source = MirrorSource.open(target.resolve(request.getSource(), link.getSpec()))) {
                 Links.requireSource(next.build(), source.clusterId());
             }
         }
@@ -143,6 +145,12 @@ final class LinkOperations {
         MirrorLink next = decision.change().getLink();
         if (next.getPhase() == MIRROR_PHASE_DRAINING || next.getPhase() == MIRROR_PHASE_FAILING_BACK) {
             plan.addAllTails(checkSource(image, next));
+            if (target.broker().loops().tls() != null
+                    && Links.controlsSource(next)
+                    && !next.getOptions().getNoReverse()) {
+                plan.addWarnings(
+                        "the reversed link copies only if the source's brokers have a file for this cluster in mirror.credentials.dir");
+            }
         }
         if (request.getExecute()) {
             target.submit(decision.change().toBuilder());
@@ -151,16 +159,15 @@ final class LinkOperations {
     }
 
     /** Finds obstacles before anything becomes read-only, and returns the tails that a failback would keep. */
-    private static List<MirrorTail> checkSource(ClusterImage image, MirrorLink link) {
+    private List<MirrorTail> checkSource(ClusterImage image, MirrorLink link) {
         if (!Links.controlsSource(link)) {
-            try (MirrorSource source =
-                    MirrorSource.open(MirrorLinks.sourceOf(link), link.getSpec().getClientConfigsMap())) {
+            try (MirrorSource source = MirrorSource.open(target.sourceOf(link))) {
                 Links.requireSource(link, source.clusterId());
             }
             return List.of();
         }
-        try (SourceControl source = new SourceControl(link)) {
-            List<TopicDescription> topics = source.topics(link);
+        try (SourceControl source = new SourceControl(target.sourceOf(link))) {
+            List<TopicDescription> topics = source.topics(image, link);
             boolean failback = link.getPhase() == MIRROR_PHASE_FAILING_BACK;
             MirrorLink other = source.counterpart(link).orElse(null);
             if (other != null && Reversal.isReverseOf(other, link, image.clusterId())) {
@@ -176,6 +183,7 @@ final class LinkOperations {
             if (!failback && link.getOptions().getNoReverse()) {
                 return List.of();
             }
+            source.requireMayReverse();
             ReverseMirrorRequest preview = SourceControl.reversal(image, link, topics, source.highWatermarks(matches));
             Links.require(
                     Reversal.sizeBoundBytes(image, link, preview) < CommandParts.ENTRY_MAX_BYTES,

@@ -9,8 +9,8 @@ import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_RECREA
 
 import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.mirror.source.MirrorSource;
+import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.sync.Drain;
 import io.tidemark.mirror.sync.LinkStep;
 import io.tidemark.mirror.sync.Links;
@@ -36,10 +36,12 @@ final class LinkSession implements AutoCloseable {
     private final TargetCluster target;
     private final LinkDescriptions descriptions;
     private final MirrorLink opened;
+    private final SourceAddress address;
     private final MirrorSource source;
     private final ExecutorService pool = Tasks.pool("mirror-sync", PARALLEL_CALLS, 2 * TopicFollower.CHUNK);
     private final TopicFollower topics;
     private final GroupFollower groups;
+    private final AclFollower acls;
     private final Receipts receipts;
     private @Nullable SourceControl control;
 
@@ -48,15 +50,16 @@ final class LinkSession implements AutoCloseable {
         this.descriptions = descriptions;
         this.opened = link;
         this.receipts = new Receipts(target.image().clusterId(), link.getSpec().getName());
-        this.source =
-                MirrorSource.open(MirrorLinks.sourceOf(link), link.getSpec().getClientConfigsMap());
+        this.address = target.sourceOf(link);
+        this.source = MirrorSource.open(address);
+        this.acls = new AclFollower(target, source);
         this.topics = new TopicFollower(target, source, pool);
         this.groups = new GroupFollower(target, source, pool);
     }
 
     boolean serves(MirrorLink link) {
         return link.getCreatedVersion() == opened.getCreatedVersion()
-                && MirrorLinks.sourceOf(link).equals(MirrorLinks.sourceOf(opened));
+                && target.sourceOf(link).equals(address);
     }
 
     /** Runs one step, and adds its findings to the report. */
@@ -84,6 +87,7 @@ final class LinkSession implements AutoCloseable {
         List<MirrorPartitionStatus> partitions =
                 descriptions.describe(target.image(), link).getPartitionsList();
         groups.sync(link, sync.followed(), partitions, report);
+        acls.sync(link, sync.followed(), groups.followed(), report);
         if (Links.controlsSource(link)) {
             var sourceTopics =
                     sync.followed().stream().map(TopicSync.Pair::source).toList();
@@ -96,7 +100,7 @@ final class LinkSession implements AutoCloseable {
     /** Returns what the switchover waits for; empty once the promotion has begun. */
     private String drain(MirrorLink link, MirrorReport.Builder report) {
         boolean controlled = Links.controlsSource(link);
-        List<TopicDescription> current = controlled ? control().topics(link) : List.of();
+        List<TopicDescription> current = controlled ? control().topics(target.image(), link) : List.of();
         TopicSync sync = topics.syncTopics(link, report);
         if (!sync.isComplete()
                 || sync.problems().stream()
@@ -125,10 +129,13 @@ final class LinkSession implements AutoCloseable {
         if (!groups.sync(link, sync.followed(), partitions, report)) {
             return "group offsets that cannot be copied; see the mirror's problems";
         }
+        if (!acls.sync(link, sync.followed(), groups.followed(), report)) {
+            return "ACLs that cannot be copied; see the mirror's problems";
+        }
         if (controlled
                 && !link.getSpec().getSkipGroups()
                 && !Drain.coordinatorsWereStable(
-                        offsetsPartitions(current), offsetsPartitions(control().topics(link)))) {
+                        offsetsPartitions(current), offsetsPartitions(control().topics(target.image(), link)))) {
             return "every partition of the source's " + OffsetsTopic.NAME + " to have a stable leader";
         }
         target.submit(Links.replace(
@@ -148,7 +155,7 @@ final class LinkSession implements AutoCloseable {
                 .fence(
                         target,
                         link,
-                        SourceControl.match(target.image(), link, control().topics(link)))) {
+                        SourceControl.match(target.image(), link, control().topics(target.image(), link)))) {
             target.submit(Links.replace(link, link.toBuilder().setSourceFenced(true)));
         }
     }
@@ -156,7 +163,7 @@ final class LinkSession implements AutoCloseable {
     /** Returns what the reversal waits for; empty once it is complete. */
     private String reverse(MirrorLink link) {
         ClusterImage image = target.image();
-        List<TopicDescription> current = control().topics(link);
+        List<TopicDescription> current = control().topics(target.image(), link);
         MirrorLink reversed = control()
                 .counterpart(link)
                 .filter(other -> Reversal.isReverseOf(other, link, image.clusterId()))
@@ -184,7 +191,7 @@ final class LinkSession implements AutoCloseable {
 
     private SourceControl control() {
         if (control == null) {
-            control = new SourceControl(opened);
+            control = new SourceControl(address);
         }
         return control;
     }

@@ -17,14 +17,15 @@ import io.tidemark.client.transfer.ReadLimits;
 import io.tidemark.client.transfer.ReadPosition;
 import io.tidemark.client.transfer.TransferClient;
 import io.tidemark.client.transfer.TransferPartition;
+import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.Reversal;
 import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPhase;
@@ -38,7 +39,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -59,9 +62,7 @@ final class SourceControl implements AutoCloseable {
     /** A local topic and the source topic that it was copied from. */
     record Match(TopicImage local, TopicDescription source) {}
 
-    SourceControl(MirrorLink link) {
-        SourceAddress address =
-                SourceAddress.parse(MirrorLinks.sourceOf(link), link.getSpec().getClientConfigsMap());
+    SourceControl(SourceAddress address) {
         Map<String, String> settings = new TreeMap<>(address.settings());
         settings.put(ClientKeys.BOOTSTRAP_SERVERS.name(), address.servers());
         settings.putIfAbsent(ClientKeys.DEFAULT_API_TIMEOUT_MS.name(), "5000");
@@ -71,11 +72,37 @@ final class SourceControl implements AutoCloseable {
     }
 
     /** The source's current topics. */
-    List<TopicDescription> topics(MirrorLink link) {
+    List<TopicDescription> topics(ClusterImage image, MirrorLink link) {
         Links.requireSource(link, admin.describeCluster().getClusterId());
         // A restarting node knows only some topics. This empty change returns once its image is up to date.
         admin.alterTopics(List.of());
-        return admin.describeTopics(List.of());
+        List<TopicDescription> topics = admin.describeTopics(List.of());
+        boolean drainsGroups = link.getPhase() == MirrorPhase.MIRROR_PHASE_DRAINING
+                && !link.getSpec().getSkipGroups();
+        Set<String> unlisted = new TreeSet<>(drainsGroups ? Set.of(OffsetsTopic.NAME) : Set.of());
+        Links.topicsOf(image, link)
+                .forEach(local -> unlisted.add(local.status().getOrigins(0).getTopic()));
+        topics.forEach(topic -> unlisted.remove(topic.getName()));
+        for (String name : unlisted) {
+            // A hidden topic would count as deleted, and stay writable while its copy is promoted.
+            Links.require(
+                    admin.security().mayDescribeTopic(name),
+                    "the mirror's user may not describe " + name
+                            + " on the source, which a switch requires; grant it there");
+        }
+        return topics;
+    }
+
+    /** Fails before anything becomes read-only if the source would refuse the reversal at the end. */
+    void requireMayReverse() {
+        try {
+            reverse(ReverseMirrorRequest.getDefaultInstance());
+        } catch (TidemarkException refused) {
+            // The source authorizes the request before it finds it empty.
+            Links.require(
+                    refused.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED,
+                    "reversing the link needs Alter on the source cluster; grant it to the mirror's user there");
+        }
     }
 
     /** Omits local topics whose source was deleted, renamed or recreated. */

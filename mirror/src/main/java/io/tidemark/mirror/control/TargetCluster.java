@@ -19,7 +19,10 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.mirror.source.SourceAddress;
+import io.tidemark.mirror.source.SourceCredentials;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.v1.ChangeMirror;
@@ -32,6 +35,7 @@ import io.tidemark.v1.GroupServiceGrpc;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorServiceGrpc;
+import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.OffsetToCommit;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +62,27 @@ final class TargetCluster implements AutoCloseable {
 
     ClusterImage image() {
         return broker.metadata().image();
+    }
+
+    /** A source's address, with this broker's credentials for it. */
+    SourceAddress resolve(String source, MirrorSpec spec) {
+        return new SourceCredentials(broker.config().mirrorCredentialsDirectory())
+                .resolve(SourceAddress.parse(source, spec.getClientConfigsMap()));
+    }
+
+    SourceAddress sourceOf(MirrorLink link) {
+        return resolve(MirrorLinks.sourceOf(link), link.getSpec());
+    }
+
+    /** Only a source that the operator has listed may change this cluster's ACLs. */
+    void requireAclSync() {
+        Links.require(
+                image().featureLevel() >= FeatureLevel.SECURITY,
+                "copying ACLs requires feature level " + FeatureLevel.SECURITY
+                        + "; run `tidemark features upgrade` first");
+        Links.require(
+                broker.config().mirrorCredentialsDirectory().isPresent(),
+                "ACLs are copied only from a source with a file in the brokers' mirror.credentials.dir");
     }
 
     /** An image without this broker's registration may be arbitrarily old. */
@@ -150,7 +175,8 @@ final class TargetCluster implements AutoCloseable {
             throw new LinkException(ERROR_CODE_REQUEST_TIMED_OUT, "the broker is shutting down");
         }
         if (clients == null) {
-            Connections connections = new Connections("mirror-control");
+            Connections connections = Connections.using(
+                    "mirror-control", node -> broker.loops().dialer().channelTo(node.host(), node.port()));
             clients = new Clients(
                     connections,
                     new ClusterMetadata(

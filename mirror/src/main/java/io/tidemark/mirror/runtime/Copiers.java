@@ -11,6 +11,7 @@ import io.tidemark.mirror.copy.CopyLoop;
 import io.tidemark.mirror.copy.CopyPorts;
 import io.tidemark.mirror.copy.CopyStatus;
 import io.tidemark.mirror.copy.LinkPlan;
+import io.tidemark.mirror.source.SourceCredentials;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +60,13 @@ public final class Copiers implements AutoCloseable {
         // Validation decompresses. It needs no order, because a partition has one import in flight.
         ImportRequests imports =
                 new ImportRequests(broker.dataPath(), broker.dataPath().decoding());
-        CopyPorts ports = new BrokerPorts(imports, broker.metadata(), GuardedSource::new, inbox::add, closer);
+        SourceCredentials credentials = new SourceCredentials(broker.config().mirrorCredentialsDirectory());
+        CopyPorts ports = new BrokerPorts(
+                imports,
+                broker.metadata(),
+                source -> new GuardedSource(source, credentials, closer),
+                inbox::add,
+                closer);
         return new CopyLoop(ports, CopyLimits.of(memory.heapBytes(), memory.directBytes()), broker.clock());
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.source;
 
+import io.tidemark.v1.Acl;
 import java.util.List;
 import java.util.Map;
 
@@ -12,7 +13,11 @@ public interface MirrorSource extends AutoCloseable {
      * @throws IllegalArgumentException if the address or a setting is invalid
      */
     static MirrorSource open(String source, Map<String, String> settings) {
-        SourceAddress address = SourceAddress.parse(source, settings);
+        return open(SourceAddress.parse(source, settings));
+    }
+
+    /** Opens an address whose settings are trusted: they can name files. See {@link SourceCredentials}. */
+    static MirrorSource open(SourceAddress address) {
         return SourceProvider.of(address).open(address);
     }
 
@@ -38,6 +43,11 @@ public interface MirrorSource extends AutoCloseable {
 
     /** A group's committed offsets; empty if the group does not exist. */
     List<SourceOffset> groupOffsets(String groupId);
+
+    /** All ACLs. Some may not be valid in this cluster. */
+    default List<Acl> acls() {
+        throw new SourceException("this kind of source has no ACLs", null);
+    }
 
     @Override
     void close();

@@ -74,7 +74,7 @@ public record TopicSync(
             problems.add(Links.problem(
                     MIRROR_PROBLEM_KIND_SOURCE_DELETED,
                     local.name(),
-                    "the source topic was deleted or renamed; the copy stays until you delete it"));
+                    "the source topic was deleted or renamed, or an ACL hides it; the copy stays until you delete it"));
         } else if (isCopyOf(link, local, source)) {
             followed.add(new Pair(local, source));
         } else {

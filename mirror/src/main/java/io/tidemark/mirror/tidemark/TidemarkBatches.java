@@ -38,7 +38,7 @@ final class TidemarkBatches implements BatchSource {
     private final RouteRefresher refresher;
 
     TidemarkBatches(ClientConfig config, String clusterId) {
-        connections = new Connections(config.get(ClientKeys.CLIENT_ID), WINDOW_BYTES);
+        connections = Connections.of(config, WINDOW_BYTES);
         refresher = new RouteRefresher(
                 new RouteLookup(connections, config.get(ClientKeys.BOOTSTRAP_SERVERS), clusterId)::lookUp);
     }

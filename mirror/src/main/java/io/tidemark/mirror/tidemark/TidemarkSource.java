@@ -15,6 +15,7 @@ import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.SourceOffset;
 import io.tidemark.mirror.source.SourceTopic;
+import io.tidemark.v1.Acl;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.TopicDescription;
@@ -149,6 +150,11 @@ final class TidemarkSource implements MirrorSource {
         }
     }
 
+    @Override
+    public List<Acl> acls() {
+        return call(admin.security()::describeAcls);
+    }
+
     private static <T> T call(Supplier<T> request) {
         try {
             return request.get();
@@ -158,7 +164,10 @@ final class TidemarkSource implements MirrorSource {
     }
 
     private static SourceException unavailable(TidemarkException failure) {
-        return new SourceException("cannot read the source cluster: " + failure.getMessage(), failure);
+        String hint = failure.code() == ErrorCode.ERROR_CODE_AUTHENTICATION_FAILED
+                ? "; the brokers take its client settings from mirror.credentials.dir"
+                : "";
+        return new SourceException("cannot read the source cluster: " + failure.getMessage() + hint, failure);
     }
 
     @Override
