@@ -35,6 +35,7 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
 import org.junit.jupiter.api.AfterAll;
@@ -124,6 +125,31 @@ class KafkaAdminTest {
         fails(
                 alter(new ConfigResource(ConfigResource.Type.TOPIC, ""), OpType.SET, "retention.ms", "1"),
                 Errors.INVALID_TOPIC_EXCEPTION);
+    }
+
+    @Test
+    void describedConfigsCanBeWrittenBack() throws Exception {
+        create("copied", Map.of("compression.type", "zstd")).get();
+        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "copied");
+        List<AlterConfigOp> all = only(ADMIN.describeConfigs(List.of(topic)).all()).entries().stream()
+                .map(entry -> new AlterConfigOp(entry, OpType.SET))
+                .toList();
+        ADMIN.incrementalAlterConfigs(Map.of(topic, all)).all().get();
+        assertThat(config(topic, "min.insync.replicas").value()).isEqualTo("1");
+        assertThat(config(topic, "compression.type").value()).isEqualTo("producer");
+    }
+
+    @Test
+    void metadataOfAnUnknownTopicHasItsAuthorizedOperations() throws Exception {
+        var request = KafkaSocket.metadataRequest("absent")
+                .setAllowAutoTopicCreation(false)
+                .setIncludeTopicAuthorizedOperations(true);
+        try (KafkaSocket socket = new KafkaSocket(CLUSTER.kafkaBootstrap())) {
+            var topic =
+                    socket.call(8, request, new MetadataResponseData()).topics().find("absent");
+            assertThat(topic.errorCode()).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+            assertThat(topic.topicAuthorizedOperations()).isPositive();
+        }
     }
 
     @Test

@@ -80,7 +80,7 @@ final class ConfigDescriptions {
             if (topic == null) {
                 throw Errors.UNKNOWN_TOPIC_OR_PARTITION.exception("no topic \"" + name + "\"");
             }
-            return ofTopic(topic.configs());
+            return ofTopic(topic.configs(), topic.partitions().get(0).replicas().size());
         }
         calls.authorizer().require(call.context(), Permission.CLUSTER_DESCRIBE_CONFIGS, Authorizer.CLUSTER);
         if (!target.isOneBroker()) {
@@ -95,9 +95,14 @@ final class ConfigDescriptions {
     }
 
     /** The configs of a topic with these overrides. */
-    List<DescribeConfigsResourceResult> ofTopic(Map<String, String> overrides) {
+    List<DescribeConfigsResourceResult> ofTopic(Map<String, String> overrides, int replicaCount) {
         SortedMap<String, DescribeConfigsResourceResult> configs = new TreeMap<>();
         TopicConfigs.keys().forEach(key -> configs.put(key.name(), layered(key, overrides)));
+        // Tools write back what they read, and a minimum above the replica count would be refused.
+        configs.computeIfPresent(
+                TopicConfigs.MIN_IN_SYNC_REPLICAS.name(),
+                (name, minimum) -> minimum.setValue(String.valueOf(Math.min(
+                        replicaCount, TopicConfigs.MIN_IN_SYNC_REPLICAS.parser().apply(minimum.value())))));
         KafkaConfigs.FIXED.forEach((name, fixed) -> configs.put(
                 name, entry(List.of(level(name, fixed.value(), ConfigSource.DEFAULT_CONFIG)), fixed.advice())));
         return List.copyOf(configs.values());

@@ -33,6 +33,9 @@ final class KafkaConfigs {
             "leader.replication.throttled.replicas", new Fixed("", THROTTLE),
             "follower.replication.throttled.replicas", new Fixed("", THROTTLE));
 
+    /** Accepted without effect: applications declare them with their topics, and readers see the same records. */
+    private static final Set<String> CODECS = Set.of("uncompressed", "gzip", "snappy", "lz4", "zstd");
+
     /** These tune Kafka's files, or features that {@link #FIXED} keeps off. */
     private static final Set<String> IGNORED = Set.of(
             "compression.gzip.level",
@@ -74,7 +77,8 @@ final class KafkaConfigs {
             throw Errors.INVALID_CONFIG.exception(name + " needs a value");
         }
         Fixed fixed = FIXED.get(name);
-        if (fixed != null && !fixed.value.equalsIgnoreCase(value.strip())) {
+        boolean isCodec = name.equals("compression.type") && CODECS.contains(value.strip());
+        if (fixed != null && !isCodec && !fixed.value.equalsIgnoreCase(value.strip())) {
             throw Errors.INVALID_CONFIG.exception(name + " can only be \"" + fixed.value + "\": " + fixed.advice);
         }
         if (isKafkaOnly(name)) {

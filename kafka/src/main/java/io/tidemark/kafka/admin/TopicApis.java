@@ -123,7 +123,7 @@ final class TopicApis {
         }
         ClusterCommand.CreateTopic resolved =
                 topics.withDefaults(creation(topic).build());
-        for (DescribeConfigsResourceResult config : configs.ofTopic(resolved.configs())) {
+        for (DescribeConfigsResourceResult config : configs.ofTopic(resolved.configs(), resolved.replicationFactor())) {
             result.configs()
                     .add(new CreatableTopicConfigs()
                             .setName(config.name())

@@ -133,6 +133,10 @@ final class MetadataApi {
             if (!listsAll() && authorizer.check(call.context(), Permission.TOPIC_DESCRIBE, name) != null) {
                 return described.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
             }
+            // For unknown topics too, as in Kafka: kafka-python cannot parse the default of the field.
+            if (request.includeTopicAuthorizedOperations()) {
+                described.setTopicAuthorizedOperations(operations(Permission.Resource.TOPIC, name));
+            }
             TopicImage topic = image.topic(name);
             if (topic == null) {
                 Errors error = TopicName.problem(name) == null
@@ -145,9 +149,6 @@ final class MetadataApi {
                         .partitions()
                         .add(partition(partition)
                                 .setPartitionIndex(described.partitions().size()));
-            }
-            if (request.includeTopicAuthorizedOperations()) {
-                described.setTopicAuthorizedOperations(operations(Permission.Resource.TOPIC, name));
             }
             return described.setTopicId(KafkaIds.toKafka(topic.topicId()));
         }
