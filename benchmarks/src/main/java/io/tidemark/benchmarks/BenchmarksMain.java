@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
             BackupBenchmark.class,
             LogCommand.class,
             LogFillCommand.class,
-            MirrorCommand.class
+            MirrorCommand.class, TlsCommand.class
         })
 public final class BenchmarksMain {
     private BenchmarksMain() {}

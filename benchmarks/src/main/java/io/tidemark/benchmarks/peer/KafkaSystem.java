@@ -38,6 +38,7 @@ final class KafkaSystem implements LogSystem {
     private final KafkaTimeouts timeouts;
     private final KafkaLibraries libraries;
     private final NodeProcesses processes;
+private final Encryption encryption;
     private final List<Integer> ports = FreePorts.take(NODE_COUNT * 2);
     private @Nullable Admin admin;
 
@@ -46,12 +47,13 @@ final class KafkaSystem implements LogSystem {
             SystemOptions options,
             KafkaTimeouts timeouts,
             KafkaLibraries libraries,
-            NodeProcesses processes) {
+            NodeProcesses processes) throws IOException {
         this.name = name;
         this.options = options;
         this.timeouts = timeouts;
         this.libraries = libraries;
         this.processes = processes;
+this.encryption = Encryption.of(name.endsWith("-tls"), processes.directory(), NODE_COUNT);
     }
 
     static KafkaSystem open(String name, SystemOptions options, KafkaTimeouts timeouts)
@@ -155,8 +157,8 @@ final class KafkaSystem implements LogSystem {
     }
 
     @Override
-    public OptionalDouble runOwnTool(TopicSpec topic, ProducerSettings settings, int valueBytes, long recordCount)
-            throws IOException, InterruptedException {
+    public OptionalDouble runOwnTool(TopicSpec topic, ProducerSettings settings, int valueBytes, long recordCount) throws IOException, InterruptedException {
+if (encryption.isEnabled()) { return OptionalDouble.empty(); }
         List<String> words = new ArrayList<>(libraries.java(List.of("-Xms1g", "-Xmx1g")));
         words.add(KafkaPerfTool.CLASS);
         words.addAll(KafkaPerfTool.arguments(bootstrap(), topic.name(), settings, valueBytes, recordCount));
@@ -168,7 +170,8 @@ final class KafkaSystem implements LogSystem {
     private Map<String, Object> clientConfig(Map<String, String> more) {
         Map<String, Object> config = new TreeMap<>(timeouts.client());
         config.putAll(more);
-        config.put("bootstrap.servers", bootstrap());
+        config.putAll(encryption.kafkaClient());
+config.put("bootstrap.servers", bootstrap());
         return config;
     }
 
@@ -209,7 +212,8 @@ final class KafkaSystem implements LogSystem {
     private Admin admin() {
         if (admin == null) {
             Map<String, Object> config = new TreeMap<>();
-            config.put("bootstrap.servers", bootstrap());
+            config.putAll(encryption.kafkaClient());
+config.put("bootstrap.servers", bootstrap());
             config.put("request.timeout.ms", ADMIN_TIMEOUT_MS);
             config.put("default.api.timeout.ms", ADMIN_TIMEOUT_MS);
             config.put("reconnect.backoff.max.ms", "100");
@@ -234,7 +238,7 @@ final class KafkaSystem implements LogSystem {
 
     private String properties(int nodeId) throws IOException {
         Map<String, String> values = new TreeMap<>(timeouts.broker());
-        String listener = "PLAINTEXT://127.0.0.1:" + clientPort(nodeId);
+        String listener = (encryption.isEnabled() ? "SSL" : "PLAINTEXT") + "://127.0.0.1:" + clientPort(nodeId);
         values.put("process.roles", "broker,controller");
         values.put("node.id", String.valueOf(nodeId));
         values.put(
@@ -250,7 +254,8 @@ final class KafkaSystem implements LogSystem {
         values.put("offsets.topic.replication.factor", String.valueOf(NODE_COUNT));
         values.put("transaction.state.log.replication.factor", String.valueOf(NODE_COUNT));
         values.put("auto.create.topics.enable", "false");
-        StringBuilder text = new StringBuilder();
+        values.putAll(encryption.kafkaBroker(nodeId));
+StringBuilder text = new StringBuilder();
         values.forEach(
                 (key, value) -> text.append(key).append('=').append(value).append('\n'));
         return text.toString();

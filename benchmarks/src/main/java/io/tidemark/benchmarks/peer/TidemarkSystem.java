@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.benchmarks.peer;
 
+import io.tidemark.cli.terminal.PropertiesText;
 import io.tidemark.benchmarks.load.LoadConsumer;
 import io.tidemark.benchmarks.load.LoadProducer;
 import io.tidemark.benchmarks.load.LogSystem;
@@ -39,23 +40,32 @@ public final class TidemarkSystem implements LogSystem {
     private final SystemOptions options;
     private final NodeProcesses processes;
     private final boolean kafkaClients;
+private final Encryption encryption;
     private final List<Integer> ports = FreePorts.take(NODE_COUNT * PORTS_PER_NODE);
     private final String clusterId = UUID.randomUUID().toString();
     private @Nullable Admin admin;
 
-    private TidemarkSystem(Path home, SystemOptions options, NodeProcesses processes, boolean kafkaClients) {
+    private TidemarkSystem(Path home, SystemOptions options, NodeProcesses processes, boolean kafkaClients, Encryption encryption) {
+this.encryption = encryption;
         this.kafkaClients = kafkaClients;
         this.home = home;
         this.options = options;
         this.processes = processes;
     }
 
-    /** @param kafkaClients whether the load comes from the same clients as Kafka's, through the Kafka listener */
-    /** Formats three nodes without starting them. */
+    /**
+     * Formats three nodes without starting them.
+     *
+     * @param kafkaClients whether the load comes from the same clients as Kafka's, through the Kafka listener
+     */
     public static TidemarkSystem open(SystemOptions options, boolean kafkaClients) throws IOException {
+return open(options, kafkaClients, false);
+}
+
+static TidemarkSystem open(SystemOptions options, boolean kafkaClients, boolean isSecure) throws IOException {
         Path directory = Files.createTempDirectory(Files.createDirectories(options.workDirectory()), "tidemark-");
         TidemarkSystem system =
-                new TidemarkSystem(TidemarkHome.installed(), options, new NodeProcesses(directory), kafkaClients);
+                new TidemarkSystem(TidemarkHome.installed(), options, new NodeProcesses(directory), kafkaClients, Encryption.of(isSecure, directory, NODE_COUNT));
         for (int nodeId = 1; nodeId <= NODE_COUNT; nodeId++) {
             Files.writeString(system.configFile(nodeId), system.properties(nodeId));
             DirectoryFormat.format(system.processes.directory(nodeId).resolve("data"), system.clusterId, nodeId);
@@ -65,7 +75,7 @@ public final class TidemarkSystem implements LogSystem {
 
     @Override
     public String name() {
-        return kafkaClients ? "tidemark-kafka" : "tidemark";
+        return (kafkaClients ? "tidemark-kafka" : "tidemark") + (encryption.isEnabled() ? "-tls" : "");
     }
 
     @Override
@@ -137,7 +147,7 @@ public final class TidemarkSystem implements LogSystem {
         if (kafkaClients) {
             return new KafkaLoadProducer(kafkaConfig(settings.values()));
         }
-        ClientConfig config = ClientConfig.of(bootstrap());
+        ClientConfig config = clientConfig();
         for (Map.Entry<String, String> each : settings.values().entrySet()) {
             config = config.with(each.getKey(), each.getValue());
         }
@@ -149,7 +159,7 @@ public final class TidemarkSystem implements LogSystem {
         if (kafkaClients) {
             return new KafkaLoadConsumer(kafkaConfig(Map.of()), topic, startAt);
         }
-        return new TidemarkConsumer(Consumer.create(ClientConfig.of(bootstrap())), topic, startAt);
+        return new TidemarkConsumer(Consumer.create(clientConfig()), topic, startAt);
     }
 
     @Override
@@ -189,13 +199,20 @@ public final class TidemarkSystem implements LogSystem {
 
     private Admin admin() {
         if (admin == null) {
-            admin = Admin.create(ClientConfig.of(bootstrap()).with("default.api.timeout.ms", ADMIN_TIMEOUT_MS));
+            admin = Admin.create(clientConfig().with("default.api.timeout.ms", ADMIN_TIMEOUT_MS));
         }
         return admin;
     }
 
-    private Map<String, Object> kafkaConfig(Map<String, String> more) {
+    private ClientConfig clientConfig() {
+Map<String, String> config = new TreeMap<>(encryption.tidemarkClient());
+config.put("bootstrap.servers", bootstrap());
+return new ClientConfig(config);
+}
+
+private Map<String, Object> kafkaConfig(Map<String, String> more) {
         Map<String, Object> config = new TreeMap<>(more);
+config.putAll(encryption.kafkaClient());
         config.put("bootstrap.servers", addresses(KAFKA_PORT));
         return config;
     }
@@ -241,6 +258,6 @@ public final class TidemarkSystem implements LogSystem {
                 "controller.quorum.voters=" + voters,
                 "metrics.listener=" + address(nodeId, 2),
                 "log.dirs=" + processes.directory(nodeId).resolve("data"),
-                kafkaClients ? "kafka.listener=" + address(nodeId, KAFKA_PORT) + "\n" : "");
+                kafkaClients ? "kafka.listener=" + address(nodeId, KAFKA_PORT) : "", PropertiesText.of(encryption.tidemarkNode(nodeId)));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.benchmarks.report;
 
+import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,7 @@ public final class Comparison {
     /** Of these results. */
     public Comparison(List<RunResult> results) {
         this.results = List.copyOf(results);
-        subject = results.stream().anyMatch(result -> result.system().equals(OWN)) ? OWN : OWN_KAFKA;
+        subject = Stream.of(OWN + "-tls", OWN, OWN_KAFKA + "-tls").filter(name -> results.stream().anyMatch(result -> result.system().equals(name))).findFirst().orElse(OWN_KAFKA);
     }
 
     /**
