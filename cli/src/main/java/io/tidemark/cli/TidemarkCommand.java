@@ -8,6 +8,7 @@ import io.tidemark.cli.archive.ArchiveClasses;
 import io.tidemark.cli.archive.Rehearse;
 import io.tidemark.cli.backup.BackupCommand;
 import io.tidemark.cli.broker.BrokerCommand;
+import io.tidemark.cli.cert.CertCommand;
 import io.tidemark.cli.cluster.ClusterCommand;
 import io.tidemark.cli.demo.DemoCommand;
 import io.tidemark.cli.drill.DrillCommand;
@@ -92,6 +93,7 @@ final class TidemarkCommand {
                 .addSubcommand(LogCommand.commandLine(session))
                 .addSubcommand(new ServerCommand(session))
                 .addSubcommand(new FormatCommand(session))
+                .addSubcommand(CertCommand.commandLine(session))
                 .addSubcommand(ConfigCommand.commandLine(session))
                 .addSubcommand(new DoctorCommand(session))
                 .addSubcommand(MirrorCommand.commandLine(session))
