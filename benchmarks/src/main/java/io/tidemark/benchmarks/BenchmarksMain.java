@@ -19,7 +19,8 @@ import picocli.CommandLine.Command;
             BackupBenchmark.class,
             LogCommand.class,
             LogFillCommand.class,
-            MirrorCommand.class, TlsCommand.class
+            MirrorCommand.class,
+            TlsCommand.class
         })
 public final class BenchmarksMain {
     private BenchmarksMain() {}

@@ -16,7 +16,10 @@ final class RunCommand implements Callable<Integer> {
     @Mixin
     private RunOptions options = new RunOptions();
 
-    @Option(names = "--system", required = true, description = "tidemark, tidemark-kafka, kafka or kafka-tuned; the first three also with -tls.")
+    @Option(
+            names = "--system",
+            required = true,
+            description = "tidemark, tidemark-kafka, kafka or kafka-tuned; the first three also with -tls.")
     private String system = "";
 
     @Option(names = "--pair", description = "Which repetition this is.", defaultValue = "1")

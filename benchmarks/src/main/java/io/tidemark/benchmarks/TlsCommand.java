@@ -1,20 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.benchmarks;
 
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.Locale;
-import picocli.CommandLine.Option;
-import java.nio.file.Path;
-import java.util.Set;
 import io.tidemark.benchmarks.report.Comparison;
 import io.tidemark.benchmarks.report.ResultFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code benchmarks tls}: a short {@code compare} of a secured cluster with a plaintext one and with Kafka over TLS. */
-@Command(name = "tls", description = "Compare throughput with TLS everywhere against plaintext and against Kafka with TLS.")
+@Command(
+        name = "tls",
+        description = "Compare throughput with TLS everywhere against plaintext and against Kafka with TLS.")
 final class TlsCommand implements Callable<Integer> {
     private static final Set<String> METRICS = Set.of("mbPerSecond", "nodeCpuSecondsPerGb", "clientCpuSecondsPerGb");
 
@@ -39,17 +41,33 @@ final class TlsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Path results = Files.createTempFile(Files.createDirectories(work), "tls-", ".jsonl");
-        int exitCode = new CommandLine(new CompareCommand()).execute(
-                "--systems=tidemark,tidemark-tls,kafka-tls", "--scenarios=" + scenarios, "--pairs=" + rounds,
-                "--visit-warm-up-s=" + warmUpSeconds, "--measure-s=" + measureSeconds, "--time-limit-min=" + timeLimitMinutes,
-                "--work=" + work, "--results=" + results);
-        System.out.println("| Scenario | Metric | tidemark-tls | Compared with | Its value | Ratio (interval) | Rounds |");
+        int exitCode = new CommandLine(new CompareCommand())
+                .execute(
+                        "--systems=tidemark,tidemark-tls,kafka-tls",
+                        "--scenarios=" + scenarios,
+                        "--pairs=" + rounds,
+                        "--visit-warm-up-s=" + warmUpSeconds,
+                        "--measure-s=" + measureSeconds,
+                        "--time-limit-min=" + timeLimitMinutes,
+                        "--work=" + work,
+                        "--results=" + results);
+        System.out.println(
+                "| Scenario | Metric | tidemark-tls | Compared with | Its value | Ratio (interval) | Rounds |");
         System.out.println("|---|---|---|---|---|---|---|");
         for (Comparison.Row row : new Comparison(new ResultFile(results).read()).rows()) {
             if (METRICS.contains(row.metric())) {
-                System.out.printf(Locale.ROOT, "| %s | %s | %.1f | %s | %.1f | %.2f (%.2f to %.2f) | %d |%n",
-                        row.scenario(), row.metric(), row.own().median(), row.peer(), row.other().median(),
-                        row.ratio().median(), row.ratio().low(), row.ratio().high(), row.ratio().count());
+                System.out.printf(
+                        Locale.ROOT,
+                        "| %s | %s | %.1f | %s | %.1f | %.2f (%.2f to %.2f) | %d |%n",
+                        row.scenario(),
+                        row.metric(),
+                        row.own().median(),
+                        row.peer(),
+                        row.other().median(),
+                        row.ratio().median(),
+                        row.ratio().low(),
+                        row.ratio().high(),
+                        row.ratio().count());
             }
         }
         System.out.println("Raw results: " + results);

@@ -3,11 +3,11 @@ package io.tidemark.benchmarks.peer;
 
 import io.tidemark.pki.CertificateDirectory;
 import io.tidemark.pki.ClusterAuthorities;
-import java.nio.file.Files;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
 
 /** The settings that put every connection of a benchmark cluster on mutual TLS. All are empty for a plaintext cluster. */
 record Encryption(@Nullable CertificateDirectory files) {
@@ -15,7 +15,8 @@ record Encryption(@Nullable CertificateDirectory files) {
         if (!isEnabled) {
             return new Encryption(null);
         }
-        CertificateDirectory files = ClusterAuthorities.createLocal(directory.resolve("certs"), nodeCount).files();
+        CertificateDirectory files = ClusterAuthorities.createLocal(directory.resolve("certs"), nodeCount)
+                .files();
         Files.writeString(bothCas(files), Files.readString(files.nodeCa()) + Files.readString(files.clientCa()));
         return new Encryption(files);
     }
@@ -41,13 +42,15 @@ record Encryption(@Nullable CertificateDirectory files) {
     }
 
     Map<String, String> kafkaBroker(int nodeId) {
-        return files == null ? Map.of() : Map.of(
-                "listener.security.protocol.map", "CONTROLLER:SSL,SSL:SSL",
-                "inter.broker.listener.name", "SSL",
-                "ssl.client.auth", "required",
-                "ssl.keystore.type", "PEM",
-                "ssl.keystore.location", files.node(nodeId).toString(),
-                "ssl.truststore.type", "PEM",
-                "ssl.truststore.location", bothCas(files).toString());
+        return files == null
+                ? Map.of()
+                : Map.of(
+                        "listener.security.protocol.map", "CONTROLLER:SSL,SSL:SSL",
+                        "inter.broker.listener.name", "SSL",
+                        "ssl.client.auth", "required",
+                        "ssl.keystore.type", "PEM",
+                        "ssl.keystore.location", files.node(nodeId).toString(),
+                        "ssl.truststore.type", "PEM",
+                        "ssl.truststore.location", bothCas(files).toString());
     }
 }

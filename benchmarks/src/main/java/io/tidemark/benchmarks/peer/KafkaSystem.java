@@ -38,7 +38,7 @@ final class KafkaSystem implements LogSystem {
     private final KafkaTimeouts timeouts;
     private final KafkaLibraries libraries;
     private final NodeProcesses processes;
-private final Encryption encryption;
+    private final Encryption encryption;
     private final List<Integer> ports = FreePorts.take(NODE_COUNT * 2);
     private @Nullable Admin admin;
 
@@ -47,13 +47,14 @@ private final Encryption encryption;
             SystemOptions options,
             KafkaTimeouts timeouts,
             KafkaLibraries libraries,
-            NodeProcesses processes) throws IOException {
+            NodeProcesses processes)
+            throws IOException {
         this.name = name;
         this.options = options;
         this.timeouts = timeouts;
         this.libraries = libraries;
         this.processes = processes;
-this.encryption = Encryption.of(name.endsWith("-tls"), processes.directory(), NODE_COUNT);
+        this.encryption = Encryption.of(name.endsWith("-tls"), processes.directory(), NODE_COUNT);
     }
 
     static KafkaSystem open(String name, SystemOptions options, KafkaTimeouts timeouts)
@@ -157,8 +158,11 @@ this.encryption = Encryption.of(name.endsWith("-tls"), processes.directory(), NO
     }
 
     @Override
-    public OptionalDouble runOwnTool(TopicSpec topic, ProducerSettings settings, int valueBytes, long recordCount) throws IOException, InterruptedException {
-if (encryption.isEnabled()) { return OptionalDouble.empty(); }
+    public OptionalDouble runOwnTool(TopicSpec topic, ProducerSettings settings, int valueBytes, long recordCount)
+            throws IOException, InterruptedException {
+        if (encryption.isEnabled()) {
+            return OptionalDouble.empty();
+        }
         List<String> words = new ArrayList<>(libraries.java(List.of("-Xms1g", "-Xmx1g")));
         words.add(KafkaPerfTool.CLASS);
         words.addAll(KafkaPerfTool.arguments(bootstrap(), topic.name(), settings, valueBytes, recordCount));
@@ -171,7 +175,7 @@ if (encryption.isEnabled()) { return OptionalDouble.empty(); }
         Map<String, Object> config = new TreeMap<>(timeouts.client());
         config.putAll(more);
         config.putAll(encryption.kafkaClient());
-config.put("bootstrap.servers", bootstrap());
+        config.put("bootstrap.servers", bootstrap());
         return config;
     }
 
@@ -213,7 +217,7 @@ config.put("bootstrap.servers", bootstrap());
         if (admin == null) {
             Map<String, Object> config = new TreeMap<>();
             config.putAll(encryption.kafkaClient());
-config.put("bootstrap.servers", bootstrap());
+            config.put("bootstrap.servers", bootstrap());
             config.put("request.timeout.ms", ADMIN_TIMEOUT_MS);
             config.put("default.api.timeout.ms", ADMIN_TIMEOUT_MS);
             config.put("reconnect.backoff.max.ms", "100");
@@ -255,7 +259,7 @@ config.put("bootstrap.servers", bootstrap());
         values.put("transaction.state.log.replication.factor", String.valueOf(NODE_COUNT));
         values.put("auto.create.topics.enable", "false");
         values.putAll(encryption.kafkaBroker(nodeId));
-StringBuilder text = new StringBuilder();
+        StringBuilder text = new StringBuilder();
         values.forEach(
                 (key, value) -> text.append(key).append('=').append(value).append('\n'));
         return text.toString();

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.benchmarks.peer;
 
-import io.tidemark.cli.terminal.PropertiesText;
 import io.tidemark.benchmarks.load.LoadConsumer;
 import io.tidemark.benchmarks.load.LoadProducer;
 import io.tidemark.benchmarks.load.LogSystem;
 import io.tidemark.benchmarks.load.ProducerSettings;
 import io.tidemark.benchmarks.load.RunTimes;
 import io.tidemark.benchmarks.load.TopicSpec;
+import io.tidemark.cli.terminal.PropertiesText;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;
@@ -40,13 +40,14 @@ public final class TidemarkSystem implements LogSystem {
     private final SystemOptions options;
     private final NodeProcesses processes;
     private final boolean kafkaClients;
-private final Encryption encryption;
+    private final Encryption encryption;
     private final List<Integer> ports = FreePorts.take(NODE_COUNT * PORTS_PER_NODE);
     private final String clusterId = UUID.randomUUID().toString();
     private @Nullable Admin admin;
 
-    private TidemarkSystem(Path home, SystemOptions options, NodeProcesses processes, boolean kafkaClients, Encryption encryption) {
-this.encryption = encryption;
+    private TidemarkSystem(
+            Path home, SystemOptions options, NodeProcesses processes, boolean kafkaClients, Encryption encryption) {
+        this.encryption = encryption;
         this.kafkaClients = kafkaClients;
         this.home = home;
         this.options = options;
@@ -59,13 +60,17 @@ this.encryption = encryption;
      * @param kafkaClients whether the load comes from the same clients as Kafka's, through the Kafka listener
      */
     public static TidemarkSystem open(SystemOptions options, boolean kafkaClients) throws IOException {
-return open(options, kafkaClients, false);
-}
+        return open(options, kafkaClients, false);
+    }
 
-static TidemarkSystem open(SystemOptions options, boolean kafkaClients, boolean isSecure) throws IOException {
+    static TidemarkSystem open(SystemOptions options, boolean kafkaClients, boolean isSecure) throws IOException {
         Path directory = Files.createTempDirectory(Files.createDirectories(options.workDirectory()), "tidemark-");
-        TidemarkSystem system =
-                new TidemarkSystem(TidemarkHome.installed(), options, new NodeProcesses(directory), kafkaClients, Encryption.of(isSecure, directory, NODE_COUNT));
+        TidemarkSystem system = new TidemarkSystem(
+                TidemarkHome.installed(),
+                options,
+                new NodeProcesses(directory),
+                kafkaClients,
+                Encryption.of(isSecure, directory, NODE_COUNT));
         for (int nodeId = 1; nodeId <= NODE_COUNT; nodeId++) {
             Files.writeString(system.configFile(nodeId), system.properties(nodeId));
             DirectoryFormat.format(system.processes.directory(nodeId).resolve("data"), system.clusterId, nodeId);
@@ -205,14 +210,14 @@ static TidemarkSystem open(SystemOptions options, boolean kafkaClients, boolean 
     }
 
     private ClientConfig clientConfig() {
-Map<String, String> config = new TreeMap<>(encryption.tidemarkClient());
-config.put("bootstrap.servers", bootstrap());
-return new ClientConfig(config);
-}
+        Map<String, String> config = new TreeMap<>(encryption.tidemarkClient());
+        config.put("bootstrap.servers", bootstrap());
+        return new ClientConfig(config);
+    }
 
-private Map<String, Object> kafkaConfig(Map<String, String> more) {
+    private Map<String, Object> kafkaConfig(Map<String, String> more) {
         Map<String, Object> config = new TreeMap<>(more);
-config.putAll(encryption.kafkaClient());
+        config.putAll(encryption.kafkaClient());
         config.put("bootstrap.servers", addresses(KAFKA_PORT));
         return config;
     }
@@ -258,6 +263,7 @@ config.putAll(encryption.kafkaClient());
                 "controller.quorum.voters=" + voters,
                 "metrics.listener=" + address(nodeId, 2),
                 "log.dirs=" + processes.directory(nodeId).resolve("data"),
-                kafkaClients ? "kafka.listener=" + address(nodeId, KAFKA_PORT) : "", PropertiesText.of(encryption.tidemarkNode(nodeId)));
+                kafkaClients ? "kafka.listener=" + address(nodeId, KAFKA_PORT) : "",
+                PropertiesText.of(encryption.tidemarkNode(nodeId)));
     }
 }

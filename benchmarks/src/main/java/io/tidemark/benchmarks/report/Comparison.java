@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.benchmarks.report;
 
-import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +8,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Results set side by side: for each scenario and metric both medians and the ratio within pairs. */
 public final class Comparison {
@@ -24,7 +24,11 @@ public final class Comparison {
     /** Of these results. */
     public Comparison(List<RunResult> results) {
         this.results = List.copyOf(results);
-        subject = Stream.of(OWN + "-tls", OWN, OWN_KAFKA + "-tls").filter(name -> results.stream().anyMatch(result -> result.system().equals(name))).findFirst().orElse(OWN_KAFKA);
+        subject = Stream.of(OWN + "-tls", OWN, OWN_KAFKA + "-tls")
+                .filter(name ->
+                        results.stream().anyMatch(result -> result.system().equals(name)))
+                .findFirst()
+                .orElse(OWN_KAFKA);
     }
 
     /**

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * @param directory the cluster's directory, absolute
  * @param clusterId cluster id
  * @param nodes nodes by id
+ * @param isSecure whether it was created with TLS and ACLs
  */
-public record ClusterLayout(Path directory, String clusterId, List<LocalNode> nodes) {
+public record ClusterLayout(Path directory, String clusterId, List<LocalNode> nodes, boolean isSecure) {
     private static final String VOTERS = "controller.quorum.voters";
 
     /** Plans a new cluster; nothing is written yet. */
@@ -39,7 +40,12 @@ public record ClusterLayout(Path directory, String clusterId, List<LocalNode> no
                     ports.metricsPort(nodeId),
                     ports.kafkaPort(nodeId)));
         }
-        return new ClusterLayout(absolute, clusterId, List.copyOf(nodes));
+        return new ClusterLayout(absolute, clusterId, List.copyOf(nodes), false);
+    }
+
+    /** The same plan with TLS and ACLs. */
+    ClusterLayout secured() {
+        return new ClusterLayout(directory, clusterId, nodes, true);
     }
 
     /** Whether a directory holds a cluster. */
@@ -60,7 +66,9 @@ public record ClusterLayout(Path directory, String clusterId, List<LocalNode> no
             for (JsonElement node : json.getAsJsonArray("nodes")) {
                 nodes.add(LocalNode.fromJson(absolute, node.getAsJsonObject()));
             }
-            return new ClusterLayout(absolute, json.get("clusterId").getAsString(), List.copyOf(nodes));
+            boolean isSecure =
+                    json.has("secure") && json.getAsJsonPrimitive("secure").getAsBoolean();
+            return new ClusterLayout(absolute, json.get("clusterId").getAsString(), List.copyOf(nodes), isSecure);
         } catch (NullPointerException | ClassCastException | IllegalStateException | NumberFormatException e) {
             throw CommandException.failed(ClusterDirectory.file(absolute) + " is damaged: restore it, or start a new"
                     + " cluster in another directory");
@@ -69,10 +77,17 @@ public record ClusterLayout(Path directory, String clusterId, List<LocalNode> no
 
     /** Writes configurations and formats data directories; last the file that makes it a cluster. */
     void create() throws IOException {
+        LocalSecurity security = new LocalSecurity(this);
+        if (isSecure) {
+            security.requireUnused();
+        }
         for (LocalNode node : nodes) {
             Files.createDirectories(node.logFile().getParent());
-            Files.writeString(node.configFile(), properties(node));
+            Files.writeString(node.configFile(), properties(node) + (isSecure ? security.nodeProperties(node) : ""));
             DirectoryFormat.format(node.dataDirectory(), clusterId, node.nodeId());
+        }
+        if (isSecure) {
+            security.create();
         }
         String json = Json.pretty(toJson());
         Files.writeString(ClusterDirectory.file(directory), json + "\n");
@@ -103,10 +118,13 @@ public record ClusterLayout(Path directory, String clusterId, List<LocalNode> no
 
     private Stored toJson() {
         return new Stored(
-                clusterId, bootstrap(), nodes.stream().map(LocalNode::toJson).toList());
+                clusterId,
+                bootstrap(),
+                isSecure,
+                nodes.stream().map(LocalNode::toJson).toList());
     }
 
-    private record Stored(String clusterId, String bootstrap, List<LocalNode.Stored> nodes) {}
+    private record Stored(String clusterId, String bootstrap, boolean secure, List<LocalNode.Stored> nodes) {}
 
     private String properties(LocalNode node) {
         String voters = nodes.stream()

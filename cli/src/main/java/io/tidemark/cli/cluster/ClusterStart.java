@@ -48,6 +48,12 @@ final class ClusterStart implements Callable<Integer> {
             description = "First port for Kafka clients of a new cluster. Default: any free ports.")
     private int kafkaPort;
 
+    @Option(
+            names = "--secure",
+            description = "Create the cluster with TLS, required authentication and ACLs, and with an administrator"
+                    + " whose certificate the other commands use.")
+    private boolean secure;
+
     @Mixin
     private OutputOptions output = new OutputOptions();
 
@@ -82,11 +88,16 @@ final class ClusterStart implements Callable<Integer> {
         Home home = Home.ofLauncher();
         Path path = directory.path();
         Files.createDirectories(path);
-        return LocalCluster.create(path, ports, home, session.clients(), NodeLife.OWN);
+        ClusterLayout layout = ClusterLayout.plan(path, ClusterIds.random(), ports);
+        return LocalCluster.create(secure ? layout.secured() : layout, home, session.clients(), NodeLife.OWN);
     }
 
     private LocalCluster reopen() {
         LocalCluster cluster = directory.open(session);
+        if (secure && !cluster.layout().isSecure()) {
+            throw CommandException.usage(directory.path() + " contains a cluster that was created without --secure:"
+                    + " use another --dir, or secure it by rolling restarts (see docs/guide/security.md)");
+        }
         int nodes = cluster.layout().nodes().size();
         if (nodeCount != null && nodeCount != nodes) {
             throw CommandException.usage(directory.path() + " contains a cluster of " + nodes

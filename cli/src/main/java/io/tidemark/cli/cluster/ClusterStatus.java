@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.cluster;
 
+import io.tidemark.cli.terminal.Json;
 import io.tidemark.cli.terminal.Table;
 import io.tidemark.cli.terminal.Terminal;
 import java.util.List;
@@ -35,6 +36,7 @@ public record ClusterStatus(ClusterLayout layout, int controllerId, List<NodeSta
                 layout.directory().toString(),
                 layout.bootstrap(),
                 layout.kafkaBootstrap(),
+                layout.isSecure() ? new LocalSecurity(layout).locations() : null,
                 controllerId,
                 isHealthy(),
                 nodes.stream().map(ClusterStatus::nodeJson).toList());
@@ -45,6 +47,7 @@ public record ClusterStatus(ClusterLayout layout, int controllerId, List<NodeSta
             String directory,
             String bootstrap,
             @Nullable String kafkaBootstrap,
+            @Json.OmitNull LocalSecurity.@Nullable Locations security,
             int controller,
             boolean healthy,
             List<NodeJson> nodes) {}
@@ -89,6 +92,9 @@ public record ClusterStatus(ClusterLayout layout, int controllerId, List<NodeSta
         String kafka = layout.kafkaBootstrap();
         if (kafka != null) {
             terminal.line("Kafka clients connect to " + kafka);
+        }
+        if (layout.isSecure()) {
+            new LocalSecurity(layout).print(terminal);
         }
     }
 }

@@ -52,7 +52,10 @@ public final class LocalCluster {
      */
     public static LocalCluster create(Path directory, PortPlan ports, Home home, Clients clients, NodeLife life)
             throws IOException {
-        ClusterLayout layout = ClusterLayout.plan(directory, ClusterIds.random(), ports);
+        return create(ClusterLayout.plan(directory, ClusterIds.random(), ports), home, clients, life);
+    }
+
+    static LocalCluster create(ClusterLayout layout, Home home, Clients clients, NodeLife life) throws IOException {
         layout.create();
         return new LocalCluster(layout, home, clients, life);
     }

@@ -14,8 +14,11 @@ public final class PropertiesText {
         StringBuilder text = new StringBuilder();
         new TreeMap<>(settings).forEach((key, value) -> {
             text.append(key).append('=');
-            value.chars().forEach(c -> text.append(
-                    c < ' ' || c > '~' || c == '\\' ? "\\u" + HexFormat.of().toHexDigits((char) c) : Character.toString(c)));
+            value.chars()
+                    .forEach(c -> text.append(
+                            c < ' ' || c > '~' || c == '\\'
+                                    ? "\\u" + HexFormat.of().toHexDigits((char) c)
+                                    : Character.toString(c)));
             text.append('\n');
         });
         return text.toString();
