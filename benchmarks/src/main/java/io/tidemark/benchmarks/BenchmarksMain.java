@@ -2,6 +2,7 @@
 package io.tidemark.benchmarks;
 
 import io.tidemark.benchmarks.backup.BackupBenchmark;
+import io.tidemark.benchmarks.micro.AclCost;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -20,7 +21,8 @@ import picocli.CommandLine.Command;
             LogCommand.class,
             LogFillCommand.class,
             MirrorCommand.class,
-            TlsCommand.class
+            TlsCommand.class,
+            AclCost.class
         })
 public final class BenchmarksMain {
     private BenchmarksMain() {}

@@ -9,8 +9,14 @@ import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tidemark.cli.terminal.TemporaryDirectory;
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;
+import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.replication.ReplicationConfig;
+import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.DataPath;
+import io.tidemark.engine.request.ProduceRequests;
+import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.runtime.BrokerIdentity;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.EngineThreads;
@@ -35,6 +41,7 @@ import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.Param;
@@ -61,6 +68,7 @@ public class LoneBroker {
     private @Nullable PartitionEngine engine;
     private @Nullable PartitionShard shard;
     private @Nullable ProduceService service;
+    private @Nullable Function<Authorizer, ProduceRequests> authorized;
     private ProduceRequest request = ProduceRequest.getDefaultInstance();
     private final Answer answer = new Answer();
 
@@ -102,11 +110,10 @@ public class LoneBroker {
         engine.activate();
         engine.directory().onLease(Long.MAX_VALUE);
         shard = engine.directory().shardFor(KEY);
-        service = new ProduceService(
+        serve(
                 new ServiceParts(engine.directory(), metadata::image, metrics, logs, INBOUND_BYTES),
                 topics,
-                new ProducerIds(metadata),
-                Clock.system());
+                new ProducerIds(metadata));
         request = ProduceRequest.newBuilder()
                 .setTopic(LoneMetadata.TOPIC)
                 .setPartition(0)
@@ -114,6 +121,21 @@ public class LoneBroker {
                 .setBatch(ByteString.copyFrom(LogsState.batch(batchBytes)))
                 .build();
         awaitLeader();
+    }
+
+    private void serve(ServiceParts parts, TopicSettings topics, ProducerIds ids) {
+        service = new ProduceService(parts, topics, ids, Clock.system());
+        NodeMemory memory = NodeMemory.of(MemoryLimits.ofJvm(), INBOUND_BYTES);
+        authorized = authorizer -> new ProduceRequests(
+                new DataPath(parts.directory(), parts.image(), authorizer, memory, parts.metrics(), parts.decoding()),
+                topics,
+                ids,
+                Clock.system());
+    }
+
+    /** Another entry to the same log, behind the given authorizer. */
+    ProduceRequests requests(Authorizer authorizer) {
+        return requireNonNull(authorized).apply(authorizer);
     }
 
     private void awaitLeader() {
@@ -134,9 +156,20 @@ public class LoneBroker {
         return response;
     }
 
+    /** Writes one batch as the given caller, and returns the response even if it is an error. */
+    ProduceResponse produce(ProduceRequests requests, RequestContext context) {
+        answer.response = null;
+        requests.produce(context, REQUESTS.parse(REQUESTS.stream(request)), answer::onNext);
+        return awaitResponse();
+    }
+
     private ProduceResponse begin() {
         answer.response = null;
         requireNonNull(service).produce(REQUESTS.parse(REQUESTS.stream(request)), answer);
+        return awaitResponse();
+    }
+
+    private ProduceResponse awaitResponse() {
         ProduceResponse response = answer.response;
         while (response == null) {
             requireNonNull(shard).runOnce();
