@@ -12,13 +12,16 @@ import io.tidemark.cli.terminal.ClusterDirectory;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.Json;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Properties;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -44,6 +47,26 @@ class ClusterLayoutTest {
         assertThat(ClusterLayout.read(directory)).isEqualTo(layout);
         assertThat(layout.bootstrap()).isEqualTo("127.0.0.1:9092,127.0.0.1:9093,127.0.0.1:9094");
         assertThat(ClusterDirectory.bootstrapOf(directory)).isEqualTo(layout.bootstrap());
+    }
+
+    @Test
+    void aSecuredClusterHasPrivateClientSettingsThatKafkaCanRead() throws IOException {
+        Path odd = directory.resolve("a b\\c");
+        ClusterLayout layout = ClusterLayout.plan(odd, "the-cluster", PortPlan.of(1, 9092, new Random(1)))
+                .secured();
+
+        layout.create();
+
+        assertThat(ClusterLayout.read(odd).isSecure()).isTrue();
+        assertThat(Files.readAllLines(layout.node(1).configFile()))
+                .contains("authentication.required=true", "authorizer.mode=enforce");
+        Properties kafka = new Properties();
+        try (InputStream in = Files.newInputStream(odd.resolve("kafka.properties"))) {
+            kafka.load(in);
+        }
+        assertThat(Files.getPosixFilePermissions(Path.of(kafka.getProperty("ssl.keystore.location"))))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThatThrownBy(layout::create).hasMessageContaining("certs already exists");
     }
 
     @Test
