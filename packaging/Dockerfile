@@ -6,6 +6,8 @@
 #     tidemark format --config /etc/tidemark/node.properties
 #   docker run -d --stop-timeout 60 -p 9092:9092 -p 9093:9093 -v tidemark-data:/var/lib/tidemark \
 #     -v "$PWD/node.properties:/etc/tidemark/node.properties:ro" tidemark
+# For TLS, add -v "$PWD/node-certs:/etc/tidemark/certs:ro" to both commands, with files that the image's user can read. Mount the
+# directory: a file that is mounted by itself does not change when a renewal replaces it.
 FROM eclipse-temurin:25-jre
 ADD cli/target/tidemark-*.tar.gz /opt/
 RUN mv /opt/tidemark-* /opt/tidemark \

@@ -81,7 +81,7 @@ class ManualTest {
         Page page = page("docs/guide/testkit.md");
 
         assertThat(runJava(page, page.code("text")).lines())
-                .contains("held by 2 replicas")
+                .contains("held by 2 replicas", "alice sees 0 topics")
                 .hasSizeLessThan(50);
     }
 
