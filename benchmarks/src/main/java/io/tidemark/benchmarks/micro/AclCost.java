@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.benchmarks.micro;
 
+import java.util.Arrays;
 import io.tidemark.benchmarks.report.MedianInterval;
 import io.tidemark.engine.request.AuditLog;
 import io.tidemark.engine.request.Authorizer;
@@ -38,8 +39,9 @@ import picocli.CommandLine.Option;
  */
 @Command(name = "acls", description = "Measure the cost of ACLs on the produce path, without network or replication.")
 public final class AclCost implements Callable<Integer> {
-    private static final int WRITES_PER_TURN = 16;
-    private static final String WRITER = "writer";
+    private static final int WRITES_PER_TURN = 4;
+    private static final int TURNS_PER_ROUND = 9;
+private static final String WRITER = "writer";
 
     @Option(names = "--acls", description = "Number of ACLs. Default: ${DEFAULT-VALUE}.")
     private int aclCount = 10_000;
@@ -47,12 +49,12 @@ public final class AclCost implements Callable<Integer> {
     @Option(
             names = "--batch-bytes",
             split = ",",
-            defaultValue = "16384,1024",
+            defaultValue = "1024,16384",
             description = "Default: ${DEFAULT-VALUE}.")
     private List<Integer> batchSizes = new ArrayList<>();
 
-    @Option(names = "--rounds", description = "Measured turns per variant, 1 to 1000. Default: ${DEFAULT-VALUE}.")
-    private int rounds = 1_000;
+    @Option(names = "--rounds", description = "Measured rounds, 1 to 1000. Default: ${DEFAULT-VALUE}.")
+    private int rounds = 500;
 
     /** For the command line. */
     public AclCost() {}
@@ -90,18 +92,26 @@ public final class AclCost implements Callable<Integer> {
                 new Variant("off (control)", broker.requests(Authorizer.ALLOW_ALL), new ArrayList<>()),
                 new Variant("1 ACL", broker.requests(authorizer(1)), new ArrayList<>()),
                 new Variant(aclCount + " ACLs", guarded, new ArrayList<>()));
-        RequestContext writer = context(WRITER);
+        
         TurnOrder order = new TurnOrder(variants.size(), 1);
-        for (int round = -4 * rounds; round < rounds; round++) {
-            for (int index : order.next()) {
-                double nanos = turn(broker, variants.get(index).requests, writer);
-                if (round >= 0) {
-                    variants.get(index).nanos.add(nanos);
-                }
-            }
-        }
-        return variants;
-    }
+        for (int round = -2 * rounds; round < rounds; round++) {
+if (round == 0) { variants.forEach(variant -> variant.nanos.clear()); }
+round(broker, variants, order);
+}
+return variants; }
+
+    /** Records each variant's median turn, which leaves out collections and segment rolls. */
+private static void round(LoneBroker broker, List<Variant> variants, TurnOrder order) {
+RequestContext writer = context(WRITER);
+double[][] nanos = new double[variants.size()][TURNS_PER_ROUND];
+for (int turn = 0; turn < TURNS_PER_ROUND; turn++) {
+for (int index : order.next()) { nanos[index][turn] = turn(broker, variants.get(index).requests, writer); }
+}
+for (int index = 0; index < nanos.length; index++) {
+Arrays.sort(nanos[index]);
+variants.get(index).nanos.add(MedianInterval.median(nanos[index]));
+}
+}
 
     private static double turn(LoneBroker broker, ProduceRequests requests, RequestContext writer) {
         long startNanos = System.nanoTime();
