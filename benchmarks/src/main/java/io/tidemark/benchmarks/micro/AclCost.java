@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.benchmarks.micro;
 
-import java.util.Arrays;
 import io.tidemark.benchmarks.report.MedianInterval;
 import io.tidemark.engine.request.AuditLog;
 import io.tidemark.engine.request.Authorizer;
@@ -25,6 +24,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ProduceResponse;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
 public final class AclCost implements Callable<Integer> {
     private static final int WRITES_PER_TURN = 4;
     private static final int TURNS_PER_ROUND = 9;
-private static final String WRITER = "writer";
+    private static final String WRITER = "writer";
 
     @Option(names = "--acls", description = "Number of ACLs. Default: ${DEFAULT-VALUE}.")
     private int aclCount = 10_000;
@@ -92,26 +92,31 @@ private static final String WRITER = "writer";
                 new Variant("off (control)", broker.requests(Authorizer.ALLOW_ALL), new ArrayList<>()),
                 new Variant("1 ACL", broker.requests(authorizer(1)), new ArrayList<>()),
                 new Variant(aclCount + " ACLs", guarded, new ArrayList<>()));
-        
+
         TurnOrder order = new TurnOrder(variants.size(), 1);
         for (int round = -2 * rounds; round < rounds; round++) {
-if (round == 0) { variants.forEach(variant -> variant.nanos.clear()); }
-round(broker, variants, order);
-}
-return variants; }
+            if (round == 0) {
+                variants.forEach(variant -> variant.nanos.clear());
+            }
+            round(broker, variants, order);
+        }
+        return variants;
+    }
 
     /** Records each variant's median turn, which leaves out collections and segment rolls. */
-private static void round(LoneBroker broker, List<Variant> variants, TurnOrder order) {
-RequestContext writer = context(WRITER);
-double[][] nanos = new double[variants.size()][TURNS_PER_ROUND];
-for (int turn = 0; turn < TURNS_PER_ROUND; turn++) {
-for (int index : order.next()) { nanos[index][turn] = turn(broker, variants.get(index).requests, writer); }
-}
-for (int index = 0; index < nanos.length; index++) {
-Arrays.sort(nanos[index]);
-variants.get(index).nanos.add(MedianInterval.median(nanos[index]));
-}
-}
+    private static void round(LoneBroker broker, List<Variant> variants, TurnOrder order) {
+        RequestContext writer = context(WRITER);
+        double[][] nanos = new double[variants.size()][TURNS_PER_ROUND];
+        for (int turn = 0; turn < TURNS_PER_ROUND; turn++) {
+            for (int index : order.next()) {
+                nanos[index][turn] = turn(broker, variants.get(index).requests, writer);
+            }
+        }
+        for (int index = 0; index < nanos.length; index++) {
+            Arrays.sort(nanos[index]);
+            variants.get(index).nanos.add(MedianInterval.median(nanos[index]));
+        }
+    }
 
     private static double turn(LoneBroker broker, ProduceRequests requests, RequestContext writer) {
         long startNanos = System.nanoTime();

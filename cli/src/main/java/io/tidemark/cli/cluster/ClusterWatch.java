@@ -2,16 +2,19 @@
 package io.tidemark.cli.cluster;
 
 import io.tidemark.cli.terminal.Clients;
+import io.tidemark.cli.terminal.ClusterDirectory;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeClusterResponse;
+import io.tidemark.v1.ErrorCode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +24,8 @@ import java.util.OptionalLong;
 final class ClusterWatch {
     private static final int CONNECT_TIMEOUT_MS = 200;
     private static final String ANSWER_TIMEOUT_MS = "2000";
+    /** The first handshake of a process also loads the TLS classes. */
+    private static final String TLS_ANSWER_TIMEOUT_MS = "5000";
 
     private final ClusterLayout layout;
     private final Clients clients;
@@ -64,11 +69,15 @@ final class ClusterWatch {
         if (NodeProcess.find(node).isEmpty() || !isListening(node)) {
             return Optional.empty();
         }
-        ClientConfig config = new ClientConfig(
-                Map.of("bootstrap.servers", node.address(), "default.api.timeout.ms", ANSWER_TIMEOUT_MS));
-        try (Admin admin = clients.admin(config)) {
+        Map<String, String> settings = new HashMap<>(ClusterDirectory.clientSettings(layout.directory()));
+        settings.put("bootstrap.servers", node.address());
+        settings.put("default.api.timeout.ms", layout.isSecure() ? TLS_ANSWER_TIMEOUT_MS : ANSWER_TIMEOUT_MS);
+        try (Admin admin = clients.admin(new ClientConfig(settings))) {
             return Optional.of(admin.describeCluster());
         } catch (TidemarkException e) {
+            if (e.code() == ErrorCode.ERROR_CODE_AUTHENTICATION_FAILED) {
+                throw e;
+            }
             // It cannot say how the cluster is, which is an answer too: the node counts as starting.
             return Optional.empty();
         }
