@@ -63,7 +63,10 @@ public record HostPort(String host, int port) {
         }
         String scheme = form.group(1);
         if (scheme != null && !scheme.equalsIgnoreCase("PLAINTEXT")) {
-            throw invalid(text, "; \"" + scheme + "://\" is not supported");
+            throw invalid(
+                    text,
+                    "; \"" + scheme + "://\" is not supported"
+                            + (scheme.endsWith("SSL") ? ", TLS is enabled by the ssl.* settings" : ""));
         }
         HostPort address =
                 new HostPort(form.group(2).isEmpty() ? defaultHost : form.group(2), Integer.parseInt(form.group(3)));

@@ -6,6 +6,10 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -73,6 +77,11 @@ public final class NodeTls implements NodeDialer, AutoCloseable {
      */
     public static NodeTls load(NodeFiles files, int nodeId, Set<String> hosts, TlsMode mode, boolean plaintextClients)
             throws TlsException {
+        if (isWorldReadable(files.key())) {
+            LOG.warn(
+                    "Every user of this machine may read the private key in {}; restrict it with chmod 600",
+                    files.key());
+        }
         return new NodeTls(
                 new Reloading<>(
                         () -> NodeMaterial.load(files, nodeId, hosts),
@@ -82,6 +91,14 @@ public final class NodeTls implements NodeDialer, AutoCloseable {
                         files.clientCa()),
                 mode,
                 plaintextClients);
+    }
+
+    private static boolean isWorldReadable(Path file) {
+        try {
+            return Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ);
+        } catch (IOException | UnsupportedOperationException unknown) {
+            return false;
+        }
     }
 
     /** Whether a connection's first byte is that of a TLS handshake. */

@@ -5,6 +5,7 @@ import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.tls.CertificateExpiry;
 import io.tidemark.tls.NodeTls;
 import io.tidemark.tls.TlsAlgorithms;
+import io.tidemark.v1.AuthorizationMode;
 import io.tidemark.v1.DescribeNodeSecurityResponse;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -32,8 +33,8 @@ final class SecurityPosture {
                         .filter(listener -> !isLoopback(listener))
                         .map(Endpoint::toString)
                         .toList())
-                .setAnonymousAllowed(!"true".equals(config.effective().get("authentication.required")))
-                .setAclsEnforced("enforce".equals(config.effective().get("authorizer.mode")))
+                .setAnonymousAllowed(!config.get(ConfigKey.LOGIN.required))
+                .setAclsEnforced(ConfigKey.ACCESS.mode(config) == AuthorizationMode.AUTHORIZATION_MODE_ENFORCE)
                 .build();
     }
 

@@ -24,7 +24,7 @@ final class TlsKeys {
     private final Setting<Optional<Path>> key;
     private final Setting<Optional<Path>> nodeCa;
     private final Setting<Optional<Path>> clientCa;
-    private final Setting<TlsMode> mode;
+    private final Setting<Optional<TlsMode>> mode;
     private final Setting<Boolean> plaintextClients;
     private final Setting<Long> reloadIntervalMs;
 
@@ -51,10 +51,10 @@ final class TlsKeys {
                 "The CAs that issue users' certificates. If empty, such certificates are refused.");
         mode = all.define(
                 "ssl.node.mode",
-                "require",
-                ValueType.oneOf(TlsMode.class),
-                "TLS between nodes that have certificates. For migrations, accept and prefer also admit plaintext;"
-                        + " accept connects with plaintext and prefer with TLS.");
+                "",
+                ValueType.oneOf(TlsMode.class).optional(),
+                "TLS between nodes. Defaults to require with a certificate. For migrations, accept and prefer"
+                        + " also admit plaintext; accept connects with plaintext and prefer with TLS.");
         plaintextClients = all.define(
                 "ssl.allow.plaintext.clients",
                 "false",
@@ -73,7 +73,11 @@ final class TlsKeys {
 
     /** Whether only a node certificate lets a caller act as a node. */
     boolean authenticatesNodes(NodeConfig config) {
-        return isEnabled(config) && config.get(mode) == TlsMode.REQUIRE;
+        return isEnabled(config) && mode(config) == TlsMode.REQUIRE;
+    }
+
+    private TlsMode mode(NodeConfig config) {
+        return config.get(mode).orElse(TlsMode.REQUIRE);
     }
 
     long reloadIntervalMs(NodeConfig config) {
@@ -82,9 +86,8 @@ final class TlsKeys {
 
     void check(NodeConfig config) throws ConfigException {
         if (!isEnabled(config)) {
-            // Defaults pass, so that the output of `config print` stays a valid configuration.
             for (Setting<?> setting : List.of(key, nodeCa, clientCa, mode)) {
-                if (!config.text(setting).equals(setting.defaultText())) {
+                if (!config.text(setting).isEmpty()) {
                     throw new ConfigException(
                             setting.name() + " needs ssl.certificate.location; without it, TLS is off");
                 }
@@ -92,8 +95,8 @@ final class TlsKeys {
         } else if (config.get(nodeCa).isEmpty()) {
             throw new ConfigException(
                     "ssl.certificate.location needs ssl.ca.location, the CA of the node certificates");
-        } else if (config.get(mode).acceptsPlaintext() && !config.get(plaintextClients)) {
-            throw new ConfigException("ssl.node.mode=" + config.get(mode)
+        } else if (mode(config).acceptsPlaintext() && !config.get(plaintextClients)) {
+            throw new ConfigException("ssl.node.mode=" + mode(config)
                     + " admits plaintext on the port that clients share; also set ssl.allow.plaintext.clients=true");
         }
     }
@@ -111,7 +114,7 @@ final class TlsKeys {
                 config.get(nodeCa).orElseThrow(),
                 config.get(clientCa).orElse(null));
         try {
-            return NodeTls.load(files, config.nodeId(), hosts(config), config.get(mode), config.get(plaintextClients));
+            return NodeTls.load(files, config.nodeId(), hosts(config), mode(config), config.get(plaintextClients));
         } catch (IOException unusable) {
             throw new StartupException("cannot enable TLS: " + unusable.getMessage(), unusable);
         }

@@ -18,6 +18,7 @@ class TlsSettingsTest {
 
     @Test
     void incompleteSettingsAreRefusedInsteadOfFallingBackToPlaintext() {
+        assertThatThrownBy(() -> config(Map.of("ssl.node.mode", "require"))).hasMessageContaining("TLS is off");
         assertThatThrownBy(() -> config(Map.of("ssl.ca.location", "ca.crt")))
                 .hasMessageContaining("needs ssl.certificate.location");
         assertThatThrownBy(() -> config(Map.of("ssl.certificate.location", "node.pem")))
