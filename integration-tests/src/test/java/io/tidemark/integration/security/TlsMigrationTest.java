@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -86,10 +87,15 @@ class TlsMigrationTest {
         for (TlsMode mode : TlsMode.values()) {
             roll(id -> settings(id, mode, true));
         }
+        CertificateAuthority users = CertificateAuthority.create("users");
+        users.writeCertificate(directory.resolve("users.crt"));
+        users.issueUser("admin").write(directory.resolve("admin.pem"));
+        roll(id -> withAcls(id, false));
         stopWriter();
-        client = encrypted();
+        client = encrypted()
+                .with("ssl.certificate.location", directory.resolve("admin.pem").toString());
         startWriter();
-        roll(id -> settings(id, TlsMode.REQUIRE, false));
+        roll(id -> withAcls(id, true));
 
         verifyWrites();
         try (Admin admin = Admin.create(plaintext)) {
@@ -167,6 +173,15 @@ class TlsMigrationTest {
                 "ssl.node.mode", mode.toString(),
                 "ssl.allow.plaintext.clients", Boolean.toString(plaintextClients),
                 "ssl.reload.interval.ms", "50");
+    }
+
+    private Map<String, String> withAcls(int id, boolean enforced) {
+        Map<String, String> settings = new TreeMap<>(settings(id, TlsMode.REQUIRE, !enforced));
+        settings.put("ssl.client.ca.location", directory.resolve("users.crt").toString());
+        settings.put("super.users", "User:CN=admin");
+        settings.put("authorizer.mode", enforced ? "enforce" : "audit");
+        settings.put("authentication.required", Boolean.toString(enforced));
+        return settings;
     }
 
     /** Installs a certificate for every node, and returns one of them. */
