@@ -6,24 +6,29 @@ import io.tidemark.engine.request.OffsetRequests;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaEndpoints;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DescribeAclsRequestData;
+import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
 
 /** The administration rows of the listener's API table. */
 public final class AdminApis {
@@ -39,7 +44,7 @@ public final class AdminApis {
         ReplicaApis replicas = new ReplicaApis(calls);
         TopicPartitionsApi partitions = new TopicPartitionsApi(calls, endpoints);
         DeleteRecordsApi records = new DeleteRecordsApi(new OffsetRequests(broker.dataPath()));
-        return List.of(
+        Stream<KafkaApi> apis = Stream.of(
                 KafkaApi.of(ApiKeys.CREATE_TOPICS, 2, 7, CreateTopicsRequestData.class, topics::create),
                 KafkaApi.of(ApiKeys.DELETE_TOPICS, 1, 6, DeleteTopicsRequestData.class, topics::delete),
                 KafkaApi.of(ApiKeys.CREATE_PARTITIONS, 0, 3, CreatePartitionsRequestData.class, topics::addPartitions),
@@ -73,20 +78,32 @@ public final class AdminApis {
                         0,
                         0,
                         ListPartitionReassignmentsRequestData.class,
-                        replicas::listReassignments),
-                securityDisabled(ApiKeys.DESCRIBE_ACLS),
-                securityDisabled(ApiKeys.CREATE_ACLS),
-                securityDisabled(ApiKeys.DELETE_ACLS));
+                        replicas::listReassignments));
+        return Stream.concat(apis, security(calls)).toList();
     }
 
-    /** Kafka without an authorizer responds alike, and MirrorMaker relies on it. */
-    private static KafkaApi securityDisabled(ApiKeys key) {
-        return KafkaApi.of(
-                key,
-                1,
-                3,
-                ApiMessage.class,
-                (call, request) -> CompletableFuture.failedFuture(
-                        Errors.SECURITY_DISABLED.exception("Tidemark does not support ACLs")));
+    private static Stream<KafkaApi> security(AdminCalls calls) {
+        AclApis acls = new AclApis(calls);
+        ScramApis users = new ScramApis(calls);
+        QuotaApis quotas = new QuotaApis(calls);
+        return Stream.of(
+                KafkaApi.of(ApiKeys.DESCRIBE_ACLS, 1, 3, DescribeAclsRequestData.class, acls::describe),
+                KafkaApi.of(ApiKeys.CREATE_ACLS, 1, 3, CreateAclsRequestData.class, acls::create),
+                KafkaApi.of(ApiKeys.DELETE_ACLS, 1, 3, DeleteAclsRequestData.class, acls::delete),
+                KafkaApi.of(
+                        ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
+                        0,
+                        0,
+                        DescribeUserScramCredentialsRequestData.class,
+                        users::describe),
+                KafkaApi.of(
+                        ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
+                        0,
+                        0,
+                        AlterUserScramCredentialsRequestData.class,
+                        users::alter),
+                KafkaApi.of(
+                        ApiKeys.DESCRIBE_CLIENT_QUOTAS, 0, 1, DescribeClientQuotasRequestData.class, quotas::describe),
+                KafkaApi.of(ApiKeys.ALTER_CLIENT_QUOTAS, 0, 1, AlterClientQuotasRequestData.class, quotas::alter));
     }
 }

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.integration.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.testkit.EmbeddedCluster;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterClientQuotasOptions;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+
+/** Kafka's admin client manages ACLs, passwords and quotas on a secured cluster. */
+class KafkaSecurityAdminTest {
+    private static final String RATE = "producer_byte_rate";
+    private static final EmbeddedCluster CLUSTER = EmbeddedCluster.secure(1);
+    private static final Admin ADMIN = Admin.create(CLUSTER.security().kafkaSettings("admin"));
+
+    @AfterAll
+    static void stop() {
+        ADMIN.close();
+        CLUSTER.close();
+    }
+
+    @Test
+    void createsFiltersAndDeletesAcls() throws Exception {
+        AclBinding literal = acl("orders", PatternType.LITERAL, "User:alice");
+        AclBinding prefixed = acl("ord", PatternType.PREFIXED, "User:alice");
+        AclBinding other = acl("payments", PatternType.LITERAL, "User:bob");
+        AclBinding invalid = acl("orders", PatternType.LITERAL, "alice");
+        fails(ADMIN.createAcls(List.of(literal, invalid, prefixed, other)).all(), Errors.INVALID_REQUEST);
+        assertThat(ADMIN.describeAcls(AclBindingFilter.ANY).values().get())
+                .containsExactlyInAnyOrder(literal, prefixed, other);
+        assertThat(ADMIN.describeAcls(literal.toFilter()).values().get()).containsExactly(literal);
+
+        assertThat(ADMIN.deleteAcls(List.of(matching(ResourceType.DELEGATION_TOKEN)))
+                        .all()
+                        .get())
+                .isEmpty();
+        assertThat(ADMIN.deleteAcls(List.of(matching(ResourceType.TOPIC))).all().get())
+                .containsExactlyInAnyOrder(literal, prefixed);
+        assertThat(ADMIN.describeAcls(AclBindingFilter.ANY).values().get()).containsExactly(other);
+    }
+
+    @Test
+    void setsAPasswordThatLogsInAndRemovesIt() throws Exception {
+        var carol = password("carol", 4_096);
+        fails(ADMIN.alterUserScramCredentials(List.of(carol, carol)).all(), Errors.DUPLICATE_RESOURCE);
+        fails(
+                ADMIN.alterUserScramCredentials(List.of(carol, password("weak", 1)))
+                        .all(),
+                Errors.UNACCEPTABLE_CREDENTIAL);
+        var users = ADMIN.describeUserScramCredentials();
+        assertThat(users.users().get()).containsExactly("carol");
+        assertThat(users.description("carol").get().credentialInfos()).containsExactly(carol.credentialInfo());
+        try (var client =
+                io.tidemark.client.admin.Admin.create(CLUSTER.security().passwordConfig("carol", "sésame"))) {
+            assertThat(client.security().whoAmI().getPrincipal()).isEqualTo("User:carol");
+        }
+
+        ADMIN.alterUserScramCredentials(List.of(new UserScramCredentialDeletion("carol", ScramMechanism.SCRAM_SHA_512)))
+                .all()
+                .get();
+        fails(ADMIN.describeUserScramCredentials(List.of("carol")).description("carol"), Errors.RESOURCE_NOT_FOUND);
+    }
+
+    @Test
+    void setsFiltersAndRemovesUserQuotas() throws Exception {
+        ADMIN.alterClientQuotas(quota(user("dave"), RATE, 1e6)).all().get();
+        ADMIN.alterClientQuotas(quota(user(null), "consumer_byte_rate", 2e6))
+                .all()
+                .get();
+        ADMIN.alterClientQuotas(quota(user("erin"), RATE, 1e6), new AlterClientQuotasOptions().validateOnly(true))
+                .all()
+                .get();
+
+        assertThat(quotas())
+                .isEqualTo(Map.of(user("dave"), Map.of(RATE, 1e6), user(null), Map.of("consumer_byte_rate", 2e6)));
+        assertThat(quotas(ClientQuotaFilterComponent.ofEntity("user", "dave"))).containsOnlyKeys(user("dave"));
+        assertThat(quotas(ClientQuotaFilterComponent.ofDefaultEntity("user"))).containsOnlyKeys(user(null));
+        assertThat(quotas(ClientQuotaFilterComponent.ofEntityType("client-id"))).isEmpty();
+
+        ADMIN.alterClientQuotas(quota(user("dave"), RATE, null)).all().get();
+        assertThat(quotas(ClientQuotaFilterComponent.ofEntityType("user"))).containsOnlyKeys(user(null));
+    }
+
+    @Test
+    void refusesQuotasThatWouldNotBeEnforced() {
+        for (double rate : new double[] {0, -1, 0.5, 1.5, Double.NaN, Double.POSITIVE_INFINITY}) {
+            fails(ADMIN.alterClientQuotas(quota(user("x"), RATE, rate)).all(), Errors.INVALID_REQUEST);
+        }
+        for (var entity : List.of(user(""), new ClientQuotaEntity(Map.of("client-id", "x")))) {
+            fails(ADMIN.alterClientQuotas(quota(entity, RATE, 1e6)).all(), Errors.INVALID_REQUEST);
+        }
+        fails(
+                ADMIN.alterClientQuotas(quota(user("x"), "request_percentage", 5.0))
+                        .all(),
+                Errors.INVALID_REQUEST);
+    }
+
+    @Test
+    void deniesEveryCallToAUserWithoutRights() {
+        try (Admin guest = Admin.create(CLUSTER.security().kafkaSettings("guest"))) {
+            Stream.of(
+                            guest.describeAcls(AclBindingFilter.ANY).values(),
+                            guest.createAcls(List.of(acl("orders", PatternType.LITERAL, "User:guest")))
+                                    .all(),
+                            guest.deleteAcls(List.of(AclBindingFilter.ANY)).all(),
+                            guest.describeUserScramCredentials().all(),
+                            guest.alterUserScramCredentials(List.of(password("admin", 4_096)))
+                                    .all(),
+                            guest.describeClientQuotas(ClientQuotaFilter.all()).entities(),
+                            guest.alterClientQuotas(quota(user("guest"), RATE, 1e9))
+                                    .all())
+                    .forEach(result -> fails(result, Errors.CLUSTER_AUTHORIZATION_FAILED));
+        }
+    }
+
+    private static AclBinding acl(String topic, PatternType pattern, String principal) {
+        return new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, topic, pattern),
+                new AccessControlEntry(principal, "*", AclOperation.READ, AclPermissionType.ALLOW));
+    }
+
+    private static AclBindingFilter matching(ResourceType type) {
+        return new AclBindingFilter(
+                new ResourcePatternFilter(type, "orders", PatternType.MATCH), AccessControlEntryFilter.ANY);
+    }
+
+    private static UserScramCredentialUpsertion password(String user, int iterations) {
+        return new UserScramCredentialUpsertion(
+                user, new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, iterations), "sésame");
+    }
+
+    private static ClientQuotaEntity user(@Nullable String name) {
+        return new ClientQuotaEntity(Collections.singletonMap("user", name));
+    }
+
+    private static List<ClientQuotaAlteration> quota(ClientQuotaEntity entity, String key, @Nullable Double rate) {
+        return List.of(new ClientQuotaAlteration(entity, List.of(new ClientQuotaAlteration.Op(key, rate))));
+    }
+
+    private static Map<ClientQuotaEntity, Map<String, Double>> quotas(ClientQuotaFilterComponent... filter)
+            throws Exception {
+        return ADMIN.describeClientQuotas(ClientQuotaFilter.contains(List.of(filter)))
+                .entities()
+                .get();
+    }
+
+    private static void fails(KafkaFuture<?> result, Errors error) {
+        assertThatThrownBy(result::get)
+                .hasCauseExactlyInstanceOf(error.exception().getClass());
+    }
+}
