@@ -192,6 +192,13 @@ class ArchitectureTest {
                     "org.jspecify.."));
 
     @ArchTest
+    static final ArchRule theConsoleSeesNoProducerAndNoServerCode = noClasses()
+            .that(resideInAPackage("io.tidemark.console.."))
+            .should()
+            .dependOnClassesThat(resideInAnyPackage(
+                    "io.tidemark.client.producer..", "io.tidemark.engine..", "io.tidemark.metadata.."));
+
+    @ArchTest
     static final ArchRule theQuorumNeverSeesTheEngine = noClasses()
             .that(resideInAPackage("io.tidemark.metadata.."))
             .should()

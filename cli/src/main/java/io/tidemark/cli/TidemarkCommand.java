@@ -10,6 +10,7 @@ import io.tidemark.cli.backup.BackupCommand;
 import io.tidemark.cli.broker.BrokerCommand;
 import io.tidemark.cli.cert.CertCommand;
 import io.tidemark.cli.cluster.ClusterCommand;
+import io.tidemark.cli.console.ConsoleCommand;
 import io.tidemark.cli.demo.DemoCommand;
 import io.tidemark.cli.drill.DrillCommand;
 import io.tidemark.cli.features.FeaturesCommand;
@@ -96,6 +97,7 @@ final class TidemarkCommand {
                 .addSubcommand(CertCommand.commandLine(session))
                 .addSubcommand(ConfigCommand.commandLine(session))
                 .addSubcommand(new DoctorCommand(session))
+                .addSubcommand(new ConsoleCommand(session))
                 .addSubcommand(MirrorCommand.commandLine(session))
                 .addSubcommand(DrillCommand.commandLine(session))
                 .addSubcommand(new CompletionCommand(session))

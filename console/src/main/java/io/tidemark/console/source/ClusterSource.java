@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.console.source;
+
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.GroupAdmin;
+import io.tidemark.client.consumer.Consumer;
+import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.client.metadata.NodeAddress;
+import io.tidemark.v1.DescribeClusterResponse;
+import io.tidemark.v1.TopicDescription;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The console's clients, which all use the caller's settings and credentials. Methods block. Thread-safe. */
+public final class ClusterSource implements AutoCloseable {
+    /** Two nodes may serve one topology, so its topics can be older than its metadata index. This bounds the error. */
+    private static final long TOPICS_AGE_MS = 2_000;
+
+    private final ClientConfig config;
+    private final Admin admin;
+    private final Cached<Topology> topology;
+    private final Cached<DiskUsage> usage;
+
+    // Used only under the lock of the topology's cache.
+    private @Nullable Topology last;
+    private long lastExpiryMs;
+
+    public ClusterSource(ClientConfig config) {
+        this.config = config;
+        admin = Admin.create(config);
+        topology = new Cached<>(Duration.ofMillis(200), this::readTopology);
+        usage = new Cached<>(
+                Duration.ofSeconds(5),
+                () -> DiskUsage.read(admin, topology().cluster().getBrokersList()));
+    }
+
+    public Admin admin() {
+        return admin;
+    }
+
+    /** The caller closes it. */
+    public GroupAdmin newGroupAdmin() {
+        return GroupAdmin.create(currentConfig());
+    }
+
+    public Topology topology() {
+        return topology.get();
+    }
+
+    /** Queries the cluster, so that a missing topic and a forbidden one fail with their own errors. */
+    public TopicDescription topic(String name) {
+        return admin.describeTopics(List.of(name)).get(0);
+    }
+
+    /** Never fails, because views are useful without sizes. */
+    public DiskUsage usage() {
+        try {
+            return usage.get();
+        } catch (TidemarkException e) {
+            return DiskUsage.UNKNOWN;
+        }
+    }
+
+    /** Omits partitions without a leader, and is empty if a leader does not respond. */
+    public Map<TopicPartition, OffsetRange> offsets(Stream<TopicPartition> partitions) {
+        List<TopicPartition> readable =
+                partitions.distinct().filter(topology()::isReadable).toList();
+        try (Consumer consumer = newConsumer()) {
+            return OffsetRange.lookUp(consumer, readable);
+        } catch (TidemarkException e) {
+            return Map.of();
+        }
+    }
+
+    /** A consumer outside any group that decodes one record at a time. The caller closes it. */
+    public Consumer newConsumer() {
+        return Consumer.create(currentConfig()
+                .with("max.poll.records", "1")
+                .with("max.partition.fetch.bytes", "262144")
+                .with("fetch.min.bytes", "1")
+                .with("fetch.max.wait.ms", "10")
+                .with("auto.offset.reset", "earliest"));
+    }
+
+    /** A new client starts from the live brokers, since the original bootstrap nodes may have died. */
+    private ClientConfig currentConfig() {
+        String live = topology().cluster().getBrokersList().stream()
+                .filter(broker -> !broker.getFenced())
+                .map(broker -> NodeAddress.of(broker.getEndpoint()).toString())
+                .collect(Collectors.joining(","));
+        return live.isEmpty() ? config : config.with("bootstrap.servers", live);
+    }
+
+    /** The topics are large, so they are reused while the metadata index is unchanged. */
+    private Topology readTopology() {
+        DescribeClusterResponse cluster = admin.describeCluster();
+        if (last == null || !last.cluster().equals(cluster) || MonotonicClock.nowMs() >= lastExpiryMs) {
+            last = Topology.of(cluster, admin.describeTopics(List.of()));
+            lastExpiryMs = MonotonicClock.nowMs() + TOPICS_AGE_MS;
+        }
+        return last;
+    }
+
+    @Override
+    public void close() {
+        admin.close();
+    }
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.console.view;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.console.http.Query;
+import io.tidemark.console.source.Topology;
+import io.tidemark.diagnostics.Diagnostics;
+import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.DescribeBackupsResponse;
+import io.tidemark.v1.MirrorReceipt;
+import io.tidemark.v1.RestoreDrillResult;
+import io.tidemark.v1.TopicDescription;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The backups, restore drills and remote mirrors that are recorded for each topic. Ages use the cluster's clock. */
+record BackupsView(boolean supported, Page<Topic> topics) {
+    record Backup(long untilMs, long ageMs, boolean recent) {}
+
+    record Drill(boolean passed, long ageMs, long durationMs) {}
+
+    record Copy(String cluster, String link, long ageMs, long recoveryPointMs) {}
+
+    record Topic(
+            String name,
+            @Nullable Backup backup,
+            @Nullable Drill drill,
+            @Nullable Copy copy) {}
+
+    static BackupsView of(Topology topology, DescribeBackupsResponse recorded, Query query) {
+        Map<ByteString, BackupStatus> byId = new HashMap<>();
+        recorded.getStatusesList().forEach(status -> byId.put(status.getTopicId(), status));
+        List<TopicDescription> topics = topology.matching(name -> query.matches(name) && !Topology.isInternal(name))
+                .toList();
+        return new BackupsView(
+                recorded.getSupported(),
+                Page.of(topics, query)
+                        .map(topic -> row(
+                                topic.getName(),
+                                byId.getOrDefault(topic.getTopicId(), BackupStatus.getDefaultInstance()),
+                                recorded.getWallTimeMs())));
+    }
+
+    private static Topic row(String name, BackupStatus status, long nowMs) {
+        long untilMs = status.getRestorableUntilMs();
+        boolean recent = nowMs - untilMs <= Diagnostics.BACKUP_MAX_AGE.toMillis();
+        RestoreDrillResult drill = status.getDrill();
+        MirrorReceipt copy = status.getMirror();
+        return new Topic(
+                name,
+                untilMs == 0 ? null : new Backup(untilMs, nowMs - untilMs, recent),
+                status.hasDrill()
+                        ? new Drill(drill.getPassed(), nowMs - drill.getTimeMs(), drill.getRecoveryTimeMs())
+                        : null,
+                status.hasMirror()
+                        ? new Copy(
+                                copy.getClusterId(),
+                                copy.getLink(),
+                                nowMs - copy.getTimeMs(),
+                                copy.getRecoveryPointMs())
+                        : null);
+    }
+}

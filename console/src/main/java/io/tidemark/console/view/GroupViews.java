@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.console.view;
+
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.admin.GroupAdmin;
+import io.tidemark.console.http.Query;
+import io.tidemark.console.source.ClusterSource;
+import io.tidemark.console.source.OffsetRange;
+import io.tidemark.v1.CommittedOffset;
+import io.tidemark.v1.DescribeGroupResponse;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.GroupListing;
+import io.tidemark.v1.GroupMember;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The list of consumer groups, and one group's members and lag. */
+final class GroupViews {
+    /** Each row costs a request to the group's coordinator. */
+    private static final int GROUPS_PER_PAGE = 20;
+
+    private static final int MEMBERS_MAX = 200;
+
+    record Group(
+            String id,
+            String state,
+            @Nullable Integer coordinator,
+            @Nullable Integer members,
+            @Nullable Integer partitions,
+            @Nullable Long lag) {}
+
+    record Member(String id, String clientId, String instanceId, int partitions) {}
+
+    record Offset(
+            String topic,
+            int partition,
+            long committed,
+            @Nullable OffsetRange range,
+            @Nullable Long lag,
+            @Nullable Long lagMs) {}
+
+    record Detail(Group group, List<Member> members, Page<Offset> offsets) {}
+
+    private final ClusterSource source;
+
+    GroupViews(ClusterSource source) {
+        this.source = source;
+    }
+
+    Page<Group> list(Query query) {
+        try (GroupAdmin groups = source.newGroupAdmin()) {
+            return list(groups, query);
+        }
+    }
+
+    private Page<Group> list(GroupAdmin groups, Query query) {
+        List<String> ids = groups.listGroups().stream()
+                .map(GroupListing::getGroupId)
+                .distinct()
+                .filter(query::matches)
+                .toList();
+        var page = Page.of(ids, query, GROUPS_PER_PAGE).map(id -> Map.entry(id, describeListed(groups, id)));
+        var ranges = source.offsets(page.items().stream()
+                .flatMap(group -> committed(group.getValue()))
+                .map(GroupViews::partitionOf));
+        return page.map(group -> row(group.getKey(), group.getValue(), ranges));
+    }
+
+    Detail detail(Query query) {
+        try (GroupAdmin groups = source.newGroupAdmin()) {
+            return detail(groups, query);
+        }
+    }
+
+    private Detail detail(GroupAdmin groups, Query query) {
+        String id = query.required("name");
+        DescribeGroupResponse group = groups.describeGroup(id);
+        var ranges = source.offsets(committed(group).map(GroupViews::partitionOf));
+        Page<CommittedOffset> page = Page.of(
+                committed(group)
+                        .sorted(Comparator.comparing(GroupViews::partitionOf))
+                        .toList(),
+                query);
+        Map<TopicPartition, Long> ages = ages(
+                groups,
+                page.items().stream()
+                        .filter(offset -> ranges.containsKey(partitionOf(offset)))
+                        .toList());
+        return new Detail(
+                row(id, group, ranges),
+                group.getMembersList().stream()
+                        .limit(MEMBERS_MAX)
+                        .map(GroupViews::member)
+                        .toList(),
+                page.map(offset -> new Offset(
+                        offset.getTopic(),
+                        offset.getPartition(),
+                        offset.getOffset(),
+                        ranges.get(partitionOf(offset)),
+                        lag(offset, ranges),
+                        ages.get(partitionOf(offset)))));
+    }
+
+    /** A listed group may have been deleted since, or the caller may not be allowed to describe it. */
+    private static DescribeGroupResponse describeListed(GroupAdmin groups, String id) {
+        try {
+            return groups.describeGroup(id);
+        } catch (TidemarkException e) {
+            if (e.code() != ErrorCode.ERROR_CODE_GROUP_NOT_FOUND && e.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
+                throw e;
+            }
+            return DescribeGroupResponse.newBuilder().setError(e.code()).build();
+        }
+    }
+
+    /** The age of each oldest unread record. Unlike the lag in records, it needs permission to read the topics. */
+    private static Map<TopicPartition, Long> ages(GroupAdmin groups, List<CommittedOffset> offsets) {
+        try {
+            Map<TopicPartition, Long> ages = new HashMap<>();
+            groups.lag(DescribeGroupResponse.newBuilder().addAllOffsets(offsets).build())
+                    .forEach((partition, lag) -> lag.lagMs().ifPresent(ms -> ages.put(partition, ms)));
+            return ages;
+        } catch (TidemarkException e) {
+            return Map.of();
+        }
+    }
+
+    private static Group row(String id, DescribeGroupResponse group, Map<TopicPartition, OffsetRange> ranges) {
+        if (group.getError() != ErrorCode.ERROR_CODE_UNSPECIFIED) {
+            return new Group(id, Values.label(group.getError(), "ERROR_CODE_", ""), null, null, null, null);
+        }
+        long[] lags = committed(group)
+                .map(offset -> lag(offset, ranges))
+                .filter(Objects::nonNull)
+                .mapToLong(Long::longValue)
+                .toArray();
+        int partitions = (int) committed(group).count();
+        return new Group(
+                id,
+                Values.label(group.getState(), "GROUP_STATE_", "unknown"),
+                group.getCoordinator().getLeaderId(),
+                group.getMembersCount(),
+                partitions,
+                partitions > 0 && lags.length == partitions
+                        ? Arrays.stream(lags).sum()
+                        : null);
+    }
+
+    private static Member member(GroupMember member) {
+        return new Member(
+                member.getMemberId(),
+                member.getClientId(),
+                member.getInstanceId(),
+                member.getAssignmentList().stream()
+                        .mapToInt(topic -> topic.getPartitionsCount())
+                        .sum());
+    }
+
+    private static @Nullable Long lag(CommittedOffset offset, Map<TopicPartition, OffsetRange> ranges) {
+        OffsetRange range = ranges.get(partitionOf(offset));
+        return range == null ? null : range.end() - range.clamp(offset.getOffset());
+    }
+
+    private static Stream<CommittedOffset> committed(DescribeGroupResponse group) {
+        return group.getOffsetsList().stream()
+                .filter(offset -> !offset.getTopic().isEmpty() && offset.getOffset() >= 0);
+    }
+
+    private static TopicPartition partitionOf(CommittedOffset offset) {
+        return new TopicPartition(offset.getTopic(), offset.getPartition());
+    }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.console.view;
+
+import io.tidemark.client.admin.Admin;
+import io.tidemark.console.http.Query;
+import io.tidemark.console.record.RecordBrowser;
+import io.tidemark.console.source.Cached;
+import io.tidemark.console.source.ClusterSource;
+import io.tidemark.console.source.Topology;
+import io.tidemark.diagnostics.Diagnostics;
+import io.tidemark.diagnostics.MirrorProgress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The JSON routes by name, and how long each result is shared. */
+public final class Routes {
+    private static final Duration STATUS_AGE = Duration.ofSeconds(2);
+
+    /** The doctor's checks make one request per topic. */
+    private static final Duration DOCTOR_AGE = Duration.ofSeconds(10);
+
+    private Routes() {}
+
+    /** Every route. */
+    public static Map<String, Function<Query, Object>> of(ClusterSource source) {
+        Admin admin = source.admin();
+        Diagnostics diagnostics = new Diagnostics(admin);
+        var health = new Cached<>(STATUS_AGE, () -> FindingGroup.of(diagnostics.health()));
+        var doctor = new Cached<>(DOCTOR_AGE, () -> diagnostics.report(List.of(), Diagnostics.BACKUP_MAX_AGE));
+        var quorum = new Cached<>(STATUS_AGE, admin::checkQuorum);
+        var mirrors = new Cached<>(STATUS_AGE, () -> MirrorProgress.ofAll(admin.mirrors()));
+        var backups = new Cached<>(STATUS_AGE, admin::describeBackups);
+        TopicViews topics = new TopicViews(source);
+        GroupViews groups = new GroupViews(source);
+
+        Map<String, Function<Query, Object>> routes = new TreeMap<>(ofTopology(source::topology));
+        routes.put("health", query -> health.get());
+        routes.put("protection", query -> ProtectionView.of(doctor.get(), query));
+        routes.put("checklist", query -> diagnostics
+                .report(List.of(query.required("name")), Diagnostics.BACKUP_MAX_AGE)
+                .topics());
+        routes.put("disks", query -> source.usage().disks());
+        routes.put("topics", topics::list);
+        routes.put("topic", topics::summary);
+        routes.put("partitions", topics::partitions);
+        routes.put("configs", topics::configs);
+        routes.put("records", new RecordBrowser(source)::read);
+        routes.put("groups", groups::list);
+        routes.put("group", groups::detail);
+        routes.put("quorum", query -> QuorumStatus.of(quorum.get()));
+        routes.put("mirrors", query -> MirrorsView.of(mirrors.get(), query));
+        routes.put("backups", query -> BackupsView.of(source.topology(), backups.get(), query));
+        return routes;
+    }
+
+    /** The routes that need only metadata, so that no slow check delays them. */
+    public static Map<String, Function<Query, Object>> ofTopology(Supplier<Topology> topology) {
+        return Map.of(
+                "cluster",
+                query -> ClusterTotals.of(topology.get()),
+                "map",
+                query -> MapView.of(topology.get(), query));
+    }
+}

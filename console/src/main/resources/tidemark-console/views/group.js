@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+import { topicLink } from "../lib/cluster.js";
+import { card, stats, table } from "../lib/components.js";
+import { h } from "../lib/dom.js";
+import { UNKNOWN, count, duration } from "../lib/format.js";
+import { href } from "../lib/location.js";
+import { panel } from "../lib/panel.js";
+import { groupBadge, lagBar } from "./groups.js";
+/** @import { OffsetRange } from "../lib/cluster.js" */
+/** @import { Page } from "../lib/components.js" */
+/** @import { Long } from "../lib/format.js" */
+/** @import { View } from "../lib/panel.js" */
+/** @import { Group } from "./groups.js" */
+
+/**
+ * @typedef {{id: string, clientId: string, instanceId: string, partitions: number}} Member
+ * @typedef {{topic: string, partition: number, committed: Long, range?: OffsetRange, lag?: Long, lagMs?: Long}} Offset
+ */
+
+/** @type {View} */
+export const group = (params) => [panel({ route: "group", params, everyMs: 5000 }, render)];
+
+/** @param {{group: Group, members: Member[], offsets: Page<Offset>}} detail */
+function render({ group: summary, members, offsets }) {
+  const offsetRows = table(offsets, "The group has committed no offsets.", [
+    ["Topic", ({ topic }) => topicLink(topic)],
+    ["Partition", ({ partition }) => partition, "number"],
+    ["Committed offset", unreadLink, "number"],
+    ["High watermark", ({ range }) => count(range?.end), "number"],
+    ["Lag in time", ({ lagMs }) => duration(lagMs), "number"],
+    ["Lag in records", lagBar(offsets.items), "number"],
+  ]);
+  const memberRows = table(members, "The group has no members.", [
+    ["Member", ({ id }) => id, "mono"],
+    ["Client", ({ clientId }) => clientId || UNKNOWN],
+    ["Instance", ({ instanceId }) => instanceId || UNKNOWN],
+    ["Partitions", ({ partitions }) => count(partitions), "number"],
+  ]);
+  return [
+    stats([
+      ["State", groupBadge(summary)],
+      ["Members", count(summary.members)],
+      ["Coordinator", `Broker ${summary.coordinator}`],
+      ["Lag in records", count(summary.lag)],
+    ]),
+    card("Offsets", offsetRows),
+    card(members.length === summary.members ? "Members" : `First ${members.length} members`, memberRows),
+  ];
+}
+
+/** @param {Offset} offset */
+function unreadLink({ topic, partition, committed }) {
+  const params = { name: topic, partition: String(partition), from: "offset", offset: committed };
+  return h("a", { href: href("topic", params), title: "Show the unread records" }, count(committed));
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.console.view;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.console.http.Query;
+import io.tidemark.console.source.Topology;
+import io.tidemark.diagnostics.Finding;
+import io.tidemark.diagnostics.FindingCode;
+import io.tidemark.diagnostics.MirrorProgress;
+import io.tidemark.diagnostics.Resource;
+import io.tidemark.v1.DescribeClusterResponse;
+import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.TopicDescription;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ViewsTest {
+    @Test
+    void theMapIsPagedAndItsTotalsAreNot() {
+        TopicDescription.Builder topic = TopicDescription.newBuilder().setName("Orders");
+        for (int id = 0; id < 10_000; id++) {
+            topic.addPartitionsBuilder()
+                    .setPartition(id)
+                    .addReplicas(1)
+                    .addIsr(1)
+                    .setLeader(id == 7_777 ? -1 : 1);
+        }
+        Topology topology = Topology.of(DescribeClusterResponse.getDefaultInstance(), List.of(topic.build()));
+
+        MapView pastTheEnd = MapView.of(topology, new Query("page=2147483647"));
+        assertThat(pastTheEnd.partitions().items())
+                .extracting(PartitionRow::id)
+                .hasSize(500)
+                .endsWith(9_999);
+        assertThat(pastTheEnd.cluster().states()).containsEntry(PartitionRow.State.OFFLINE, 1);
+        assertThat(MapView.of(topology, new Query("q=ord&problems=on"))
+                        .partitions()
+                        .items())
+                .extracting(PartitionRow::id)
+                .containsExactly(7_777);
+        assertThat(MapView.of(topology, new Query("q=.*")).partitions().items()).isEmpty();
+    }
+
+    @Test
+    void thousandsOfWarningsDoNotHideAnError() {
+        Resource partition = Resource.partition("orders", 0);
+        List<Finding> findings = new ArrayList<>(
+                Collections.nCopies(9_999, new Finding(FindingCode.PARTITION_UNDER_REPLICATED, partition, "", "")));
+        findings.add(new Finding(FindingCode.PARTITION_OFFLINE, partition, "", ""));
+        List<FindingGroup> groups = FindingGroup.of(findings);
+        assertThat(groups).extracting(FindingGroup::count).containsExactly(1, 9_999);
+        assertThat(groups.get(1).examples()).hasSize(10);
+    }
+
+    @Test
+    void aMirrorShowsNoClientSettingsAndNoUnknownLag() {
+        MirrorDescription.Builder mirror = MirrorDescription.newBuilder();
+        mirror.getLinkBuilder().getSpecBuilder().setName("east").putClientConfigs("sasl.password", "secret");
+        mirror.addPartitionsBuilder().setLagRecords(-1);
+        MirrorsView view = MirrorsView.of(List.of(new MirrorProgress(mirror.build())), new Query(""));
+        assertThat(view.toString()).contains("east").doesNotContain("secret");
+        assertThat(view.links().get(0).lag()).isNull();
+    }
+}

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.integration.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.admin.GroupAdmin;
+import io.tidemark.client.consumer.OffsetAndMetadata;
+import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.producer.Producer;
+import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.console.http.ConsoleServer;
+import io.tidemark.console.source.ClusterSource;
+import io.tidemark.console.view.Routes;
+import io.tidemark.security.Acls;
+import io.tidemark.testkit.EmbeddedCluster;
+import io.tidemark.v1.AclOperation;
+import io.tidemark.v1.AclResourceType;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** The console's routes on a secured cluster. */
+class ConsoleTest {
+    private static final int RECORDS = 120;
+    private static final long START_MS = System.currentTimeMillis() - 60_000;
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final EmbeddedCluster CLUSTER = EmbeddedCluster.secure(1);
+    private static final Console ADMIN = new Console(CLUSTER.clientConfig());
+
+    @BeforeAll
+    static void fill() {
+        ADMIN.source.admin().createTopic("orders", 2, 1, Map.of());
+        ADMIN.source.admin().createTopic("salaries", 1, 1, Map.of());
+        try (Producer producer = Producer.create(CLUSTER.clientConfig())) {
+            for (int i = 0; i < 2 * RECORDS; i++) {
+                var unused = producer.send(new ProducerRecord(
+                        "orders", OptionalInt.of(i % 2), OptionalLong.of(START_MS + i), null, new byte[1], List.of()));
+            }
+        }
+        try (GroupAdmin groups = ADMIN.source.newGroupAdmin()) {
+            groups.alterGroupOffsets("billing", Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(20)));
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        ADMIN.close();
+        CLUSTER.close();
+    }
+
+    @Test
+    void everyRouteResponds() {
+        for (String route : Routes.of(ADMIN.source).keySet()) {
+            assertThat(ADMIN.get(route + "?name=" + (route.equals("group") ? "billing" : "orders")))
+                    .as(route)
+                    .startsWith("200");
+        }
+        assertThat(ADMIN.get("group?name=billing")).contains("\"lag\":\"100\"", "lagMs");
+        assertThat(ADMIN.get("topic?name=missing")).startsWith("404");
+    }
+
+    @Test
+    void browsesRecordsFromEitherEndAnOffsetOrATime() {
+        assertThat(offsets("")).hasSize(50).startsWith(119, 119, 118).endsWith(95);
+        assertThat(offsets("partition=0&from=oldest")).hasSize(50).startsWith(0).endsWith(49);
+        assertThat(offsets("partition=0&from=before&offset=3")).containsExactly(2, 1, 0);
+        assertThat(offsets("partition=0&from=offset&offset=118")).containsExactly(118, 119);
+        assertThat(offsets("partition=0&from=offset&offset=" + Long.MAX_VALUE)).isEmpty();
+        assertThat(offsets("from=time&time=" + (START_MS + 237))).containsExactly(118, 119, 119);
+    }
+
+    @Test
+    void showsOnlyWhatTheCallerMaySee() {
+        ADMIN.source
+                .admin()
+                .security()
+                .createAcls(List.of(Acls.allow(
+                        "User:guest",
+                        AclOperation.ACL_OPERATION_DESCRIBE,
+                        AclResourceType.ACL_RESOURCE_TYPE_TOPIC,
+                        "orders")));
+        try (Console guest = new Console(CLUSTER.security().certificateConfig("guest"))) {
+            for (String route : List.of("map", "topics", "partitions?name=orders")) {
+                assertThat(guest.get(route))
+                        .startsWith("200")
+                        .contains("orders")
+                        .doesNotContain("salaries");
+            }
+            for (String route : List.of(
+                    "records?name=orders",
+                    "configs?name=orders",
+                    "topic?name=salaries",
+                    "group?name=billing",
+                    "health",
+                    "quorum",
+                    "protection",
+                    "mirrors",
+                    "backups")) {
+                assertThat(guest.get(route)).as(route).startsWith("403").contains("DENIED");
+            }
+        }
+        try (Console stranger = new Console(CLUSTER.security().passwordConfig("guest", "wrong"))) {
+            assertThat(stranger.get("cluster")).contains("LOGIN_FAILED");
+        }
+    }
+
+    private static List<Integer> offsets(String query) {
+        String response = ADMIN.get("records?name=orders&" + query);
+        assertThat(response).contains("\"gaps\":[]");
+        return Pattern.compile("\"offset\":\"(\\d+)\"")
+                .matcher(response)
+                .results()
+                .map(match -> Integer.parseInt(match.group(1)))
+                .toList();
+    }
+
+    private static final class Console implements AutoCloseable {
+        private final ClusterSource source;
+        private final ConsoleServer server;
+
+        Console(ClientConfig config) {
+            source = new ClusterSource(config);
+            try {
+                server = new ConsoleServer(0, Routes.of(source));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        /** The status, then the body. */
+        String get(String route) {
+            HttpRequest request = HttpRequest.newBuilder(server.link().resolve("/api/" + route))
+                    .header("Authorization", server.link().getFragment().replace("token=", "Bearer "))
+                    .build();
+            var response = HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                    .join();
+            return response.statusCode() + " " + response.body();
+        }
+
+        @Override
+        public void close() {
+            server.close();
+            source.close();
+        }
+    }
+}
