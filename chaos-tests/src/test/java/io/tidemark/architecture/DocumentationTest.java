@@ -3,6 +3,7 @@ package io.tidemark.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.engine.observe.Metric;
 import io.tidemark.metadata.control.TopicConfigs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,15 +88,7 @@ class DocumentationTest {
     @Test
     void everyNodeMetricIsDocumented() throws IOException {
         String page = Files.readString(Repository.ROOT.resolve("docs/reference/metrics.md"));
-        String source = Files.readString(
-                Repository.ROOT.resolve("engine/src/main/java/io/tidemark/engine/observe/EngineMetrics.java"));
-
-        assertThat(Pattern.compile("\"(tidemark[a-z.]+)\"")
-                        .matcher(source)
-                        .results()
-                        .map(name -> name.group(1).replace('.', '_')))
-                .isNotEmpty()
-                .allSatisfy(name -> assertThat(page).containsPattern("`" + name + "(_total|_seconds)?`"));
+        assertThat(Metric.values()).allSatisfy(metric -> assertThat(page).contains("`" + metric.exportedName() + "`"));
     }
 
     /** Names of all source files, and of all types and messages declared in them. */

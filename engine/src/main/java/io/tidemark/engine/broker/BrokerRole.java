@@ -52,6 +52,7 @@ import io.tidemark.metadata.ratis.FormattedDirectory;
 import java.io.File;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -89,6 +90,7 @@ final class BrokerRole {
     private final StartingBrokers starting;
     private final ExecutorService decoding = Executors.newFixedThreadPool(2, new NamedThreads("tidemark-decode"));
     private volatile @Nullable LifecycleThread life;
+    private volatile @Nullable BrokerSamples samples;
 
     /** Parts of the node that the broker works with. */
     record Parts(
@@ -161,11 +163,13 @@ final class BrokerRole {
         parts.metrics().watch(parts.loops().memory(), groups.budget());
         BrokerContext context = context(authorizer);
         DataPath shared = context.dataPath();
+        samples = new BrokerSamples(context, groups);
         return new GrpcServer.Services(
                         List.of(
                                 new ProduceService(shared, settings, context.producerIds(), parts.clock()),
                                 new FetchService(shared),
                                 new TransferService(shared),
+                                samples().service(),
                                 new GroupService(context.groups()),
                                 new ReplicaFetchService(shared)),
                         List.of(
@@ -317,6 +321,11 @@ final class BrokerRole {
         return current.isLeaseValid() ? "" : "broker has no valid lease";
     }
 
+    /** Available once the services exist. */
+    BrokerSamples samples() {
+        return Objects.requireNonNull(samples);
+    }
+
     HealthGrade storageGrade() {
         return health.storage();
     }
@@ -378,6 +387,7 @@ final class BrokerRole {
             current.close();
         }
         health.stop();
+        samples().close();
         groups.stop();
         fetchClient.close();
         decoding.shutdownNow();

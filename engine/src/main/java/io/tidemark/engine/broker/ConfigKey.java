@@ -71,6 +71,11 @@ final class ConfigKey {
             "",
             ConfigType.LISTENER.optional(),
             "Address of the HTTP endpoint for metrics, readiness and state. Empty disables it.");
+    static final Setting<Long> METRICS_DETAIL_LIMIT = ALL.define(
+            "metrics.detail.limit",
+            "2000",
+            number(0, 100_000),
+            "Most replicas that get their own metric series on a node. The same limit applies to mirror partitions, backed-up topics and pairs of group and topic. Totals cover everything.");
     static final Setting<Path> LOG_DIRS = ALL.define(
             "log.dirs",
             null,

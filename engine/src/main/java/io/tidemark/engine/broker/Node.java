@@ -11,6 +11,7 @@ import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.FatalListener;
 import io.tidemark.engine.runtime.ProducerFold;
+import io.tidemark.engine.transport.ErrorCounter;
 import io.tidemark.engine.transport.EventLoops;
 import io.tidemark.engine.transport.GrpcServer;
 import io.tidemark.engine.transport.NodeService;
@@ -211,7 +212,8 @@ public final class Node {
         SecurityPosture posture = new SecurityPosture(config, loops.tls());
         posture.log();
         GrpcServer.Services all = services.withDirect(List.of(new NodeService(posture::describe)))
-                .withDirect(quorum == null ? List.of(startForwarder()) : quorum.services());
+                .withDirect(quorum == null ? List.of(startForwarder()) : quorum.services())
+                .observedBy(new ErrorCounter(pages.metrics()));
 
         Endpoint address = config.listener();
         try {
@@ -241,8 +243,9 @@ public final class Node {
                     "HTTP endpoint",
                     startHttp(
                             socketAddress(address),
-                            pages.pages(directory.clusterId(), config.nodeId(), metadata, broker, this::notReady)
-                                    .routes()));
+                            pages.routes(
+                                    directory.clusterId(),
+                                    new NodeMonitor(config, metadata, quorum, broker, this::notReady))));
         } catch (IOException taken) {
             throw new StartupException(
                     "cannot listen on " + address + " (" + rootOf(taken) + "); free it or set metrics.listener", taken);

@@ -152,6 +152,11 @@ public final class NodeConfig {
         return get(ConfigKey.ADVERTISED_LISTENERS).orElseGet(this::listener);
     }
 
+    /** The value of {@code metrics.detail.limit}. */
+    public int metricsDetailLimit() {
+        return (int) number(ConfigKey.METRICS_DETAIL_LIMIT);
+    }
+
     /** Where the HTTP endpoint binds; null when it is off. */
     public @Nullable Endpoint metricsListener() {
         return get(ConfigKey.METRICS_LISTENER).orElse(null);

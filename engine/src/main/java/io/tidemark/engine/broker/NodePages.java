@@ -6,47 +6,70 @@ import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.tidemark.engine.monitor.ElectionCounter;
+import io.tidemark.engine.monitor.Scraper;
 import io.tidemark.engine.observe.EngineMetrics;
-import io.tidemark.engine.observe.HttpEndpoint;
+import io.tidemark.engine.observe.HttpPage;
 import io.tidemark.engine.observe.PartitionSnapshot;
+import io.tidemark.engine.observe.Samples;
 import io.tidemark.engine.observe.StateDump;
 import io.tidemark.metadata.client.MetadataClient;
-import io.tidemark.metadata.control.RackSpread;
-import io.tidemark.metadata.image.Demotion;
+import java.io.BufferedWriter;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What the node shows over HTTP. */
 final class NodePages implements AutoCloseable {
+    private static final Duration SCRAPE_LIMIT = Duration.ofSeconds(3);
+
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final EngineMetrics metrics = new EngineMetrics(registry);
+    private @Nullable Scraper scraper;
     private @Nullable JvmGcMetrics gcMetrics;
 
     EngineMetrics metrics() {
         return metrics;
     }
 
-    HttpEndpoint.Pages pages(
-            String clusterId,
-            int nodeId,
-            MetadataClient metadata,
-            @Nullable BrokerRole broker,
-            Supplier<String> notReady) {
-        EngineMetrics.countDemoted(
-                registry, () -> Demotion.all(metadata.image()).size());
-        EngineMetrics.countRackBroken(
-                registry, () -> RackSpread.broken(metadata.image()).size());
-        return new HttpEndpoint.Pages(() -> scrape(broker), notReady, () -> dump(clusterId, nodeId, metadata, broker)
-                .toJson());
+    /** The pages by path. Call once. */
+    synchronized Map<String, Supplier<HttpPage>> routes(String clusterId, NodeMonitor node) {
+        node.metadata().addListener(new ElectionCounter(registry));
+        Scraper sources = new Scraper(node.sources(), SCRAPE_LIMIT);
+        scraper = sources;
+        return Map.of(
+                "/metrics", () -> scrape(node, sources),
+                "/ready", () -> HttpPage.probe("ready", node.notReady().get()),
+                "/in-sync", () -> HttpPage.probe("in sync", node.notInSync()),
+                "/state",
+                        () -> HttpPage.text(
+                                200,
+                                HttpPage.JSON,
+                                dump(clusterId, node.config().nodeId(), node.metadata(), node.broker())
+                                        .toJson()));
     }
 
-    private String scrape(@Nullable BrokerRole broker) {
-        if (broker != null) {
-            metrics.refresh(broker.snapshots());
-        }
+    private HttpPage scrape(NodeMonitor node, Scraper sources) {
         watchJvm();
-        return registry.scrape();
+        Samples samples = sources.scrape();
+        node.addStatus(samples);
+        String meters = registry.scrape();
+        return new HttpPage(200, HttpPage.PROMETHEUS, 0, stream -> {
+            Writer out = new BufferedWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8));
+            samples.writeTo(out);
+            for (var known = meters.lines()
+                            .filter(line -> !line.endsWith(" NaN"))
+                            .iterator();
+                    known.hasNext(); ) {
+                out.append(known.next()).append('\n');
+            }
+            out.flush();
+        });
     }
 
     /** From the first look on: a node that starts has more to do than to open the beans of its JVM. */
@@ -76,6 +99,9 @@ final class NodePages implements AutoCloseable {
     public synchronized void close() {
         if (gcMetrics != null) {
             gcMetrics.close();
+        }
+        if (scraper != null) {
+            scraper.close();
         }
         registry.close();
     }

@@ -2,7 +2,6 @@
 package io.tidemark.engine.observe;
 
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.MultiGauge.Row;
@@ -11,24 +10,21 @@ import io.micrometer.core.instrument.Timer;
 import io.tidemark.engine.group.GroupBudget;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
-import io.tidemark.engine.replication.ReplicaState;
-import io.tidemark.engine.replication.ReplicaState.Role;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
-import java.util.function.ToLongFunction;
 
-/** Every metric of a broker, named once. Counting is thread-safe; gauges show the last {@link #refresh}. */
+/** The counters, timers and memory gauges of a broker; {@link Metric} names them. Thread-safe. */
 public final class EngineMetrics {
     private final MeterRegistry registry;
-    private final MultiGauge logStart;
-    private final MultiGauge logEnd;
-    private final MultiGauge highWatermark;
-    private final MultiGauge logSize;
-    private final MultiGauge replicaLag;
+    private final Map<Metric, MultiGauge> refreshed = new EnumMap<>(Metric.class);
+    private final Map<List<String>, Counter> errors = new ConcurrentHashMap<>();
     private final MultiGauge poolUsed;
     private final MultiGauge poolCapacity;
     private final Counter wentOffline;
@@ -42,56 +38,23 @@ public final class EngineMetrics {
     private final Counter overloaded;
     private final Timer produceLatency;
     private final Timer fetchLatency;
-    private volatile List<PartitionSnapshot> partitions = List.of();
 
     /** Registers everything. */
     public EngineMetrics(MeterRegistry registry) {
         this.registry = registry;
-        count(registry, "tidemark.partitions", "Partitions held", snapshot -> true);
-        count(registry, "tidemark.partitions.offline", "Partitions whose log failed", EngineMetrics::isOffline);
-        count(registry, "tidemark.partitions.leaderless", "Partitions without a leader", EngineMetrics::isLeaderless);
-        count(registry, "tidemark.partitions.led", "Partitions led", EngineMetrics::isLed);
-        count(
-                registry,
-                "tidemark.partitions.under.replicated",
-                "Partitions led with fewer in-sync replicas than replicas",
-                snapshot -> isLed(snapshot)
-                        && snapshot.state().committedIsr().size()
-                                < snapshot.state().replicas().size());
-        count(
-                registry,
-                "tidemark.partitions.under.min.isr",
-                "Partitions led with fewer in-sync replicas than min.insync.replicas",
-                snapshot -> isLed(snapshot)
-                        && snapshot.state().committedIsr().size()
-                                < snapshot.state().minIsr());
-        logStart = perPartition(registry, "tidemark.log.start.offset", "First offset of the log");
-        logEnd = perPartition(registry, "tidemark.log.end.offset", "Offset after the last record");
-        highWatermark = perPartition(registry, "tidemark.high.watermark", "First offset that is not committed");
-        logSize = perPartition(registry, "tidemark.log.size.bytes", "Bytes of live batches");
-        replicaLag = perPartition(registry, "tidemark.replica.lag.records", "Records that a follower lacks");
-        poolUsed = MultiGauge.builder("tidemark.memory.pool.used.bytes")
-                .description("Bytes held of a memory budget")
-                .register(registry);
-        poolCapacity = MultiGauge.builder("tidemark.memory.pool.capacity.bytes")
-                .description("Size of a memory budget")
-                .register(registry);
-        wentOffline = counter(registry, "tidemark.partitions.went.offline", "Partitions taken offline");
-        damageFound = counter(
-                registry,
-                "tidemark.log.damage.found",
-                "Corrupt logs found by the scrubber, by a read or during recovery");
-        elections = counter(registry, "tidemark.elections.seen", "Changes of leadership of partitions held");
-        isrShrinks = counter(registry, "tidemark.isr.shrinks", "ISR shrinks of partitions led by this broker");
-        isrExpands = counter(registry, "tidemark.isr.expands", "ISR expansions of partitions led by this broker");
-        bytesIn = counter(registry, "tidemark.produce.bytes", "Bytes of batches that clients sent");
-        bytesOut = counter(registry, "tidemark.fetch.bytes", "Bytes of batches returned to consumers");
-        appendedBytes = counter(registry, "tidemark.log.appended.bytes", "Bytes appended to logs");
-        overloaded =
-                counter(registry, "tidemark.requests.overloaded", "Requests refused by a full queue or memory budget");
-        produceLatency = timer(registry, "tidemark.produce.latency", "Time from receiving a batch to responding");
-        fetchLatency = timer(
-                registry, "tidemark.fetch.latency", "Time from receiving a fetch to responding, including long polls");
+        poolUsed = Metric.MEMORY_POOL_USED_BYTES.multiGauge(registry);
+        poolCapacity = Metric.MEMORY_POOL_CAPACITY_BYTES.multiGauge(registry);
+        wentOffline = Metric.PARTITIONS_WENT_OFFLINE.counter(registry);
+        damageFound = Metric.LOG_DAMAGE_FOUND.counter(registry);
+        elections = Metric.ELECTIONS_SEEN.counter(registry);
+        isrShrinks = Metric.ISR_SHRINKS.counter(registry);
+        isrExpands = Metric.ISR_EXPANDS.counter(registry);
+        bytesIn = Metric.PRODUCE_BYTES.counter(registry);
+        bytesOut = Metric.FETCH_BYTES.counter(registry);
+        appendedBytes = Metric.LOG_APPENDED_BYTES.counter(registry);
+        overloaded = Metric.REQUESTS_OVERLOADED.counter(registry);
+        produceLatency = timer(registry, Metric.PRODUCE_LATENCY_SECONDS);
+        fetchLatency = timer(registry, Metric.FETCH_LATENCY_SECONDS);
     }
 
     /** Where broker extensions register their metrics. */
@@ -101,17 +64,7 @@ public final class EngineMetrics {
 
     /** Shows how many partitions of the cluster have their replicas in fewer racks than they could. */
     public static void countRackBroken(MeterRegistry registry, Supplier<Number> count) {
-        Gauge.builder("tidemark.partitions.rack.broken", count)
-                .description("Partitions of the cluster whose replicas span fewer racks than they could")
-                .register(registry);
-    }
-
-    /** Registers the gauge of demoted brokers. */
-    public static void countDemoted(MeterRegistry registry, Supplier<Number> count) {
-        Gauge.builder("tidemark.brokers.demoted", count)
-                .description(
-                        "Brokers of the cluster that are demoted after a gray failure, including those on probation")
-                .register(registry);
+        Metric.PARTITIONS_RACK_BROKEN.gauge(registry, () -> count.get().doubleValue());
     }
 
     /** Reports the size and current use of each pool. */
@@ -143,20 +96,28 @@ public final class EngineMetrics {
         poolCapacity.register(capacities, true);
     }
 
-    /** Shows these partitions from now on. */
-    public void refresh(List<PartitionSnapshot> current) {
-        partitions = List.copyOf(current);
-        register(logStart, current, ReplicaState::logStartOffset);
-        register(logEnd, current, ReplicaState::logEndOffset);
-        register(highWatermark, current, ReplicaState::highWatermark);
-        List<Row<?>> sizes = new ArrayList<>();
-        List<Row<?>> lags = new ArrayList<>();
-        for (PartitionSnapshot snapshot : current) {
-            sizes.add(Row.of(tags(snapshot), snapshot.sizeBytes()));
-            lags.addAll(lagsOf(snapshot));
+    /** Registers the gauges of these partitions, for an application with its own registry. A node uses {@link ReplicaSamples}. */
+    public synchronized void refresh(List<PartitionSnapshot> current) {
+        List<ReplicaSamples.Replica> replicas = current.stream()
+                .map(each -> new ReplicaSamples.Replica(
+                        each, Collections.nCopies(each.state().followers().size(), -1L)))
+                .toList();
+        Samples samples = ReplicaSamples.of(replicas, 0, Integer.MAX_VALUE);
+        for (Metric metric : Metric.values()) {
+            List<Row<?>> rows = new ArrayList<>();
+            samples.of(metric)
+                    .forEach(sample ->
+                            rows.add(Row.of(metric.tags(sample.labels().toArray(String[]::new)), sample.value())));
+            refreshed.computeIfAbsent(metric, each -> each.multiGauge(registry)).register(rows, true);
         }
-        logSize.register(sizes, true);
-        replicaLag.register(lags, true);
+    }
+
+    /** Counts an error in a response. All three values must come from the server's own lists of names. */
+    public void requestFailed(String protocol, String api, String code) {
+        errors.computeIfAbsent(
+                        List.of(api, code, protocol),
+                        unused -> Metric.REQUEST_ERRORS.counter(registry, api, code, protocol))
+                .increment();
     }
 
     /** Damage was found in a log; once for each time that it was opened. */
@@ -210,66 +171,9 @@ public final class EngineMetrics {
         overloaded.increment();
     }
 
-    private static void register(
-            MultiGauge gauge, List<PartitionSnapshot> snapshots, ToLongFunction<ReplicaState> value) {
-        List<Row<?>> rows = new ArrayList<>();
-        for (PartitionSnapshot snapshot : snapshots) {
-            rows.add(Row.of(tags(snapshot), value.applyAsLong(snapshot.state())));
-        }
-        gauge.register(rows, true);
-    }
-
-    private static List<Row<?>> lagsOf(PartitionSnapshot snapshot) {
-        ReplicaState state = snapshot.state();
-        List<Row<?>> rows = new ArrayList<>();
-        for (int i = 0; i < state.followers().size(); i++) {
-            long followerEnd = state.followerEndOffsets().get(i);
-            if (followerEnd >= 0) {
-                Tags tags = tags(snapshot)
-                        .and("replica", String.valueOf(state.followers().get(i)));
-                rows.add(Row.of(tags, state.logEndOffset() - followerEnd));
-            }
-        }
-        return rows;
-    }
-
-    private static Tags tags(PartitionSnapshot snapshot) {
-        return Tags.of("topic", snapshot.topic(), "partition", String.valueOf(snapshot.partition()));
-    }
-
-    private static boolean isOffline(PartitionSnapshot snapshot) {
-        return snapshot.state().role() == Role.OFFLINE;
-    }
-
-    private static boolean isLeaderless(PartitionSnapshot snapshot) {
-        return snapshot.state().role() == Role.LEADERLESS;
-    }
-
-    private static boolean isLed(PartitionSnapshot snapshot) {
-        return snapshot.state().role() == Role.LEADER;
-    }
-
-    private void count(
-            MeterRegistry registry,
-            String name,
-            String description,
-            java.util.function.Predicate<PartitionSnapshot> condition) {
-        ToDoubleFunction<EngineMetrics> value =
-                metrics -> metrics.partitions.stream().filter(condition).count();
-        Gauge.builder(name, this, value).description(description).register(registry);
-    }
-
-    private static MultiGauge perPartition(MeterRegistry registry, String name, String description) {
-        return MultiGauge.builder(name).description(description).register(registry);
-    }
-
-    private static Counter counter(MeterRegistry registry, String name, String description) {
-        return Counter.builder(name).description(description).register(registry);
-    }
-
-    private static Timer timer(MeterRegistry registry, String name, String description) {
-        return Timer.builder(name)
-                .description(description)
+    private static Timer timer(MeterRegistry registry, Metric metric) {
+        return Timer.builder(metric.meterName())
+                .description(metric.help())
                 .serviceLevelObjectives(
                         Duration.ofMillis(1),
                         Duration.ofMillis(5),

@@ -40,4 +40,8 @@ final class Followers {
     Collection<ReplicaProgress> all() {
         return progressOf.values();
     }
+
+    List<Long> lagsMs(ReplicaLog log, long nowMs) {
+        return all().stream().map(progress -> progress.lagMs(log, nowMs)).toList();
+    }
 }

@@ -267,6 +267,11 @@ public final class PartitionReplica {
         return follower == null ? Long.MAX_VALUE : follower.retryAtMs();
     }
 
+    /** Time since each of {@link ReplicaState#followers} was last caught up; -1 if unknown. */
+    public List<Long> followerLagsMs(long nowMs) {
+        return leader == null ? List.of() : leader.leadership().followers.lagsMs(log, nowMs);
+    }
+
     /** The replica as it stands. */
     public ReplicaState state() {
         PartitionAssignment known = assignment;

@@ -83,6 +83,14 @@ final class ReplicaProgress {
         return lastCaughtUpMs != NEVER && nowMs - lastCaughtUpMs <= lagMaxMs;
     }
 
+    /** Time since it was last caught up; {@link #UNKNOWN} if it has not been in this leader epoch. */
+    long lagMs(ReplicaLog log, long nowMs) {
+        if (isFetching() && isCaughtUp(log, 0, nowMs)) {
+            return 0;
+        }
+        return lastCaughtUpMs == NEVER ? UNKNOWN : nowMs - lastCaughtUpMs;
+    }
+
     long endOffset() {
         return endOffset;
     }

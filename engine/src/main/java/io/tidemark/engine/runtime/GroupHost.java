@@ -8,6 +8,7 @@ import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupSettings;
 import io.tidemark.engine.group.GroupTopics;
+import io.tidemark.engine.group.Groups;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.metadata.client.ImageListener;
 import io.tidemark.metadata.client.MetadataClient;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -198,6 +200,12 @@ public final class GroupHost implements ImageListener {
         if (!isTaken) {
             reply.accept(List.of());
         }
+    }
+
+    /** The committed groups of each coordinator here. It copies nothing, and does not confirm the leadership. */
+    public CompletableFuture<List<Groups>> committed() {
+        return CompletableFuture.supplyAsync(
+                () -> hosted.values().stream().map(HostedGroups::committed).toList(), thread);
     }
 
     private void submit(GroupRequest request, Consumer<GroupReply> reply, Consumer<Consumer<GroupReply>> work) {

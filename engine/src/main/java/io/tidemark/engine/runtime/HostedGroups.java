@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -75,6 +76,11 @@ final class HostedGroups {
         this.key = key;
         this.leaderEpoch = leaderEpoch;
         this.coordinator = coordinator;
+    }
+
+    /** Empty while the coordinator is loading. */
+    Groups committed() {
+        return Objects.requireNonNullElse(coordinator.committed(), Groups.NONE);
     }
 
     int leaderEpoch() {

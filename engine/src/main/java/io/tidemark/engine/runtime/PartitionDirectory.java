@@ -68,6 +68,10 @@ public final class PartitionDirectory {
         return shards.shardFor(key);
     }
 
+    List<PartitionShard> shards() {
+        return shards.all();
+    }
+
     /** Partitions assigned to this broker. */
     public SortedSet<PartitionKey> assigned() {
         return new TreeSet<>(assignments.keySet());

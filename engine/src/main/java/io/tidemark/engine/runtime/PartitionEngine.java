@@ -38,6 +38,7 @@ public final class PartitionEngine {
     private final Housekeeping housekeeping;
     private final HighWatermarkHints hints;
     private final MetadataClient metadata;
+    private final EngineMetrics metrics;
     private final long retentionCheckMs;
     private final ExecutorService blocking;
     private final @Nullable Helpers helpers;
@@ -79,6 +80,7 @@ public final class PartitionEngine {
         helpers = threads.helpers();
         metadata = parts.metadata();
         store = parts.store();
+        metrics = parts.metrics();
         shards = new Shards(settings.shardCount(), settings.requestCapacity(), parts.clock(), parts.fatal());
         fetchers = new ReplicaFetchers(
                 parts.identity().brokerId(),
@@ -164,9 +166,10 @@ public final class PartitionEngine {
 
     /** Recovers every log found; blocks. The image must be at hand: it says how logs are laid out. */
     public List<RecoveredPartition> recover() throws IOException {
-        return logs.recoverAll(metadata.image(), blocking).stream()
-                .map(this::checkedAgainstHint)
-                .toList();
+        List<RecoveredPartition> found = logs.recoverAll(metadata.image(), blocking);
+        // A log that could not be opened is counted when it is assigned.
+        found.stream().filter(log -> log.damaged() && log.logEndOffset() >= 0).forEach(log -> metrics.damageFound());
+        return found.stream().map(this::checkedAgainstHint).toList();
     }
 
     /** A log that ends below its checkpointed high watermark has lost committed records, however intact it looks. */

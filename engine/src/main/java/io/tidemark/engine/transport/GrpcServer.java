@@ -6,6 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
@@ -56,13 +57,25 @@ public final class GrpcServer implements AutoCloseable {
      *
      * @param direct services that never block
      * @param pooled services that may take a moment
+     * @param observers interceptors that run outside all others
      */
-    public record Services(List<BindableService> direct, List<BindableService> pooled) {
+    public record Services(
+            List<BindableService> direct, List<BindableService> pooled, List<ServerInterceptor> observers) {
+        /** Without observers. */
+        public Services(List<BindableService> direct, List<BindableService> pooled) {
+            this(direct, pooled, List.of());
+        }
+
+        /** With this observer. */
+        public Services observedBy(ServerInterceptor observer) {
+            return new Services(direct, pooled, List.of(observer));
+        }
+
         /** With more services that never block. */
         public Services withDirect(List<BindableService> more) {
             List<BindableService> all = new ArrayList<>(direct);
             all.addAll(more);
-            return new Services(all, pooled);
+            return new Services(all, pooled, observers);
         }
     }
 
@@ -116,6 +129,7 @@ public final class GrpcServer implements AutoCloseable {
         services.pooled()
                 .forEach(service -> pooledNames.add(
                         service.bindService().getServiceDescriptor().getName()));
+        services.observers().forEach(builder::intercept);
         builder.callExecutor(new ExecutorChoice(pooledNames, pool));
         try {
             return new GrpcServer(builder.build().start(), health, pool);

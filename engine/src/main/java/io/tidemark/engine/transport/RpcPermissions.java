@@ -8,6 +8,7 @@ import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.v1.DrillServiceGrpc;
 import io.tidemark.v1.FetchServiceGrpc;
 import io.tidemark.v1.GroupServiceGrpc;
+import io.tidemark.v1.LagServiceGrpc;
 import io.tidemark.v1.MirrorServiceGrpc;
 import io.tidemark.v1.NodeServiceGrpc;
 import io.tidemark.v1.ProduceServiceGrpc;
@@ -39,6 +40,7 @@ final class RpcPermissions {
         declare(FetchServiceGrpc.SERVICE_NAME, Permission.TOPIC_READ, "Fetch");
         declare(FetchServiceGrpc.SERVICE_NAME, Permission.TOPIC_DESCRIBE, "ListOffsets");
         declare(TransferServiceGrpc.SERVICE_NAME, Permission.TOPIC_IMPORT, "Import");
+        declare(LagServiceGrpc.SERVICE_NAME, Permission.CLUSTER_ACTION, "ReadLag");
         declare(ReplicaServiceGrpc.SERVICE_NAME, Permission.CLUSTER_ACTION, "ReplicaFetch");
 
         declare(NodeServiceGrpc.SERVICE_NAME, Permission.CLUSTER_DESCRIBE, "DescribeNodeSecurity");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.kafka.listener;
 
+import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.kafka.api.KafkaApi;
 import java.util.List;
 import java.util.SortedMap;
@@ -15,8 +16,10 @@ import org.apache.kafka.common.protocol.Errors;
 /** The APIs that the listener serves, and ApiVersions, which lists them. Immutable. */
 final class ApiTable {
     private final SortedMap<Short, KafkaApi> apis = new TreeMap<>();
+    private final ResponseErrors errors;
 
-    ApiTable(List<KafkaApi> served) {
+    ApiTable(List<KafkaApi> served, EngineMetrics metrics) {
+        errors = new ResponseErrors(metrics);
         add(KafkaApi.of(
                 ApiKeys.API_VERSIONS,
                 0,
@@ -57,5 +60,9 @@ final class ApiTable {
                             .setMaxVersion(api.maxVersion()));
         }
         return response;
+    }
+
+    ResponseErrors errors() {
+        return errors;
     }
 }

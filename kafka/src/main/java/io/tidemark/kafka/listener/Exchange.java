@@ -106,6 +106,7 @@ final class Exchange implements KafkaCall {
             response = errorResponse(Errors.maybeUnwrapException(failed));
         }
         outcome = new CompletableFuture<>();
+        connection.errors().count(key, response);
         return silent ? null : WireCodec.encode(correlationId, version, response, limitBytes, allocator);
     }
 
@@ -115,6 +116,7 @@ final class Exchange implements KafkaCall {
         }
         Errors error = KafkaErrors.of(failure);
         if (silent || bodyBytes == null) {
+            connection.errors().count(key, error.code());
             throw new BadConnectionException("a " + key.name + " request that gets no response failed with " + error);
         }
         return WireCodec.errorResponse(key, version, bodyBytes, error.exception(failure.getMessage()));

@@ -320,6 +320,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         channel.close();
     }
 
+    ResponseErrors errors() {
+        return apis.errors();
+    }
+
     ScheduledExecutorService executor() {
         return channel.eventLoop();
     }

@@ -26,7 +26,7 @@ public final class KafkaListener implements KafkaProtocol {
 
     @Override
     public Function<Channel, ChannelHandler> open(BrokerContext broker, KafkaSettings settings) {
-        ApiTable table = new ApiTable(apis(broker, settings));
+        ApiTable table = new ApiTable(apis(broker, settings), broker.metrics());
         int frameBytes = Math.max(PRODUCE_FRAME_BYTES, 2 * settings.maxMessageBytes());
         NodeMemory memory = broker.dataPath().memory();
         Logins logins = broker.loops().logins();

@@ -4,6 +4,7 @@ package io.tidemark.kafka.listener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -17,6 +18,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
+import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.request.RejectedRequestException;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaCall;
@@ -55,9 +57,11 @@ class KafkaConnectionTest {
     private final NodeMemory memory = NodeMemory.of(new MemoryLimits(8 << 20, 8 << 20));
     private final List<Started> started = new ArrayList<>();
     private final List<EmbeddedChannel> channels = new ArrayList<>();
-    private final ApiTable apis = new ApiTable(List.of(
-            KafkaApi.of(ApiKeys.PRODUCE, 3, 11, ApiMessage.class, this::start),
-            KafkaApi.of(ApiKeys.METADATA, 0, 12, ApiMessage.class, this::start)));
+    private final ApiTable apis = new ApiTable(
+            List.of(
+                    KafkaApi.of(ApiKeys.PRODUCE, 3, 11, ApiMessage.class, this::start),
+                    KafkaApi.of(ApiKeys.METADATA, 0, 12, ApiMessage.class, this::start)),
+            new EngineMetrics(new SimpleMeterRegistry()));
 
     private record Started(KafkaCall call, ApiMessage request, CompletableFuture<ApiMessage> response) {
         void respond() {

@@ -84,6 +84,14 @@ final class QuorumDivision {
         return stored;
     }
 
+    /** Empty unless this node leads. */
+    List<ServerRpcProto> followers() {
+        DivisionInfo info = info();
+        return info == null
+                ? List.of()
+                : info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
+    }
+
     private RaftServer server() throws IOException {
         RaftServer server = attached;
         if (server == null) {

@@ -277,6 +277,11 @@ public final class QuorumNode implements AutoCloseable {
         return controller.isActive();
     }
 
+    /** How far the other voters trail; empty unless this node is the active controller. Appends nothing to the log. */
+    public List<VoterLag> voterLags() {
+        return isController() ? VoterLag.of(division) : List.of();
+    }
+
     /** The image as this node has applied it. */
     public ClusterImage image() {
         return feed.image();

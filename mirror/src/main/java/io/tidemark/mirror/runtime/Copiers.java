@@ -49,7 +49,8 @@ public final class Copiers implements AutoCloseable {
     /** Starts the thread, which has no work until {@link #onImage}. */
     public Copiers(BrokerContext broker) {
         this.broker = broker;
-        this.metrics = new CopyMetrics(broker.metrics().registry(), broker.clock());
+        this.metrics = new CopyMetrics(
+                broker.metrics().registry(), broker.clock(), broker.config().metricsDetailLimit());
         this.loop = newLoop();
         this.thread = new NamedThreads("mirror-copy").newThread(this::run);
         thread.start();

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.runtime;
 
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
+import io.tidemark.engine.observe.Metric;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.mirror.copy.CopyLoop;
@@ -16,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.DoubleBinaryOperator;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,69 +26,80 @@ final class CopyMetrics {
     private static final Logger LOG = LoggerFactory.getLogger(CopyMetrics.class);
 
     private final MeterRegistry registry;
-    private final List<PartitionGauge> gauges = new ArrayList<>();
+    private final int detailLimit;
+    private final List<StatusGauge> partitionGauges;
+    private final List<StatusGauge> linkGauges;
     private final AtomicLong bufferedBytes = new AtomicLong();
     private Map<String, Long> fetchedBytes = Map.of();
-    private Map<PartitionKey, Tags> tags = Map.of();
+    private List<LinkPlan> plans = List.of();
     private volatile Map<PartitionKey, CopyStatus> statuses = Map.of();
 
-    private record PartitionGauge(MultiGauge rows, ToDoubleFunction<CopyStatus> value) {}
+    private record StatusGauge(MultiGauge rows, ToDoubleFunction<CopyStatus> value, DoubleBinaryOperator combine) {}
 
-    CopyMetrics(MeterRegistry registry, Clock clock) {
+    /** At most {@code detailLimit} partitions get their own series; those of the links cover all. */
+    CopyMetrics(MeterRegistry registry, Clock clock, int detailLimit) {
         this.registry = registry;
-        add(
-                "tidemark.mirror.recovery.point.seconds",
-                "Seconds of source writes that a failover could lose; +Inf if unknown",
-                status -> status.completeUntilMs() < 0
-                        ? Double.POSITIVE_INFINITY
-                        : status.recoveryPointMs(clock.wallMs()) / 1000.0);
-        add(
-                "tidemark.mirror.lag.records",
-                "Offsets that the mirror lacks, as of the source's last response; NaN if unknown",
-                status -> status.lagRecords() < 0 ? Double.NaN : (double) status.lagRecords());
-        add("tidemark.mirror.skipped.records", "Offsets that the source deleted before they were copied", status ->
-                (double) status.skippedOffsets());
-        add(
-                "tidemark.mirror.stopped",
-                "1 if the partition needs an operator to continue",
-                status -> status.state().isStopped() ? 1 : 0);
-        Gauge.builder("tidemark.mirror.buffered.bytes", bufferedBytes::get)
-                .description("Memory of batches that are requested or fetched and not yet committed")
-                .register(registry);
+        this.detailLimit = detailLimit;
+        ToDoubleFunction<CopyStatus> recoveryPoint = status -> status.completeUntilMs() < 0
+                ? Double.POSITIVE_INFINITY
+                : status.recoveryPointMs(clock.wallMs()) / 1000.0;
+        ToDoubleFunction<CopyStatus> stopped = status -> status.state().isStopped() ? 1 : 0;
+        partitionGauges = List.of(
+                gauge(Metric.MIRROR_RECOVERY_POINT_SECONDS, recoveryPoint, Math::max),
+                gauge(
+                        Metric.MIRROR_LAG_RECORDS,
+                        status -> status.lagRecords() < 0 ? Double.NaN : (double) status.lagRecords(),
+                        Double::sum),
+                gauge(Metric.MIRROR_SKIPPED_RECORDS, status -> (double) status.skippedOffsets(), Double::sum),
+                gauge(Metric.MIRROR_STOPPED, stopped, Double::sum));
+        linkGauges = List.of(
+                gauge(Metric.MIRROR_LINK_RECOVERY_POINT_SECONDS, recoveryPoint, Math::max),
+                gauge(Metric.MIRROR_LINK_PARTITIONS_STOPPED, stopped, Double::sum));
+        Metric.MIRROR_BUFFERED_BYTES.gauge(registry, bufferedBytes::doubleValue);
     }
 
-    private void add(String name, String description, ToDoubleFunction<CopyStatus> value) {
-        gauges.add(new PartitionGauge(
-                MultiGauge.builder(name).description(description).register(registry), value));
+    private StatusGauge gauge(Metric metric, ToDoubleFunction<CopyStatus> value, DoubleBinaryOperator combine) {
+        return new StatusGauge(metric.multiGauge(registry), value, combine);
     }
 
-    void assign(List<LinkPlan> plans) {
-        Map<PartitionKey, Tags> assigned = new HashMap<>();
-        for (LinkPlan plan : plans) {
-            plan.tasks()
-                    .forEach(task -> assigned.put(
-                            task.key(),
-                            Tags.of(
-                                    "link",
-                                    plan.name(),
+    void assign(List<LinkPlan> assigned) {
+        if (assigned.equals(plans)) {
+            return;
+        }
+        plans = assigned;
+        Map<Tags, List<PartitionKey>> partitions = new HashMap<>();
+        Map<Tags, List<PartitionKey>> links = new HashMap<>();
+        for (LinkPlan plan : assigned) {
+            Tags link = Tags.of("link", plan.name());
+            for (var task : plan.tasks()) {
+                links.computeIfAbsent(link, unused -> new ArrayList<>()).add(task.key());
+                if (partitions.size() < detailLimit) {
+                    partitions.put(
+                            link.and(
                                     "topic",
                                     task.topic(),
                                     "partition",
-                                    String.valueOf(task.key().partition()))));
-        }
-        if (!assigned.equals(tags)) {
-            tags = assigned;
-            for (PartitionGauge gauge : gauges) {
-                List<MultiGauge.Row<?>> rows = new ArrayList<>();
-                assigned.forEach((key, labels) -> rows.add(MultiGauge.Row.of(labels, () -> read(gauge, key))));
-                gauge.rows().register(rows, true);
+                                    String.valueOf(task.key().partition())),
+                            List.of(task.key()));
+                }
             }
         }
+        partitionGauges.forEach(gauge -> register(gauge, partitions));
+        linkGauges.forEach(gauge -> register(gauge, links));
     }
 
-    private double read(PartitionGauge gauge, PartitionKey key) {
-        CopyStatus status = statuses.get(key);
-        return status == null ? Double.NaN : gauge.value().applyAsDouble(status);
+    private void register(StatusGauge gauge, Map<Tags, List<PartitionKey>> series) {
+        List<MultiGauge.Row<?>> rows = new ArrayList<>();
+        series.forEach((labels, keys) -> rows.add(MultiGauge.Row.of(labels, () -> read(gauge, keys))));
+        gauge.rows().register(rows, true);
+    }
+
+    private double read(StatusGauge gauge, List<PartitionKey> keys) {
+        return keys.stream()
+                .map(statuses::get)
+                .mapToDouble(
+                        status -> status == null ? Double.NaN : gauge.value().applyAsDouble(status))
+                .reduce(0, gauge.combine());
     }
 
     void onStatuses(List<CopyStatus> reported) {
@@ -104,10 +115,8 @@ final class CopyMetrics {
         onStatuses(loop.statuses());
         bufferedBytes.set(loop.bufferedBytes());
         Map<String, Long> totals = loop.fetchedBytes();
-        totals.forEach((link, total) -> Counter.builder("tidemark.mirror.fetched.bytes")
-                .description("Bytes of batches fetched from the source")
-                .tag("link", link)
-                .register(registry)
+        totals.forEach((link, total) -> Metric.MIRROR_FETCHED_BYTES
+                .counter(registry, link)
                 .increment((double) Math.max(0, total - fetchedBytes.getOrDefault(link, 0L))));
         fetchedBytes = totals;
     }

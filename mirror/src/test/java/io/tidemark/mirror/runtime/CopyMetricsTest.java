@@ -16,6 +16,7 @@ import io.tidemark.mirror.source.SourcePartition;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -26,17 +27,20 @@ class CopyMetricsTest {
 
     private long nowMs = 100_000;
     private final MeterRegistry registry = new SimpleMeterRegistry();
-    private final CopyMetrics metrics = new CopyMetrics(registry, new Clock() {
-        @Override
-        public long monotonicMs() {
-            return 0;
-        }
+    private final CopyMetrics metrics = new CopyMetrics(
+            registry,
+            new Clock() {
+                @Override
+                public long monotonicMs() {
+                    return 0;
+                }
 
-        @Override
-        public long wallMs() {
-            return nowMs;
-        }
-    });
+                @Override
+                public long wallMs() {
+                    return nowMs;
+                }
+            },
+            1);
 
     @BeforeEach
     void leadOnePartition() {
@@ -73,6 +77,32 @@ class CopyMetricsTest {
         metrics.assign(List.of());
         assertThat(registry.find(RECOVERY_POINT).gauges()).isEmpty();
         assertThat(registry.find(LAG).gauges()).isEmpty();
+    }
+
+    @Test
+    void theLinksRecoveryPointCoversPartitionsBeyondTheDetailLimit() {
+        var source = new LinkPlan.Source(SourceAddress.parse("source:1", Map.of()), "source");
+        var second = new PartitionKey(KEY.topicId(), 4);
+        List<CopyTask> tasks = Stream.of(KEY, second)
+                .map(key -> new CopyTask(
+                        key,
+                        "east.orders",
+                        0,
+                        "mirror:dr",
+                        new SourcePartition("orders", new UUID(2, 2), key.partition()),
+                        Long.MAX_VALUE,
+                        CopyTask.Fork.NONE))
+                .toList();
+        metrics.assign(List.of(new LinkPlan("dr", source, false, 0, tasks)));
+        metrics.onStatuses(List.of(
+                new CopyStatus("dr", KEY, CopyState.COPYING, "", 1, 1, nowMs, 0),
+                new CopyStatus("dr", second, CopyState.COPYING, "", 0, 1, nowMs - 9_000, 0)));
+
+        assertThat(registry.find(RECOVERY_POINT).gauges()).hasSize(1);
+        assertThat(registry.get("tidemark.mirror.link.recovery.point.seconds")
+                        .gauge()
+                        .value())
+                .isEqualTo(9);
     }
 
     private void report(long committed, long sourceEnd, long completeUntilMs) {

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.broker;
+
+import io.tidemark.engine.group.Group;
+import io.tidemark.engine.monitor.GroupSamples;
+import io.tidemark.engine.monitor.LagReader;
+import io.tidemark.engine.observe.ReplicaSamples;
+import io.tidemark.engine.observe.Samples;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.runtime.GroupHost;
+import io.tidemark.engine.runtime.ReplicaSurvey;
+import io.tidemark.engine.transport.LagClient;
+import io.tidemark.engine.transport.LagService;
+import io.tidemark.metadata.client.MetadataClient;
+import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.v1.ReadLagRequest;
+import io.tidemark.v1.ReadLagResponse;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+
+/** Connects the replica and consumer lag metrics to a broker. The collecting methods block while the broker is stalled. */
+final class BrokerSamples implements AutoCloseable {
+    private final int brokerId;
+    private final int detailLimit;
+    private final MetadataClient metadata;
+    private final GroupHost groups;
+    private final ReplicaSurvey survey;
+    private final LagReader reader;
+    private final LagClient peers;
+
+    BrokerSamples(BrokerContext broker, GroupHost groups) {
+        this.groups = groups;
+        brokerId = broker.config().nodeId();
+        detailLimit = broker.config().metricsDetailLimit();
+        metadata = broker.metadata();
+        survey = new ReplicaSurvey(broker.dataPath().directory(), broker.clock());
+        reader = new LagReader(survey, broker.dataPath().authorizer(), broker.clock());
+        peers = new LagClient(broker.loops());
+    }
+
+    LagService service() {
+        return new LagService(reader);
+    }
+
+    Samples replicas() throws InterruptedException, ExecutionException {
+        // A deleted topic keeps its logs during its grace period, and a new topic may have its name.
+        List<ReplicaSamples.Replica> live = survey.replicas().stream()
+                .filter(replica -> isLive(replica.snapshot().topicId()))
+                .toList();
+        long unopened =
+                survey.unopened().stream().filter(key -> isLive(key.topicId())).count();
+        return ReplicaSamples.of(live, (int) unopened, detailLimit);
+    }
+
+    private boolean isLive(UUID topicId) {
+        TopicImage topic = metadata.image().topics().get(topicId);
+        return topic != null && !topic.isDeleted();
+    }
+
+    Samples groups() throws InterruptedException, ExecutionException {
+        List<Group> all = groups.committed().get().stream()
+                .flatMap(each -> each.byId().values().stream())
+                .toList();
+        return GroupSamples.of(all, metadata.image(), this::send, detailLimit);
+    }
+
+    private CompletableFuture<ReadLagResponse> send(BrokerImage leader, ReadLagRequest request) {
+        return leader.brokerId() == brokerId ? reader.read(RequestContext.LOCAL, request) : peers.send(leader, request);
+    }
+
+    @Override
+    public void close() {
+        peers.close();
+        reader.close();
+    }
+}

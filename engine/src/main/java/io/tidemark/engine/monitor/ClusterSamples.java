@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.monitor;
+
+import io.tidemark.engine.observe.Metric;
+import io.tidemark.engine.observe.Samples;
+import io.tidemark.metadata.command.BackupCommands;
+import io.tidemark.metadata.control.RackSpread;
+import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.Demotion;
+import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.v1.BackupStatus;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Computes the cluster-wide gauges from the metadata, so they include partitions whose brokers are all down. */
+public final class ClusterSamples {
+    private ClusterSamples() {}
+
+    private record Backup(String topic, BackupStatus status) {}
+
+    /** The gauges of an image, with the backups of at most {@code detailLimit} topics. */
+    public static Samples of(ClusterImage image, long wallMs, int detailLimit) {
+        Samples out = new Samples();
+        List<PartitionImage> all = livePartitions(image).toList();
+        out.add(Metric.CLUSTER_PARTITIONS, all.size());
+        out.add(Metric.CLUSTER_PARTITIONS_LEADERLESS, count(all, each -> !each.hasLeader()));
+        out.add(
+                Metric.CLUSTER_PARTITIONS_UNDER_REPLICATED,
+                count(
+                        all,
+                        each -> inSync(each)
+                                < each.replicas().size() - each.adding().size()));
+        out.add(Metric.CLUSTER_PARTITIONS_AT_MIN_ISR, count(all, each -> inSync(each) == each.minIsr()));
+        out.add(Metric.CLUSTER_PARTITIONS_UNDER_MIN_ISR, count(all, each -> inSync(each) < each.minIsr()));
+        out.add(
+                Metric.CLUSTER_PARTITIONS_REASSIGNING,
+                count(all, each -> !each.adding().isEmpty() || !each.removing().isEmpty()));
+        out.add(Metric.PARTITIONS_RACK_BROKEN, RackSpread.broken(image).size());
+        out.add(Metric.BROKERS, image.brokers().size());
+        out.add(Metric.BROKERS_FENCED, count(image.brokers().values(), BrokerImage::fenced));
+        out.add(Metric.BROKERS_DEMOTED, Demotion.all(image).size());
+        addBackups(image, wallMs, detailLimit, out);
+        return out;
+    }
+
+    static Stream<PartitionImage> livePartitions(ClusterImage image) {
+        return image.topics().values().stream()
+                .filter(topic -> !topic.isDeleted())
+                .flatMap(topic -> topic.partitions().stream());
+    }
+
+    private static void addBackups(ClusterImage image, long wallMs, int detailLimit, Samples out) {
+        List<Backup> backups = new ArrayList<>();
+        image.rows(BackupCommands.TABLE).forEach((topicId, status) -> {
+            TopicImage topic = image.topics().get(topicId);
+            if (topic != null && !topic.isDeleted() && (status.getRestorableUntilMs() > 0 || status.hasDrill())) {
+                backups.add(new Backup(topic.name(), status));
+            }
+        });
+        backups.sort(Comparator.comparingLong(backup -> backup.status().getRestorableUntilMs()));
+        backups.stream().limit(detailLimit).forEach(backup -> {
+            BackupStatus status = backup.status();
+            if (status.getRestorableUntilMs() > 0) {
+                out.add(
+                        Metric.TOPIC_BACKUP_AGE_SECONDS,
+                        Math.max(0, wallMs - status.getRestorableUntilMs()) / 1e3,
+                        backup.topic());
+            }
+            if (status.hasDrill()) {
+                out.add(Metric.TOPIC_RESTORE_DRILL_PASSED, status.getDrill().getPassed(), backup.topic());
+            }
+        });
+        out.add(Metric.SCRAPE_OMITTED, Math.max(0, backups.size() - detailLimit), "backups");
+    }
+
+    private static int inSync(PartitionImage partition) {
+        return partition.hasLeader() ? partition.isr().size() : 0;
+    }
+
+    private static <T> long count(Collection<T> all, Predicate<T> condition) {
+        return all.stream().filter(condition).count();
+    }
+}

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.monitor;
+
+import io.tidemark.engine.group.CommittedOffset;
+import io.tidemark.engine.group.Group;
+import io.tidemark.engine.monitor.LagQueries.Position;
+import io.tidemark.engine.observe.Metric;
+import io.tidemark.engine.observe.Samples;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.v1.LagReading;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Computes consumer lag per subscription, that is, per group and topic. The first round of queries gets each partition's range
+ * once, however many groups read it. The second gets record ages, only for the subscriptions that are reported. A value is absent
+ * if any of its partitions is unknown, because a partial sum would look like progress.
+ */
+public final class GroupSamples {
+    private static final int AGES_MAX = 10_000;
+    private static final Comparator<Subscription> LARGEST_FIRST = Comparator.comparingLong(Subscription::lagRecords)
+            .reversed()
+            .thenComparing(subscription -> subscription.group().groupId())
+            .thenComparing(subscription -> subscription.topic().name());
+
+    private final ClusterImage image;
+    private final Map<Position, LagReading> ranges;
+    private final Samples out = new Samples();
+
+    private record Subscription(Group group, TopicImage topic, long lagRecords) {}
+
+    private GroupSamples(ClusterImage image, Map<Position, LagReading> ranges) {
+        this.image = image;
+        this.ranges = ranges;
+    }
+
+    /** The gauges of the {@code detailLimit} subscriptions with the largest lag. Blocks for up to two rounds of queries. */
+    public static Samples of(List<Group> groups, ClusterImage image, LagQueries.Transport transport, int detailLimit)
+            throws InterruptedException {
+        LagQueries leaders = new LagQueries(image, transport);
+        Set<Position> partitions = new HashSet<>();
+        groups.forEach(group -> group.offsets().keySet().forEach(key -> partitions.add(new Position(key, -1))));
+        GroupSamples samples = new GroupSamples(image, leaders.read(partitions));
+        List<Subscription> reported = samples.largest(groups, detailLimit);
+        Set<Position> unread = reported.stream()
+                .flatMap(samples::unread)
+                .distinct()
+                .limit(AGES_MAX)
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+        samples.report(reported, leaders.read(unread));
+        return samples.out;
+    }
+
+    private List<Subscription> largest(List<Group> groups, int limit) {
+        PriorityQueue<Subscription> kept = new PriorityQueue<>(LARGEST_FIRST.reversed());
+        int omitted = 0;
+        for (Group group : groups) {
+            Map<UUID, Double> lags = new HashMap<>();
+            group.offsets().forEach((key, committed) -> lags.merge(key.topicId(), lag(key, committed), Double::sum));
+            lags.forEach((topicId, lag) -> {
+                TopicImage topic = image.topics().get(topicId);
+                if (topic != null && !topic.isDeleted() && !lag.isNaN()) {
+                    kept.add(new Subscription(group, topic, lag.longValue()));
+                }
+            });
+            for (; kept.size() > limit; omitted++) {
+                kept.remove();
+            }
+        }
+        out.add(Metric.SCRAPE_OMITTED, omitted, "subscriptions");
+        return kept.stream().sorted(LARGEST_FIRST).toList();
+    }
+
+    /** NaN if unknown. */
+    private double lag(PartitionKey key, CommittedOffset committed) {
+        LagReading range = ranges.get(new Position(key, -1));
+        return range == null
+                ? Double.NaN
+                : (double)
+                        Math.max(0, range.getHighWatermark() - Math.max(committed.offset(), range.getLogStartOffset()));
+    }
+
+    private Stream<Position> unread(Subscription subscription) {
+        UUID topicId = subscription.topic().topicId();
+        return subscription
+                .group()
+                .offsets()
+                .subMap(new PartitionKey(topicId, 0), new PartitionKey(topicId, Integer.MAX_VALUE))
+                .entrySet()
+                .stream()
+                .filter(entry -> lag(entry.getKey(), entry.getValue()) > 0)
+                .map(entry -> new Position(
+                        entry.getKey(), Math.max(0, entry.getValue().offset())));
+    }
+
+    private void report(List<Subscription> subscriptions, Map<Position, LagReading> ages) {
+        Set<String> listed = new HashSet<>();
+        for (Subscription subscription : subscriptions) {
+            Group group = subscription.group();
+            double seconds = unread(subscription)
+                    .map(position -> ages.getOrDefault(position, LagReading.getDefaultInstance()))
+                    .mapToDouble(reading -> reading.hasAgeMs() ? reading.getAgeMs() / 1e3 : Double.NaN)
+                    .reduce(0, Math::max);
+            out.add(
+                    Metric.GROUP_LAG_RECORDS,
+                    subscription.lagRecords(),
+                    group.groupId(),
+                    subscription.topic().name());
+            out.add(
+                    Metric.GROUP_LAG_SECONDS,
+                    seconds,
+                    group.groupId(),
+                    subscription.topic().name());
+            if (listed.add(group.groupId())) {
+                out.add(
+                        Metric.GROUP_MEMBERS,
+                        (long) group.members().size()
+                                + group.classic().members().size(),
+                        group.groupId());
+            }
+        }
+    }
+}

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.monitor;
+
+import io.tidemark.engine.log.LogSlice;
+import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.ControlLimits;
+import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.runtime.Clock;
+import io.tidemark.engine.runtime.NamedThreads;
+import io.tidemark.engine.runtime.ReplicaSurvey;
+import io.tidemark.engine.runtime.ReplicaSurvey.LedLog;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.record.ArrivalStamp;
+import io.tidemark.v1.LagQuery;
+import io.tidemark.v1.LagReading;
+import io.tidemark.v1.ReadLagRequest;
+import io.tidemark.v1.ReadLagResponse;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The leader's side of consumer lag. It reads logs on its own thread, which exists only while there are requests. Thread-safe. */
+public final class LagReader implements AutoCloseable {
+    static final int QUERIES_MAX = 1_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(LagReader.class);
+    private static final int QUEUED_MAX = 32;
+    private static final int CACHED_MAX = 10_000;
+
+    /** Time from a request's arrival after which it starts no more log reads. */
+    private static final long READ_MS = 400;
+
+    private final ReplicaSurvey survey;
+    private final Authorizer authorizer;
+    private final Clock clock;
+    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
+            0, 1, 2, TimeUnit.MINUTES, new ArrayBlockingQueue<>(QUEUED_MAX), new NamedThreads("tidemark-lag"));
+
+    /** In order of use. With it, a stopped consumer does not cause a disk read in every scrape. */
+    private final Map<Position, Long> arrivalsMs = new LinkedHashMap<>(16, 0.75f, true);
+
+    private record Position(PartitionKey key, int leaderEpoch, long offset) {}
+
+    /** Starts no thread. */
+    public LagReader(ReplicaSurvey survey, Authorizer authorizer, Clock clock) {
+        this.survey = survey;
+        this.authorizer = authorizer;
+        this.clock = clock;
+    }
+
+    /** Responds with one reading per query. All are unknown if too many requests are queued. */
+    public CompletableFuture<ReadLagResponse> read(RequestContext context, ReadLagRequest request) {
+        authorizer.require(context, Permission.CLUSTER_ACTION, Authorizer.CLUSTER);
+        ControlLimits.check(request.getQueriesCount(), QUERIES_MAX, "queries");
+        // Only these are queued, so the size of the request does not matter.
+        List<Query> queries = request.getQueriesList().stream().map(Query::of).toList();
+        long deadlineMs = clock.monotonicMs() + READ_MS;
+        try {
+            return CompletableFuture.supplyAsync(() -> respond(queries, ledLogs(queries), deadlineMs), thread);
+        } catch (RejectedExecutionException busy) {
+            return CompletableFuture.completedFuture(respond(queries, Map.of(), deadlineMs));
+        }
+    }
+
+    /** The offset is -1 if no age is requested. */
+    private record Query(PartitionKey key, long offset) {
+        static Query of(LagQuery query) {
+            UUID topicId = query.getTopicId().size() == 2 * Long.BYTES ? Uuids.of(query.getTopicId()) : new UUID(0, 0);
+            return new Query(
+                    new PartitionKey(topicId, query.getPartition()), query.hasOffset() ? query.getOffset() : -1);
+        }
+    }
+
+    private Map<PartitionKey, LedLog> ledLogs(List<Query> queries) {
+        try {
+            return survey.led(queries.stream().map(Query::key).collect(Collectors.toSet())).stream()
+                    .collect(Collectors.toMap(LedLog::key, led -> led));
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+            return Map.of();
+        } catch (ExecutionException failed) {
+            throw new CompletionException(failed);
+        }
+    }
+
+    private ReadLagResponse respond(List<Query> queries, Map<PartitionKey, LedLog> logs, long deadlineMs) {
+        ReadLagResponse.Builder response = ReadLagResponse.newBuilder();
+        for (Query query : queries) {
+            LagReading.Builder reading = LagReading.newBuilder();
+            LedLog led = logs.get(query.key());
+            if (led != null) {
+                reading.setHighWatermark(led.highWatermark()).setLogStartOffset(led.logStartOffset());
+                if (query.offset() >= 0) {
+                    ageMs(led, Math.max(query.offset(), led.logStartOffset()), deadlineMs)
+                            .ifPresent(reading::setAgeMs);
+                }
+            }
+            response.addReadings(reading);
+        }
+        return response.build();
+    }
+
+    private OptionalLong ageMs(LedLog led, long offset, long deadlineMs) {
+        if (offset >= led.highWatermark()) {
+            return OptionalLong.of(0);
+        }
+        Position position = new Position(led.key(), led.leaderEpoch(), offset);
+        if (!arrivalsMs.containsKey(position) && clock.monotonicMs() < deadlineMs && !thread.isShutdown()) {
+            load(led, position);
+        }
+        Long arrivalMs = arrivalsMs.get(position);
+        return arrivalMs == null || arrivalMs < 0
+                ? OptionalLong.empty()
+                : OptionalLong.of(Math.max(0, clock.wallMs() - arrivalMs));
+    }
+
+    private void load(LedLog led, Position position) {
+        try (LogSlice slice = led.log().read(position.offset(), 1, led.highWatermark())) {
+            slice.forEachStamp(stamp -> arrivalsMs.putIfAbsent(position, ArrivalStamp.timeMs(stamp)));
+        } catch (IOException | RuntimeException | InternalError failed) {
+            // The log may have been trimmed or closed meanwhile. Fetches and the scrubber report corruption.
+            LOG.debug("Failed to read the arrival time at {}", position, failed);
+        }
+        if (arrivalsMs.size() > CACHED_MAX) {
+            arrivalsMs.remove(arrivalsMs.keySet().iterator().next());
+        }
+    }
+
+    /** Call before the shards stop. It interrupts only as a last resort, because that closes a file that is being read. */
+    @Override
+    public void close() {
+        thread.shutdown();
+        try {
+            if (!thread.awaitTermination(2, TimeUnit.SECONDS)) {
+                thread.shutdownNow();
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

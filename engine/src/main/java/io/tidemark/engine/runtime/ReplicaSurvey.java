@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.runtime;
+
+import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.observe.ReplicaSamples;
+import io.tidemark.engine.replication.ReplicaState;
+import io.tidemark.metadata.image.PartitionKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Reads the state of a broker's replicas for monitoring. Its methods block until every shard has responded. */
+public final class ReplicaSurvey {
+    private final PartitionDirectory directory;
+    private final Clock clock;
+
+    /** A partition that this broker leads. Callers may only read from the log. */
+    public record LedLog(
+            PartitionKey key, int leaderEpoch, long logStartOffset, long highWatermark, PartitionLog log) {}
+
+    /** Holds no state of its own. */
+    public ReplicaSurvey(PartitionDirectory directory, Clock clock) {
+        this.directory = directory;
+        this.clock = clock;
+    }
+
+    /** The replicas with an open log. */
+    public List<ReplicaSamples.Replica> replicas() throws InterruptedException, ExecutionException {
+        return collect(host -> true, host -> {
+            long nowMs = clock.monotonicMs();
+            return new ReplicaSamples.Replica(
+                    host.snapshot(nowMs), host.replica().followerLagsMs(nowMs));
+        });
+    }
+
+    /** The replicas whose log could not be opened. */
+    public Set<PartitionKey> unopened() {
+        return directory.unopened().keySet();
+    }
+
+    /** Those of the partitions that this broker leads under a valid lease. */
+    public List<LedLog> led(Set<PartitionKey> keys) throws InterruptedException, ExecutionException {
+        List<LedLog> led =
+                collect(host -> keys.contains(host.key()) && host.state().role() == ReplicaState.Role.LEADER, host -> {
+                    ReplicaState state = host.state();
+                    return new LedLog(
+                            host.key(), state.leaderEpoch(), state.logStartOffset(), state.highWatermark(), host.log());
+                });
+        return directory.isLeaseValid() ? led : List.of();
+    }
+
+    private <T> List<T> collect(Predicate<PartitionHost> filter, Function<PartitionHost, T> view)
+            throws InterruptedException, ExecutionException {
+        List<T> all = new ArrayList<>();
+        for (PartitionShard shard : directory.shards()) {
+            all.addAll(CompletableFuture.supplyAsync(
+                            () -> shard.hosts().stream()
+                                    .filter(filter)
+                                    .map(view)
+                                    .toList(),
+                            shard::handBack)
+                    .get());
+        }
+        return all;
+    }
+}

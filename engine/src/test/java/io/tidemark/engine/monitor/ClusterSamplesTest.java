@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.monitor;
+
+import static io.tidemark.engine.monitor.Fixtures.BROKER_EPOCH;
+import static io.tidemark.engine.monitor.Fixtures.broker;
+import static io.tidemark.engine.monitor.Fixtures.image;
+import static io.tidemark.engine.monitor.Fixtures.inSync;
+import static io.tidemark.engine.monitor.Fixtures.series;
+import static io.tidemark.engine.monitor.Fixtures.topic;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.tidemark.engine.observe.Metric;
+import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.ClusterImages;
+import io.tidemark.metadata.image.PartitionImage;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ClusterSamplesTest {
+    private static final PartitionImage ADDING_THREE = Fixtures.partition(List.of(1, 2), List.of(3), -1);
+    private static final ClusterImage DELETED = image(broker(1), topic(inSync()).deletedUntil(5));
+
+    @Test
+    void countsEachDegreeOfRisk() throws IOException {
+        ClusterImage image = image(inSync(1, 2, 3), inSync(1, 2), inSync(1), inSync(), ADDING_THREE);
+
+        assertThat(series(ClusterSamples.of(image, 0, 10)))
+                .contains(
+                        "cluster_partitions_leaderless 1.0",
+                        "cluster_partitions_under_min_isr 2.0",
+                        "cluster_partitions_at_min_isr 2.0",
+                        "cluster_partitions_under_replicated 3.0",
+                        "cluster_partitions_reassigning 1.0")
+                .noneMatch(line -> line.startsWith("topic_backup_age"));
+    }
+
+    @Test
+    void aDeletedTopicIsNoOutage() throws IOException {
+        assertThat(series(ClusterSamples.of(DELETED, 0, 10))).contains("cluster_partitions_leaderless 0.0");
+        assertThat(InSyncProbe.problem(DELETED, 1, BROKER_EPOCH)).isEmpty();
+        assertThat(elections(DELETED, image(inSync(2)))).isEmpty();
+    }
+
+    @Test
+    void theProbeWaitsForEveryReplicaOfTheCurrentRegistration() {
+        assertThat(InSyncProbe.problem(image(inSync(1, 2, 3), inSync(1, 2)), 3, BROKER_EPOCH))
+                .contains("out of sync: 1");
+        assertThat(InSyncProbe.problem(image(inSync(1, 2, 3)), 3, BROKER_EPOCH + 1))
+                .contains("not registered");
+        assertThat(InSyncProbe.problem(image(inSync(1, 3), ADDING_THREE), 3, BROKER_EPOCH))
+                .isEmpty();
+    }
+
+    @Test
+    void electionsAreClassifiedByWhyTheLeaderLeft() {
+        BrokerImage crashed = broker(1).withFenced(true);
+        BrokerImage stopped = crashed.shuttingDown();
+
+        assertThat(elections(image(inSync(1, 2)))).isEmpty();
+        assertThat(elections(image(inSync(2, 1, 3)))).containsExactly("planned");
+        assertThat(elections(image(stopped, topic(inSync(2, 3))))).containsExactly("planned");
+        assertThat(elections(image(stopped, topic(inSync())), image(inSync(1)))).containsExactly("planned");
+        assertThat(elections(image(inSync(2, 3)))).containsExactly("unplanned");
+        assertThat(elections(image(crashed, topic(inSync(2, 3))))).containsExactly("unplanned");
+        assertThat(elections(image(crashed, topic(inSync())), image(inSync(1)))).containsExactly("unplanned");
+        assertThat(elections(image(Fixtures.partition(List.of(2), List.of(), 1))))
+                .containsExactly("unclean");
+    }
+
+    /** The elections on the way from a healthy partition that broker 1 leads. */
+    private static List<String> elections(ClusterImage... images) {
+        var registry = new SimpleMeterRegistry();
+        var counter = new ElectionCounter(registry);
+        ClusterImage before = image(inSync(1, 2, 3));
+        for (ClusterImage after : images) {
+            counter.onImage(before, after, ClusterImages.diff(before, after));
+            before = after;
+        }
+        return Stream.of("planned", "unplanned", "unclean")
+                .flatMap(kind ->
+                        Collections.nCopies(
+                                (int) Metric.LEADER_ELECTIONS
+                                        .counter(registry, kind)
+                                        .count(),
+                                kind)
+                                .stream())
+                .toList();
+    }
+}

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.monitor;
+
+import static io.tidemark.engine.monitor.Fixtures.TOPIC;
+import static io.tidemark.engine.monitor.Fixtures.broker;
+import static io.tidemark.engine.monitor.Fixtures.image;
+import static io.tidemark.engine.monitor.Fixtures.inSync;
+import static io.tidemark.engine.monitor.Fixtures.series;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.engine.group.CommittedOffset;
+import io.tidemark.engine.group.Group;
+import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.v1.LagReading;
+import io.tidemark.v1.ReadLagRequest;
+import io.tidemark.v1.ReadLagResponse;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.pcollections.TreePMap;
+
+class GroupSamplesTest {
+    private int queries;
+
+    @Test
+    void sumsRetainedRecordsAndTakesTheOldest() throws Exception {
+        assertThat(scrape(
+                        image(inSync(1), inSync(2), inSync(1)),
+                        List.of(group("a\"\\\n", 0, 95, 120), group("done", 100))))
+                .contains(
+                        "group_lag_records{group=\"a\\\"\\\\\\n\",topic=\"orders\"} 95.0",
+                        "group_lag_seconds{group=\"a\\\"\\\\\\n\",topic=\"orders\"} 100.0",
+                        "group_lag_seconds{group=\"done\",topic=\"orders\"} 0.0");
+    }
+
+    @Test
+    void oneUnknownPartitionMakesTheLagAbsent() throws Exception {
+        for (PartitionImage unknown : List.of(inSync(), inSync(3))) {
+            assertThat(scrape(image(inSync(1), unknown), List.of(group("both", 50, 50), group("first", 50))))
+                    .noneMatch(line -> line.contains("both"))
+                    .contains("group_lag_records{group=\"first\",topic=\"orders\"} 50.0");
+        }
+    }
+
+    @Test
+    void seriesAndQueriesAreBoundedWithManyGroupsAndPartitions() throws Exception {
+        List<Group> groups = new ArrayList<>();
+        IntStream.range(0, 10_000).forEach(number -> groups.add(group("small-" + number, 99)));
+        groups.add(group("wide", new long[10_000]));
+
+        assertThat(scrape(image(Collections.nCopies(10_000, inSync(1)).toArray(PartitionImage[]::new)), groups))
+                .hasSizeLessThanOrEqualTo(31)
+                .contains(
+                        "group_lag_records{group=\"wide\",topic=\"orders\"} 900000.0",
+                        "scrape_omitted{kind=\"subscriptions\"} 9991.0")
+                .noneMatch(line -> line.startsWith("group_lag_seconds{group=\"small"));
+        assertThat(queries).isEqualTo(20_000);
+    }
+
+    private List<String> scrape(ClusterImage image, List<Group> groups) throws Exception {
+        return series(GroupSamples.of(groups, image, this::respond, 10));
+    }
+
+    /** Every log holds offsets 10 to 99, written a second apart. Broker 3 is unreachable. */
+    private CompletableFuture<ReadLagResponse> respond(BrokerImage broker, ReadLagRequest request) {
+        assertThat(request.getQueriesCount()).isLessThanOrEqualTo(LagReader.QUERIES_MAX);
+        queries += request.getQueriesCount();
+        ReadLagResponse.Builder response = ReadLagResponse.newBuilder();
+        request.getQueriesList()
+                .forEach(query -> response.addReadings(LagReading.newBuilder()
+                        .setLogStartOffset(10)
+                        .setHighWatermark(100)
+                        .setAgeMs(1_000 * (100 - query.getOffset()))));
+        return broker.brokerId() == 3
+                ? CompletableFuture.failedFuture(new IOException("refused"))
+                : CompletableFuture.completedFuture(response.build());
+    }
+
+    private static Group group(String id, long... offsets) {
+        TreePMap<PartitionKey, CommittedOffset> committed = TreePMap.empty();
+        for (int partition = 0; partition < offsets.length; partition++) {
+            committed = committed.plus(
+                    new PartitionKey(TOPIC, partition), new CommittedOffset(offsets[partition], -1, "", 0));
+        }
+        return new Group(id, null, TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), committed);
+    }
+}
