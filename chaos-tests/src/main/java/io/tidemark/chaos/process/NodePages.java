@@ -37,8 +37,17 @@ public final class NodePages {
 
     /** The body of the node's {@code /ready} page, or why it did not respond. */
     public static String readiness(NodePlan node) {
+        return probe(node, "/ready");
+    }
+
+    /** Whether a rolling restart may move on from this node. */
+    public static boolean isInSync(NodePlan node) {
+        return probe(node, "/in-sync").equals("in sync");
+    }
+
+    private static String probe(NodePlan node, String page) {
         try {
-            HttpURLConnection connection = open(node, "/ready", LIMIT_MS);
+            HttpURLConnection connection = open(node, page, LIMIT_MS);
             try {
                 boolean isReady = connection.getResponseCode() == HttpURLConnection.HTTP_OK;
                 return text(isReady ? connection.getInputStream() : connection.getErrorStream());
@@ -64,8 +73,8 @@ public final class NodePages {
         }
     }
 
-    /** The value of a metric without labels; empty while the node does not answer, or does not tell of it. */
-    static OptionalDouble metric(NodePlan node, String name) {
+    /** The value of a series, given with its labels; empty if the node does not respond or does not report it. */
+    public static OptionalDouble metric(NodePlan node, String name) {
         try {
             HttpURLConnection connection = open(node, "/metrics", LONG_LIMIT_MS);
             try {
