@@ -231,7 +231,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The {{ $labels.role }} certificate of {{ $labels.instance }} expires within two days"
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires within two days"
           runbook_url: docs/operations/alerts.md#tidemarkcertificateexpiryimminent
 
       - alert: TidemarkCertificateExpiring
@@ -240,7 +240,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The {{ $labels.role }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           runbook_url: docs/operations/alerts.md#tidemarkcertificateexpiring
 
       - alert: TidemarkCertificateReloadFailing

@@ -20,6 +20,7 @@ import io.tidemark.v1.Errors;
 import io.tidemark.v1.Fetch;
 import io.tidemark.v1.Group;
 import io.tidemark.v1.GroupRecord;
+import io.tidemark.v1.Lag;
 import io.tidemark.v1.Metadata;
 import io.tidemark.v1.Mirror;
 import io.tidemark.v1.MirrorRecord;
@@ -47,6 +48,7 @@ class WireContractTest {
             Errors.getDescriptor(),
             Fetch.getDescriptor(),
             Group.getDescriptor(),
+            Lag.getDescriptor(),
             GroupRecord.getDescriptor(),
             Metadata.getDescriptor(),
             Mirror.getDescriptor(),
