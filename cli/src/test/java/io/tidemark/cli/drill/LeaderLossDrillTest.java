@@ -14,6 +14,9 @@ import io.tidemark.metadata.image.Uuids;
 import io.tidemark.testkit.EmbeddedCluster;
 import io.tidemark.v1.ChangeDrillRequest;
 import io.tidemark.v1.DrillAction;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
 class LeaderLossDrillTest {
@@ -109,6 +113,24 @@ class LeaderLossDrillTest {
         cluster.start(2);
         cluster.awaitReady();
         admin.changeDrill(drill.setAction(DrillAction.DRILL_ACTION_FINISH).build());
+    }
+
+    @Test
+    @Tag("full")
+    void theDrillAndTheDoctorWorkOnASecuredCluster(@TempDir Path directory) throws IOException {
+        try (EmbeddedCluster secured = EmbeddedCluster.secure(3)) {
+            Path settings = Files.write(
+                    Files.createTempFile(directory, "client", ".properties"),
+                    secured.clientConfig().values().entrySet().stream()
+                            .map(Object::toString)
+                            .toList());
+            String options = " --bootstrap-server " + secured.bootstrapServers() + " --client-config-file " + settings;
+            for (String command : List.of("drill leader-loss --yes", "doctor")) {
+                CommandRun run = CommandRun.of(new NetworkClients(), (command + options).split(" "));
+                assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
+                assertThat(run.out()).doesNotContain("did not report", "without TLS");
+            }
+        }
     }
 
     private static ChangeDrillRequest.Builder abandon(int brokerId, int outageMs) {
