@@ -145,6 +145,11 @@ final class FrameReader {
         return !hasBacklog() && (frame == null ? prefix.position() > 0 && prefix.hasRemaining() : frame.hasRemaining());
     }
 
+    /** Whether {@link #read} has taken, or waits for, the memory of the current frame. */
+    boolean isAccepted() {
+        return claimed || frame != null;
+    }
+
     boolean holdsBudget() {
         return claimed && frame != null;
     }

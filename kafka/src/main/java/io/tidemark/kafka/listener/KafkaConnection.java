@@ -11,9 +11,11 @@ import io.netty.handler.codec.DecoderException;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.request.Principal;
+import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.transport.connection.Progress;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaCall;
+import io.tidemark.metadata.image.BrokerListeners;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -27,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -68,6 +71,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     private final FrameReader frames;
     private final ResponseQueue responses;
+    private final ToIntFunction<RequestContext> produceThrottleMs;
+    private final ProducePause pause;
     private final Map<Class<?>, KafkaCall.ConnectionState> states = new HashMap<>();
     private final AtomicBoolean advancePlanned = new AtomicBoolean();
     private final Progress receiving = new Progress();
@@ -81,18 +86,22 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private boolean inputEnded;
     private boolean closed;
 
-    KafkaConnection(Channel channel, ApiTable apis, NodeMemory memory, int produceFrameBytes) {
-        this(channel, apis, memory, produceFrameBytes, null);
-    }
-
+    /** @param produceThrottleMs the time until a caller is within its produce quota */
     KafkaConnection(
-            Channel channel, ApiTable apis, NodeMemory memory, int produceFrameBytes, @Nullable KafkaLogin login) {
+            Channel channel,
+            ApiTable apis,
+            NodeMemory memory,
+            int produceFrameBytes,
+            ToIntFunction<RequestContext> produceThrottleMs,
+            @Nullable KafkaLogin login) {
         this.login = login;
         if (login != null) {
             states.put(KafkaLogin.class, login);
         }
         this.channel = channel;
         this.apis = apis;
+        this.produceThrottleMs = produceThrottleMs;
+        this.pause = new ProducePause(channel.eventLoop(), this::advance);
         this.memory = memory;
         this.produceFrameBytes = produceFrameBytes;
         this.peer = channel.remoteAddress() instanceof InetSocketAddress address
@@ -232,7 +241,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         if (login != null) {
             login.admit(api.key());
         }
-        ByteBuffer frame = frames.read();
+        ByteBuffer frame = isThrottled(api.key()) ? null : frames.read();
         if (frame == null) {
             return false;
         }
@@ -250,6 +259,16 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         }
         dispatch(api, request, lease);
         return true;
+    }
+
+    /** A frame that already has memory is completed. */
+    private boolean isThrottled(ApiKeys key) {
+        if (key != ApiKeys.PRODUCE || frames.isAccepted()) {
+            return false;
+        }
+        Principal caller = login == null ? Principal.ANONYMOUS : login.principal();
+        return pause.holds(
+                produceThrottleMs.applyAsInt(new RequestContext(caller, BrokerListeners.KAFKA, peer, "")), inputEnded);
     }
 
     private long limitBytes(ApiKeys key) {

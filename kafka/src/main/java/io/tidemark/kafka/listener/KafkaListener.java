@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandler;
 import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.engine.broker.KafkaSettings;
 import io.tidemark.engine.memory.NodeMemory;
+import io.tidemark.engine.request.ByteRateQuota;
 import io.tidemark.engine.transport.login.Logins;
 import io.tidemark.engine.transport.login.TlsDetector;
 import io.tidemark.kafka.KafkaProtocol;
@@ -29,9 +30,10 @@ public final class KafkaListener implements KafkaProtocol {
         ApiTable table = new ApiTable(apis(broker, settings), broker.metrics());
         int frameBytes = Math.max(PRODUCE_FRAME_BYTES, 2 * settings.maxMessageBytes());
         NodeMemory memory = broker.dataPath().memory();
+        ByteRateQuota quota = broker.dataPath().quotas().produce();
         Logins logins = broker.loops().logins();
         if (logins == null) {
-            return channel -> new KafkaConnection(channel, table, memory, frameBytes);
+            return channel -> new KafkaConnection(channel, table, memory, frameBytes, quota::throttleMs, null);
         }
         return channel -> {
             logins.unauthenticated().add(channel);
@@ -44,6 +46,7 @@ public final class KafkaListener implements KafkaProtocol {
                         table,
                         memory,
                         frameBytes,
+                        quota::throttleMs,
                         new KafkaLogin(
                                 logins.authenticator(), logins.unauthenticated(), broker.clock(), channel, peer));
             });

@@ -129,6 +129,11 @@ final class KafkaLogin implements KafkaCall.ConnectionState {
         }
     }
 
+    /** The caller of an admitted request that needs a login. */
+    Principal principal() {
+        return Objects.requireNonNull(session).principal();
+    }
+
     /** Counts an admitted request and returns its caller. */
     Principal onRequest(ApiKeys key) {
         if (precedesLogin(key)) {

@@ -63,6 +63,8 @@ class KafkaConnectionTest {
                     KafkaApi.of(ApiKeys.METADATA, 0, 12, ApiMessage.class, this::start)),
             new EngineMetrics(new SimpleMeterRegistry()));
 
+    private int throttleMs;
+
     private record Started(KafkaCall call, ApiMessage request, CompletableFuture<ApiMessage> response) {
         void respond() {
             response.complete(ApiKeys.forId(request.apiKey()).messageType.newResponse());
@@ -83,7 +85,7 @@ class KafkaConnectionTest {
     private EmbeddedChannel connect() {
         EmbeddedChannel channel = new EmbeddedChannel(DefaultChannelId.newInstance());
         channel.freezeTime();
-        channel.pipeline().addLast(new KafkaConnection(channel, apis, memory, FRAME_LIMIT));
+        channel.pipeline().addLast(new KafkaConnection(channel, apis, memory, FRAME_LIMIT, caller -> throttleMs, null));
         channels.add(channel);
         return channel;
     }
@@ -333,5 +335,30 @@ class KafkaConnectionTest {
                 .putInt(empty.length - 8, topics);
         assertThatThrownBy(() -> WireCodec.parse(apis.find(ApiKeys.PRODUCE.id, (short) 3), frame, Long.MAX_VALUE))
                 .hasMessageContaining("100000 elements");
+    }
+
+    @Test
+    void aThrottledProduceRequestWaitsUnreadWithoutBudgetAndIsNoStall() {
+        throttleMs = 100_000;
+        byte[] request = produce(1, 100_000);
+        EmbeddedChannel channel = send(connect(), Arrays.copyOf(request, 4_000));
+        passSeconds(60);
+        assertThat(channel.config().isAutoRead()).isFalse();
+        assertThat(memory.pools()).allMatch(pool -> pool.usedBytes() == 0);
+
+        throttleMs = 0;
+        passSeconds(2);
+        throttleMs = 100_000;
+        send(channel, Arrays.copyOfRange(request, 4_000, request.length));
+        assertThat(started).hasSize(1);
+    }
+
+    @Test
+    void closingTheSocketDoesNotEvadeTheQuota() {
+        throttleMs = 100_000;
+        EmbeddedChannel channel = send(connect(), produce(1, 100));
+        channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+        assertThat(channel.isOpen()).isFalse();
+        assertThat(started).isEmpty();
     }
 }
