@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +34,7 @@ public final class PartitionDirectory {
 
     private final Map<PartitionKey, Assigned> assignments = new ConcurrentHashMap<>();
     private final Map<PartitionKey, String> offline = new ConcurrentHashMap<>();
+    private final Set<PartitionKey> opened = ConcurrentHashMap.newKeySet();
     private final Shards shards;
     private final HostPorts ports;
     private final StoredLogs logs;
@@ -75,6 +77,11 @@ public final class PartitionDirectory {
     /** Partitions assigned to this broker. */
     public SortedSet<PartitionKey> assigned() {
         return new TreeSet<>(assignments.keySet());
+    }
+
+    /** For a partition that the image assigns to this broker: whether its log has neither opened nor failed yet. */
+    public boolean isOpening(PartitionKey key) {
+        return !opened.contains(key) && !offline.containsKey(key);
     }
 
     void assign(PartitionKey key, TopicImage topic, PartitionAssignment assignment) {
@@ -239,6 +246,7 @@ public final class PartitionDirectory {
         Assigned assigned = assignments.get(host.key());
         if (assigned != null) {
             assign(host, assigned, nowMs);
+            opened.add(host.key());
         }
     }
 
@@ -266,6 +274,7 @@ public final class PartitionDirectory {
     private void close(PartitionKey key, LogEnd end) {
         tasks.runAfter(key, () -> shardFor(key).remove(key), removed -> {
             offline.remove(key);
+            opened.remove(key);
             // Only here: an open that was under way may have failed since.
             ports.failures().forget(key);
             try {

@@ -32,12 +32,16 @@ import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -149,6 +153,23 @@ class KafkaAdminTest {
                     socket.call(8, request, new MetadataResponseData()).topics().find("absent");
             assertThat(topic.errorCode()).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
             assertThat(topic.topicAuthorizedOperations()).isPositive();
+        }
+    }
+
+    @Test
+    void theFirstWriteToANewTopicNeedsNoRetry() throws Exception {
+        var batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1, new byte[1]));
+        try (KafkaSocket socket = new KafkaSocket(CLUSTER.kafkaBootstrap())) {
+            var request = KafkaSocket.produceRequest("fresh", batch);
+            request.topicData().iterator().next().partitionData().get(0).setIndex(29);
+            ADMIN.createTopics(List.of(new NewTopic("fresh", 30, (short) 1)))
+                    .all()
+                    .get();
+            var topic = socket.call(9, request, new ProduceResponseData())
+                    .responses()
+                    .iterator()
+                    .next();
+            assertThat(topic.partitionResponses().get(0).errorCode()).isEqualTo(Errors.NONE.code());
         }
     }
 

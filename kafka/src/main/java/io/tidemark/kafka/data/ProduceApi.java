@@ -9,6 +9,8 @@ import io.tidemark.engine.request.ProduceRequests;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaEndpoints;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.Acks;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.InitProducerIdResponse;
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 /** Produce and InitProducerId. Thread-safe. */
 final class ProduceApi {
     private static final int TIMEOUT_MAX_MS = 300_000;
+    private static final int OPENING_WAIT_MS = 5_000;
     private static final long BACK_OFF_MAX_MS = 64;
     /** Validation decompresses, so a small request can be much work. After this long, other connections get the thread. */
     private static final long TURN_MS = 20;
@@ -43,12 +46,14 @@ final class ProduceApi {
     /** Further errors of a response have only a code, so that a response cannot be much larger than its request. */
     private static final int MESSAGES_MAX = 64;
 
+    private final int brokerId;
     private final DataPath path;
     private final Clock clock;
     private final ProduceRequests writes;
     private final KafkaEndpoints endpoints;
 
     ProduceApi(BrokerContext broker, KafkaEndpoints endpoints) {
+        this.brokerId = broker.identity().brokerId();
         this.path = broker.dataPath();
         this.clock = broker.clock();
         this.writes = new ProduceRequests(path, broker.topicSettings(), broker.producerIds(), clock);
@@ -92,6 +97,20 @@ final class ProduceApi {
                 ? UnsafeByteOperations.unsafeWrap(
                         batch.array(), batch.arrayOffset() + batch.position(), batch.remaining())
                 : ByteString.copyFrom(batch.duplicate());
+    }
+
+    /**
+     * Metadata names the leader of a new partition before its log is open. Refusing the first batches and accepting the next
+     * would reorder the records of a producer without idempotence, which is librdkafka's default.
+     */
+    private boolean isOpening(TopicPartition partition) {
+        TopicImage topic = path.image().get().topic(partition.topic());
+        int index = partition.partition();
+        return topic != null
+                && index >= 0
+                && index < topic.partitions().size()
+                && topic.partitions().get(index).leader() == brokerId
+                && path.directory().isOpening(new PartitionKey(topic.topicId(), index));
     }
 
     private record Write(TopicPartition partition, ByteBuffer batch, PartitionProduceResponse result) {}
@@ -169,6 +188,9 @@ final class ProduceApi {
         /** Returns false if the batch has to be submitted again. The engine reports overload before it returns. */
         private boolean submit(Write write) {
             long leftMs = timeoutMs - (clock.monotonicMs() - startMs);
+            if (leftMs > Math.max(0, timeoutMs - OPENING_WAIT_MS) && isOpening(write.partition())) {
+                return false;
+            }
             // The callback must not keep the frame alive, so it refers to the parts of the write.
             TopicPartition partition = write.partition();
             PartitionProduceResponse result = write.result();
