@@ -80,6 +80,9 @@ public final class Campaign implements Callable<Integer> {
     @Option(names = "--backup", description = "back up continuously, then restore and compare with the history")
     private boolean hasBackup;
 
+    @Option(names = "--secure", description = "use TLS, logins and ACLs, and rotate node certificates under load")
+    private boolean isSecure;
+
     @Option(names = "--stop-at-anomaly", description = "end the campaign with the first run that is not good")
     private boolean stopsAtAnomaly;
 
@@ -136,7 +139,10 @@ public final class Campaign implements Callable<Integer> {
 
     private boolean runOne(Planned planned, ResultsFile results, String commit)
             throws IOException, InterruptedException {
-        String row = planned.row().name() + (usesKafkaClients ? "-kafka" : "") + (hasBackup ? "-backup" : "");
+        String row = planned.row().name()
+                + (usesKafkaClients ? "-kafka" : "")
+                + (hasBackup ? "-backup" : "")
+                + (isSecure ? "-secure" : "");
         for (RunResult before : results.read()) {
             boolean isSame = before.isOf(commit, row, planned.seed(), load().toSeconds());
             if (isSame && before.isConclusive()) {
@@ -210,6 +216,9 @@ public final class Campaign implements Callable<Integer> {
         if (hasBackup) {
             words.add("--backup");
         }
+        if (isSecure) {
+            words.add("--secure");
+        }
         words.addAll(List.of("--dir", "NEW-FOLDER"));
         return String.join(" ", words.stream().map(Campaign::quoted).toList());
     }
@@ -227,6 +236,9 @@ public final class Campaign implements Callable<Integer> {
         Map<String, String> configs = new TreeMap<>(row.topicConfig());
         configs.putAll(topicConfig);
         ClusterSetup setup = RunFolder.setup(home, directory, run.seed(), row).with(jvmOptions);
+        if (isSecure) {
+            setup = setup.secured();
+        }
         return new RunPlan(
                 run.seed(),
                 usesKafkaClients ? setup.withKafka() : setup,

@@ -17,6 +17,7 @@ import io.tidemark.chaos.process.StateWatch;
 import io.tidemark.chaos.process.StoppedLogs;
 import io.tidemark.chaos.report.RunFigures;
 import io.tidemark.chaos.report.Verdict;
+import io.tidemark.chaos.security.SecurityWorkload;
 import io.tidemark.chaos.workload.AtRest;
 import io.tidemark.chaos.workload.Conditions;
 import io.tidemark.chaos.workload.FaultRecord;
@@ -113,6 +114,7 @@ public final class ChaosRun implements ObservedRun {
         ClusterSetup setup = plan.setup().withDefault("log.retention.check.interval.ms", "500");
         try (ProcessCluster cluster = ProcessCluster.start(setup, network);
                 CleanupWorkload cleanup = new CleanupWorkload(cluster);
+                SecurityWorkload security = new SecurityWorkload(cluster);
                 BackupWorkload backup = plan.hasBackup() ? new BackupWorkload(cluster) : null;
                 HistoryRecorder recorder = new HistoryRecorder(directory.resolve("history.jsonl"))) {
             WorkloadPlan work = workload(cluster);
@@ -132,12 +134,14 @@ public final class ChaosRun implements ObservedRun {
                 Battlefield field =
                         new Battlefield(cluster, TOPIC, plan.topicConfig(), watch, recorder::nowNanos, random);
                 planned = planned(field);
+                security.start(TOPIC);
                 loadNanos = load(workload, cleanup, planned, field, recorder);
+                security.finish(this::note, unproven::add);
                 stop(cleanup);
                 history = stop(workload, recorder);
                 unproven.addAll(workload.unproven());
                 noteOpenEnds(cluster);
-                members = LastMembers.of(work.nodes(), TOPICS);
+                members = LastMembers.of(work, TOPICS);
                 if (members.isEmpty()) {
                     late("NodesTellWhoHoldsWhat", "no node answered before the stop");
                 }

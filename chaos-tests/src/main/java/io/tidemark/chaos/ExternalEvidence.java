@@ -2,6 +2,7 @@
 package io.tidemark.chaos;
 
 import io.tidemark.chaos.invariant.RunInvariant;
+import io.tidemark.chaos.security.SecurityWorkload;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -43,6 +44,7 @@ final class ExternalEvidence {
     private static Set<String> safety() {
         Set<String> names =
                 new TreeSet<>(Set.of(LOGS_CAN_BE_READ, COMPACTION_KEEPS_LATEST_VALUES, RESTORE_EQUALS_HISTORY));
+        names.addAll(List.of(SecurityWorkload.ACLS_ARE_ENFORCED, SecurityWorkload.CERTIFICATES_ARE_RELOADED));
         RunInvariant.all().forEach(invariant -> names.add(invariant.name()));
         return Set.copyOf(names);
     }

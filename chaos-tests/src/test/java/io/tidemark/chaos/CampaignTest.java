@@ -58,6 +58,15 @@ class CampaignTest {
     }
 
     @Test
+    void securityCombinesWithKafkaClientsAndIsRepeated() {
+        Campaign campaign = campaign("--runs=1", "--mix=kill", "--secure", "--kafka-clients");
+
+        assertThat(campaign.plan(campaign.planned().get(0)).setup())
+                .matches(setup -> setup.isSecure() && setup.hasKafka());
+        assertRepeats(campaign);
+    }
+
+    @Test
     void startsAtARandomSeed() {
         assertThat(Stream.generate(() -> campaign("--mix=kill").planned().get(0).seed())
                         .limit(3)

@@ -73,6 +73,16 @@ public record ClusterSetup(
         return config.containsKey("kafka.listener");
     }
 
+    /** With TLS, required logins and enforced ACLs; the harness fills in the certificates. */
+    public ClusterSetup secured() {
+        return withDefault("ssl.certificate.location", "").withDefault("ssl.reload.interval.ms", "1000");
+    }
+
+    /** Whether the harness secures the cluster. */
+    public boolean isSecure() {
+        return "".equals(config.get("ssl.certificate.location"));
+    }
+
     /** With other options for the JVMs. */
     public ClusterSetup with(List<String> options) {
         return new ClusterSetup(home, directory, nodeCount, storage, options, hasSeams, config);

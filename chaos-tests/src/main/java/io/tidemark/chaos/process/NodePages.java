@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.OptionalDouble;
 import java.util.stream.Collectors;
+import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
 /** The pages of a node's HTTP listener. */
@@ -99,8 +100,13 @@ public final class NodePages {
     }
 
     private static HttpURLConnection open(NodePlan node, String page, int limitMs) throws IOException {
-        URI uri = URI.create("http://" + node.host() + ":" + node.ports().metrics() + page);
+        // Readiness is polled too often for a handshake each time, and needs no credentials.
+        String scheme = node.https() == null || page.equals("/ready") ? "http://" : "https://";
+        URI uri = URI.create(scheme + node.host() + ":" + node.ports().metrics() + page);
         HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
+        if (connection instanceof HttpsURLConnection secure) {
+            secure.setSSLSocketFactory(node.https());
+        }
         connection.setConnectTimeout(limitMs);
         connection.setReadTimeout(limitMs);
         return connection;

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node to run.
@@ -17,8 +19,25 @@ import java.util.stream.IntStream;
  * @param ports ports that its process binds
  * @param reachedHost address where others reach it
  * @param reachedPorts ports where others reach it
+ * @param https how the harness reads its protected pages; null if it has no TLS
  */
-public record NodePlan(int nodeId, Path directory, String host, Ports ports, String reachedHost, Ports reachedPorts) {
+public record NodePlan(
+        int nodeId,
+        Path directory,
+        String host,
+        Ports ports,
+        String reachedHost,
+        Ports reachedPorts,
+        @Nullable SSLSocketFactory https) {
+    /** A node without TLS. */
+    public NodePlan(int nodeId, Path directory, String host, Ports ports, String reachedHost, Ports reachedPorts) {
+        this(nodeId, directory, host, ports, reachedHost, reachedPorts, null);
+    }
+
+    NodePlan withHttps(SSLSocketFactory sockets) {
+        return new NodePlan(nodeId, directory, host, ports, reachedHost, reachedPorts, sockets);
+    }
+
     /**
      * Ports of a node.
      *

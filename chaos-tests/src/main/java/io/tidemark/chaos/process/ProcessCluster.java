@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -29,7 +30,6 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 
 /** Node processes that end with this process, and the network between them. Faults are done by node id, by one thread. */
 public final class ProcessCluster implements AutoCloseable {
@@ -38,6 +38,7 @@ public final class ProcessCluster implements AutoCloseable {
     private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
 
     private final ClusterSetup setup;
+    private final ClusterSettings settings;
     private final Network network;
     private final SortedMap<Integer, NodePlan> plans = new TreeMap<>();
     private final SortedMap<Integer, NodeProcess> processes = new TreeMap<>();
@@ -53,11 +54,12 @@ public final class ProcessCluster implements AutoCloseable {
     private volatile boolean keepsData = true;
     private int killCount;
 
-    private ProcessCluster(ClusterSetup setup, Network network, List<NodePlan> nodes) {
+    private ProcessCluster(ClusterSetup setup, Network network, List<NodePlan> nodes) throws IOException {
         this.setup = setup;
         this.network = network;
-        nodes.forEach(node -> plans.put(node.nodeId(), node));
-        this.admin = Admin.create(config());
+        this.settings = ClusterSettings.create(setup, nodes);
+        settings.nodes().forEach(node -> plans.put(node.nodeId(), node));
+        this.admin = Admin.create(settings.administrator());
     }
 
     /** Starts a cluster and waits until every node may lead. It closes the network at its own end. */
@@ -69,6 +71,9 @@ public final class ProcessCluster implements AutoCloseable {
             cluster.layOut();
             cluster.startMissing();
             cluster.awaitReady(READY_LIMIT);
+            if (setup.isSecure()) {
+                cluster.credentials().createWorkloadUser(cluster.admin, cluster.nodes());
+            }
             return cluster;
         } catch (IOException | RuntimeException e) {
             cluster.close();
@@ -86,7 +91,7 @@ public final class ProcessCluster implements AutoCloseable {
             NodeStorage storage = new NodeStorage(node, setup.storage());
             storages.put(node.nodeId(), storage);
             storage.create();
-            Files.writeString(node.configFile(), properties(node));
+            Files.writeString(node.configFile(), settings.properties(node, clusterId));
             DirectoryFormat.format(node.dataDirectory(), clusterId, node.nodeId());
             List<String> command = new ArrayList<>(Remains.endsWithHarness());
             command.addAll(storage.prefix());
@@ -94,26 +99,6 @@ public final class ProcessCluster implements AutoCloseable {
             command.addAll(NodeProcess.command(setup.home(), node.configFile(), options));
             processes.put(node.nodeId(), new NodeProcess(node, command));
         }
-    }
-
-    private String properties(NodePlan node) {
-        SortedMap<String, String> values = new TreeMap<>(setup.config());
-        values.put("node.id", String.valueOf(node.nodeId()));
-        values.put("cluster.id", clusterId);
-        values.put("process.roles", setup.isVoter(node.nodeId()) ? "broker,quorum" : "broker");
-        values.putAll(node.listeners(setup));
-        values.put(
-                "controller.quorum.voters",
-                plans.values().stream()
-                        .filter(plan -> setup.isVoter(plan.nodeId()))
-                        .map(NodePlan::voter)
-                        .collect(Collectors.joining(",")));
-        values.put("metrics.listener", node.host() + ":" + node.ports().metrics());
-        values.put("broker.rack", node.rack());
-        values.put("log.dirs", node.dataDirectory().toString());
-        return values.entrySet().stream()
-                .map(entry -> entry.getKey() + "=" + entry.getValue() + "\n")
-                .collect(Collectors.joining());
     }
 
     /** How it was made. */
@@ -138,17 +123,17 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** How clients find it; they give up on a write after half a minute, long after a whole cluster is back. */
     public ClientConfig config() {
-        return new ClientConfig(Map.of(
-                "bootstrap.servers",
-                plans.values().stream().map(NodePlan::address).collect(Collectors.joining(",")),
-                "auto.offset.reset",
-                "earliest",
-                "delivery.timeout.ms",
-                "30000",
-                "request.timeout.ms",
-                "3000",
-                "max.block.ms",
-                "10000"));
+        return settings.workload();
+    }
+
+    /** The certificates and users of a secured cluster. */
+    public ClusterCredentials credentials() {
+        return Objects.requireNonNull(settings.credentials(), "the cluster is not secured");
+    }
+
+    /** The id of a node's latest process. Any thread may call this. */
+    public long pid(int nodeId) {
+        return process(nodeId).pid();
     }
 
     /** Creates a topic with a replica on every node, at most three, and two of them needed to acknowledge. */

@@ -2,7 +2,7 @@
 package io.tidemark.chaos.workload;
 
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
+import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.v1.CommitOffsetsRequest;
 import io.tidemark.v1.CommitOffsetsResponse;
 import io.tidemark.v1.ConsumerHeartbeatRequest;
@@ -25,10 +25,8 @@ final class GroupCalls implements AutoCloseable {
     private final ManagedChannel channel;
 
     /** Of the node at an address, host:port. */
-    GroupCalls(String address) {
-        this.channel = NettyChannelBuilder.forTarget("dns:///" + address)
-                .usePlaintext()
-                .build();
+    GroupCalls(String address, ClientConfig config) {
+        this.channel = NodeChannels.open(address, config);
     }
 
     private GroupServiceGrpc.GroupServiceBlockingStub stub() {

@@ -15,6 +15,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.LongDeserializer;
@@ -27,6 +28,16 @@ record KafkaRecordClients(WorkloadPlan plan) implements RecordClients {
         config.put("bootstrap.servers", plan.kafkaBootstrap());
         config.put("socket.connection.setup.timeout.ms", "2000");
         config.put("socket.connection.setup.timeout.max.ms", "3000");
+        if (config.containsKey("sasl.username")) {
+            config.put("security.protocol", "SASL_SSL");
+            config.put("ssl.truststore.type", "PEM");
+            config.put("ssl.truststore.location", config.remove("ssl.ca.location"));
+            config.put("sasl.mechanism", "SCRAM-SHA-256");
+            config.put(
+                    "sasl.jaas.config",
+                    ScramLoginModule.class.getName() + " required username=\"" + config.remove("sasl.username")
+                            + "\" password=\"" + config.remove("sasl.password") + "\";");
+        }
         return config;
     }
 

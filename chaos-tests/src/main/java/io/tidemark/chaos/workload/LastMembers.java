@@ -21,11 +21,11 @@ public final class LastMembers {
 
     private LastMembers() {}
 
-    /** What the nodes at some addresses know of some topics; of a partition that none of them tells of, nothing. */
-    public static List<Membership> of(Collection<String> addresses, Collection<String> topics) {
+    /** What the nodes of a workload know of some topics; of a partition that none of them tells of, nothing. */
+    public static List<Membership> of(WorkloadPlan plan, Collection<String> topics) {
         Map<Place, Membership> newest = new HashMap<>();
-        for (String address : addresses) {
-            try (NodeCalls node = new NodeCalls(address)) {
+        for (String address : plan.nodes()) {
+            try (NodeCalls node = new NodeCalls(address, plan.config())) {
                 for (String topic : topics) {
                     add(newest, node.describe(topic));
                 }

@@ -31,7 +31,7 @@ abstract class MetadataRegisterClient implements Runnable {
 
     @Override
     public void run() {
-        try (NodeCalls node = new NodeCalls(address)) {
+        try (NodeCalls node = new NodeCalls(address, context.plan().config())) {
             while (!context.isStopping()) {
                 work(node);
                 context.pause(generator.pauseNanos(pauseMeanMs));

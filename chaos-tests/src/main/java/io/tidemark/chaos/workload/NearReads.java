@@ -35,7 +35,7 @@ final class NearReads implements Runnable {
 
     private Set<Integer> inSync() {
         Set<Integer> nodeIds = new TreeSet<>();
-        LastMembers.of(context.plan().nodes(), List.of(context.plan().topic()))
+        LastMembers.of(context.plan(), List.of(context.plan().topic()))
                 .forEach(membership -> nodeIds.addAll(membership.isr()));
         return nodeIds;
     }

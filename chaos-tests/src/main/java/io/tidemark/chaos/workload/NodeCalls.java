@@ -3,7 +3,7 @@ package io.tidemark.chaos.workload;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
+import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.AlterConfigsRequest;
 import io.tidemark.v1.CreateTopicRequest;
@@ -28,10 +28,8 @@ final class NodeCalls implements AutoCloseable {
     private final ManagedChannel channel;
 
     /** Of the node at an address, host:port. */
-    NodeCalls(String address) {
-        this.channel = NettyChannelBuilder.forTarget("dns:///" + address)
-                .usePlaintext()
-                .build();
+    NodeCalls(String address, ClientConfig config) {
+        this.channel = NodeChannels.open(address, config);
     }
 
     private AdminServiceGrpc.AdminServiceBlockingStub admin(long limitMs) {

@@ -39,7 +39,7 @@ final class OffsetRegisterClient implements Runnable {
 
     @Override
     public void run() {
-        try (GroupCalls node = new GroupCalls(address)) {
+        try (GroupCalls node = new GroupCalls(address, context.plan().config())) {
             while (!context.isStopping()) {
                 boolean isCoordinator = read(node);
                 if (isCoordinator && generator.below(2) == 0) {

@@ -42,7 +42,10 @@ final class SilentMember implements Runnable {
     @Override
     public void run() {
         List<GroupCalls> nodes = new ArrayList<>();
-        context.plan().nodes().forEach(address -> nodes.add(new GroupCalls(address)));
+        context.plan()
+                .nodes()
+                .forEach(address ->
+                        nodes.add(new GroupCalls(address, context.plan().config())));
         try {
             while (!context.isStopping()) {
                 live(nodes, context.nextProcess().getAndIncrement());

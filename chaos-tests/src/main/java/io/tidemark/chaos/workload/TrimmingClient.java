@@ -33,7 +33,10 @@ final class TrimmingClient implements Runnable {
     @Override
     public void run() {
         List<NodeCalls> nodes = new ArrayList<>();
-        context.plan().nodes().forEach(address -> nodes.add(new NodeCalls(address)));
+        context.plan()
+                .nodes()
+                .forEach(address ->
+                        nodes.add(new NodeCalls(address, context.plan().config())));
         try (Consumer consumer = Consumer.create(context.plan().config())) {
             while (!context.isStopping()) {
                 trim(nodes, end(consumer));
