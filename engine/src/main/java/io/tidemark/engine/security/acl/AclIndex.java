@@ -12,6 +12,7 @@ import static io.tidemark.v1.AclOperation.ACL_OPERATION_READ;
 import static io.tidemark.v1.AclOperation.ACL_OPERATION_WRITE;
 
 import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.security.Acls;
@@ -21,14 +22,25 @@ import io.tidemark.v1.AclResourceType;
 import java.util.Collection;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** A set of ACLs by kind of resource and user, so that the ACLs of other users cost a check nothing. Immutable. */
+/** A set of ACLs by kind of resource and user, so that the ACLs of other users cost a check nothing. Thread-safe. */
 final class AclIndex {
+    private static final int RECENT_SLOTS = 2_048;
+
     private final Map<String, NameRules> topics;
     private final Map<String, NameRules> groups;
     private final Map<String, NameRules> cluster;
 
+    private final boolean usesHosts;
+
+    /** The data path repeats its checks. Entries are immutable, so a thread that races with a write at worst searches again. */
+    private final @Nullable Recent[] recent = new Recent[RECENT_SLOTS];
+
+    private record Recent(String user, String peer, String topic, int mask) {}
+
     AclIndex(Collection<Acl> acls) {
+        usesHosts = acls.stream().anyMatch(acl -> !acl.getHost().equals(Acls.WILDCARD));
         topics = byUser(acls, AclResourceType.ACL_RESOURCE_TYPE_TOPIC);
         groups = byUser(acls, AclResourceType.ACL_RESOURCE_TYPE_GROUP);
         cluster = byUser(acls, AclResourceType.ACL_RESOURCE_TYPE_CLUSTER);
@@ -46,7 +58,7 @@ final class AclIndex {
     boolean grants(RequestContext user, Permission permission, String resource) {
         int mask =
                 switch (permission.resource()) {
-                    case TOPIC -> mask(topics, user, resource);
+                    case TOPIC -> topicMask(user, resource);
                     case GROUP -> mask(groups, user, resource);
                     case CLUSTER -> mask(cluster, user, Acls.CLUSTER_NAME);
                 };
@@ -68,6 +80,21 @@ final class AclIndex {
                 Grant.permits(mask, ACL_OPERATION_IDEMPOTENT_WRITE) || writesAnyTopic(user);
             case CLUSTER_ACTION -> false;
         };
+    }
+
+    private int topicMask(RequestContext caller, String topic) {
+        String user = caller.principal().name();
+        String peer = usesHosts ? caller.peer() : "";
+        int slot = (257 * user.hashCode() + 101 * peer.hashCode() + topic.hashCode()) & (RECENT_SLOTS - 1);
+        Recent known = recent[slot];
+        if (known != null && known.topic.equals(topic) && known.user.equals(user) && known.peer.equals(peer)) {
+            return known.mask;
+        }
+        int mask = mask(topics, caller, topic);
+        if (Math.max(topic.length(), user.length()) <= ControlLimits.NAME_MAX_CHARS) {
+            recent[slot] = new Recent(user, peer, topic, mask);
+        }
+        return mask;
     }
 
     private static int mask(Map<String, NameRules> rules, RequestContext user, String name) {

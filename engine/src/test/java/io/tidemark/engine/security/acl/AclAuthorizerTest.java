@@ -112,6 +112,18 @@ class AclAuthorizerTest {
     }
 
     @Test
+    void namesWithEqualHashesDoNotShareAResult() {
+        AclIndex index = new AclIndex(parse("ALLOW Aa READ TOPIC Aa"));
+
+        assertThat(Stream.of("AaAa", "AaBB", "AaAa", "BBAa")
+                        .map(pair -> index.grants(
+                                caller(Principal.user(pair.substring(0, 2)), "10.0.0.1:5"),
+                                TOPIC_READ,
+                                pair.substring(2))))
+                .containsExactly(true, false, true, false);
+    }
+
+    @Test
     void theIndexAgreesWithAScanOfAllAcls() {
         Random random = new Random(1);
         Supplier<String> names =
