@@ -8,7 +8,6 @@ import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.security.login.Peer;
 import io.tidemark.engine.security.login.Session;
-import io.tidemark.v1.ErrorCode;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,11 +30,14 @@ public record HttpRoutes(Map<String, Supplier<HttpPage>> pages, Authorizer autho
     @Nullable
     HttpPage denial(Peer peer, Session session) {
         RequestContext context = new RequestContext(session.principal(), peer.listener(), peer.address(), "");
+        if (authorizer.defers(context)) {
+            return error(503, "this node has not loaded the current ACLs yet; retry");
+        }
         Refusal denied = authorizer.check(context, Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER);
         if (denied == null) {
             return null;
         }
-        return error(denied.error() == ErrorCode.ERROR_CODE_NOT_AUTHORIZED ? 403 : 503, denied.message());
+        return error(403, denied.message());
     }
 
     static HttpPage error(int status, String reason) {
