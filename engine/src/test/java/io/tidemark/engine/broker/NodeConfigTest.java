@@ -125,6 +125,10 @@ class NodeConfigTest {
             log.dirs                 | "/data"                | remove the quotes
             log.dirs                 | /data # fast disk      | comment on its own line
             log.retention.hours      | 0                      | must be -1 for no limit
+            authorizer.mode          | audit                  | needs ssl.certificate.location
+            authorizer.class.name    | StandardAuthorizer     | set authorizer.mode=enforce
+            super.users              | admin                  | User:NAME
+            super.users              | User:a,User:b          | semicolons
             broker.id                | 2                      | conflicts with node.id
             NUM_SHARDS               | 2                      | did you mean num.shards?
             retention.ms             | 2                      | did you mean log.retention.ms?
