@@ -44,7 +44,7 @@ final class ScratchMirror implements AutoCloseable {
     void create(MirrorLink model, int partitions) {
         try (Admin from = session.clients().admin(source);
                 Admin to = session.clients().admin(target)) {
-            DescribeClusterResponse cluster = from.describeCluster();
+            DescribeClusterResponse cluster = describeSource(from);
             if (!cluster.getClusterId().equals(model.getSourceClusterId())) {
                 throw CommandException.failed("the source addresses lead to cluster " + cluster.getClusterId()
                         + ", not " + model.getSourceClusterId() + ": check --source");
@@ -63,6 +63,18 @@ final class ScratchMirror implements AutoCloseable {
                             .setSkipGroups(false)
                             .clearSyncAcls()
                             .build());
+        }
+    }
+
+    private static DescribeClusterResponse describeSource(Admin from) {
+        try {
+            return from.describeCluster();
+        } catch (TidemarkException e) {
+            if (e.code() == ErrorCode.ERROR_CODE_AUTHENTICATION_FAILED) {
+                throw CommandException.failed(e.getMessage()
+                        + "; give the source's credentials with --source-client-config-file or --source-cluster");
+            }
+            throw e;
         }
     }
 

@@ -183,7 +183,7 @@ final class LinkOperations {
             if (!failback && link.getOptions().getNoReverse()) {
                 return List.of();
             }
-            source.requireMayReverse();
+            source.requireMayReverse(link);
             ReverseMirrorRequest preview = SourceControl.reversal(image, link, topics, source.highWatermarks(matches));
             Links.require(
                     Reversal.sizeBoundBytes(image, link, preview) < CommandParts.ENTRY_MAX_BYTES,

@@ -125,6 +125,9 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
             Supplier<CompletableFuture<R>> operation) {
         UnaryCalls.later(request, observer, (context, same) -> {
             authorizer.require(context, permission, Authorizer.CLUSTER);
+            if (copiesAcls(request)) {
+                authorizer.require(context, Permission.CLUSTER_ALTER_SECURITY, Authorizer.CLUSTER);
+            }
             ControlLimits.check(
                     request.getSerializedSize(),
                     request instanceof ReverseMirrorRequest ? CommandParts.ENTRY_MAX_BYTES : REQUEST_MAX_BYTES,
@@ -133,6 +136,13 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
                     ? authorizer.audit().recording(context, request, operation.get(), MirrorService::outcome)
                     : operation.get();
         });
+    }
+
+    private static boolean copiesAcls(Message request) {
+        return (request instanceof CreateMirrorRequest create
+                        && create.getSpec().getSyncAcls())
+                || (request instanceof ReverseMirrorRequest reverse
+                        && reverse.getLink().getSpec().getSyncAcls());
     }
 
     private static ErrorCode outcome(Object response) {

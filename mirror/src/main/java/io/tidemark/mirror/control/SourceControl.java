@@ -94,11 +94,13 @@ final class SourceControl implements AutoCloseable {
     }
 
     /** Fails before anything becomes read-only if the source would refuse the reversal at the end. */
-    void requireMayReverse() {
+    void requireMayReverse(MirrorLink link) {
         try {
-            reverse(ReverseMirrorRequest.getDefaultInstance());
+            reverse(ReverseMirrorRequest.newBuilder()
+                    .setLink(MirrorLink.newBuilder().setSpec(link.getSpec()))
+                    .build());
         } catch (TidemarkException refused) {
-            // The source authorizes the request before it finds it empty.
+            // The source authorizes the request before it rejects it for naming no cluster.
             Links.require(
                     refused.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED,
                     "reversing the link needs Alter on the source cluster; grant it to the mirror's user there");

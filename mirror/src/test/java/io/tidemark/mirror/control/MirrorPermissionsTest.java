@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.MethodDescriptor;
 import io.tidemark.engine.request.Permission;
+import io.tidemark.v1.CreateMirrorRequest;
 import io.tidemark.v1.MirrorServiceGrpc;
+import io.tidemark.v1.MirrorSpec;
 import java.lang.reflect.Method;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -34,5 +36,19 @@ class MirrorPermissionsTest {
                     .hasMessageStartingWith("PERMISSION_DENIED")
                     .hasMessageContaining(needed.name());
         }
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // A denied call never uses its observer.
+    void aLinkThatCopiesAclsNeedsThePermissionToChangeThem() {
+        MirrorService service = new MirrorService(
+                (context, permission, resource) -> permission != Permission.CLUSTER_ALTER_SECURITY, () -> {
+                    throw new AssertionError("reached the control plane");
+                });
+        CreateMirrorRequest request = CreateMirrorRequest.newBuilder()
+                .setSpec(MirrorSpec.newBuilder().setSyncAcls(true))
+                .build();
+
+        assertThatThrownBy(() -> service.createMirror(request, null)).hasMessageStartingWith("PERMISSION_DENIED");
     }
 }
