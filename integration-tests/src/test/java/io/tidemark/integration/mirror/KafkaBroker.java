@@ -22,6 +22,10 @@ final class KafkaBroker implements AutoCloseable {
     private Process process;
 
     KafkaBroker(Path directory) throws IOException, InterruptedException {
+        this(directory, "PLAINTEXT", List.of());
+    }
+
+    KafkaBroker(Path directory, String protocol, List<String> settings) throws IOException, InterruptedException {
         assumeTrue(Files.exists(HOME.resolve(".complete")), "run build/install-kafka");
         String controller = "127.0.0.1:" + ports.get(1);
         config = Files.write(
@@ -30,7 +34,8 @@ final class KafkaBroker implements AutoCloseable {
                         "process.roles=broker,controller",
                         "node.id=1",
                         "controller.quorum.voters=1@" + controller,
-                        "listeners=PLAINTEXT://" + address() + ",CONTROLLER://" + controller,
+                        String.join("\n", settings),
+                        "listeners=" + protocol + "://" + address() + ",CONTROLLER://" + controller,
                         "controller.listener.names=CONTROLLER",
                         "log.dirs=" + directory.resolve("data"),
                         "auto.create.topics.enable=false",

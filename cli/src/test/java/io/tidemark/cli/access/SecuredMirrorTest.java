@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A link between clusters with different CAs, as a user with the ACLs that the manual lists. */
+@Tag("full")
+@Timeout(300)
+class SecuredMirrorTest {
+    private static final String[] COPYING = {
+        "--operation describe --cluster-resource --group *",
+        "--operation read,describe-configs --topic orders,tidemark-drill- --prefixed"
+    };
+
+    @Test
+    void aLinkCopiesRecordsOffsetsAndAclsAndSwitchesOver(@TempDir Path directory) throws IOException {
+        try (SecuredSite east = new SecuredSite(directory.resolve("east"), 1);
+                SecuredSite west = new SecuredSite(directory.resolve("west"), 1)) {
+            east.admin("topic create orders");
+            east.admin("produce orders -f DIR/lines");
+            east.admin("consume orders --group billing --from earliest --max 1");
+            east.admin("acl add --user bob --consumer --topic ord --group bill --prefixed");
+            east.addUser("first", COPYING);
+            String create =
+                    "mirror create dr --sync-acls --sync-interval 200ms --source " + east.cluster.bootstrapServers();
+            assertThat(west.run("admin", 1, create)).contains("no .properties file");
+            west.addSource(east, "first");
+            west.admin(create);
+            west.await("acl list --user bob", acls -> acls.contains("orders") && acls.contains("billing"));
+
+            east.addUser("second", COPYING);
+            west.addSource(east, "second");
+            east.admin("user delete first --yes");
+            east.admin("acl remove --user bob --yes");
+            east.admin("produce orders -f DIR/lines");
+            west.await("acl list", acls -> acls.contains("User:second") && !acls.contains("User:bob"));
+            west.await("consume orders --from earliest", "a\nb\n".repeat(2)::equals);
+
+            String drill = "drill failover dr --partitions 1 --records 10";
+            assertThat(west.run("admin", 1, drill)).contains("--source-client-config-file");
+            west.admin(drill + " --source-client-config-file " + east.settings("admin"));
+            switchOver(east, west);
+        }
+    }
+
+    private static void switchOver(SecuredSite east, SecuredSite west) throws IOException {
+        String command = "mirror switchover dr --yes --timeout 60s";
+        assertThat(west.run("admin", 1, command)).contains("may not describe __consumer_offsets");
+        east.admin("acl add --user second --operation describe --topic __consumer_offsets");
+        assertThat(west.run("admin", 1, command)).contains("needs Alter on the source cluster");
+        east.admin("acl add --user second --operation alter --topic orders --cluster-resource");
+        west.addUser("back", COPYING);
+        east.addSource(west, "back");
+        west.admin(command);
+
+        assertThat(west.admin("consume orders --group billing --max 1")).startsWith("b\n");
+        west.admin("produce orders -f DIR/lines");
+        east.await("consume orders --from earliest", "a\nb\n".repeat(3)::equals);
+    }
+}
