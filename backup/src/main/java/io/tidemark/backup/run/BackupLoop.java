@@ -15,6 +15,7 @@ import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.client.transfer.ReadThrottle;
 import io.tidemark.v1.ErrorCode;
 import java.util.HashMap;
 import java.util.List;
@@ -60,7 +61,7 @@ final class BackupLoop implements AutoCloseable {
         this.recorder = new Recorder(writer, options);
         this.capture = new Capture(writer.state(), options::selects, recorder);
         this.acls = writer.acls();
-        this.queue = new ReadQueue(source, new Throttle(options.bytesPerSecond, progressedMs));
+        this.queue = new ReadQueue(source, new ReadThrottle(options.bytesPerSecond, progressedMs));
     }
 
     void runOnce() {

@@ -6,6 +6,7 @@ import io.tidemark.backup.source.BackupSource;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.Backoff;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.client.transfer.ReadThrottle;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,14 +18,15 @@ import java.util.stream.Collectors;
 final class ReadQueue {
     private static final int PAUSE_FIRST_MS = 20;
     private static final int PAUSE_MAX_MS = 500;
+    private static final int READ_BYTES_MAX = 8 << 20;
 
     private final BackupSource source;
-    private final Throttle throttle;
+    private final ReadThrottle throttle;
     private final Map<PartitionCapture, Backoff> waiting = new LinkedHashMap<>();
     private long targetMs;
     private boolean wasDenied;
 
-    ReadQueue(BackupSource source, Throttle throttle) {
+    ReadQueue(BackupSource source, ReadThrottle throttle) {
         this.throttle = throttle;
         this.source = source;
     }
@@ -69,7 +71,8 @@ final class ReadQueue {
                 due.put(partition.position(), partition);
             }
         });
-        Map<BackupSource.Position, BackupSource.Read> reads = fetch(List.copyOf(due.keySet()), throttle.readBytes());
+        Map<BackupSource.Position, BackupSource.Read> reads =
+                fetch(List.copyOf(due.keySet()), (int) Math.min(READ_BYTES_MAX, throttle.sliceBytes()));
         long bytes = reads.values().stream().mapToLong(ReadQueue::sizeBytes).sum();
         throttle.onRead(bytes, nowMs);
         long clusterMs = source.nowMs();

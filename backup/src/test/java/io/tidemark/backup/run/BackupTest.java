@@ -19,6 +19,7 @@ import io.tidemark.backup.repository.RepositoryWriter;
 import io.tidemark.backup.repository.Verification;
 import io.tidemark.backup.store.MemoryStore;
 import io.tidemark.backup.store.ObjectStore;
+import io.tidemark.client.transfer.ReadThrottle;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
 import io.tidemark.record.RecordBatch;
@@ -280,7 +281,7 @@ class BackupTest {
 
     @Test
     void theThrottleAveragesItsRateAndDoesNotSaveUpIdleTime() {
-        Throttle throttle = new Throttle(1000, 0);
+        ReadThrottle throttle = new ReadThrottle(1000, 0);
         for (int i = 0; i < 10; i++) {
             throttle.onRead(300, throttle.nextReadMs() + 7);
         }

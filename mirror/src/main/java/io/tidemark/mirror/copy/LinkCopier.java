@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.copy;
 
+import io.tidemark.client.transfer.ReadThrottle;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.mirror.source.BatchSource;
@@ -21,7 +22,7 @@ final class LinkCopier {
     private final CopyLimits limits;
     private final Clock clock;
     private final Buffers buffers;
-    private final Throttle throttle = new Throttle();
+    private final ReadThrottle throttle = new ReadThrottle(0, 0);
 
     // Both are in order of priority: an entry that was served moves to the end.
     private final Map<PartitionKey, PartitionCopier> copiers = new LinkedHashMap<>();
@@ -148,7 +149,7 @@ final class LinkCopier {
                 neededBytes,
                 due.get(0).isBehind() ? 0 : POLL_MS);
         reservedBytes += neededBytes;
-        throttle.charge(expectedBytes(fetch));
+        throttle.onRead(expectedBytes(fetch), clock.monotonicMs());
         lane.onSent(fetch, due, flight.sentMs());
         lanes.remove(leader);
         lanes.put(leader, lane);
@@ -165,7 +166,7 @@ final class LinkCopier {
         long bytes = reads.stream().mapToLong(LinkCopier::sizeBytes).sum();
         fetchedBytes += bytes;
         reservedBytes -= fetch.reservedBytes();
-        throttle.charge(bytes - expectedBytes(fetch));
+        throttle.onRead(bytes - expectedBytes(fetch), clock.monotonicMs());
         lane.onResponse(fetch, bytes, clock.monotonicMs() - flight.sentMs());
         flight.buffer().resize(bytes);
         for (int i = 0; i < asked.size(); i++) {
