@@ -3,6 +3,7 @@ package io.tidemark.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.metadata.ratis.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,6 +74,23 @@ class SecurityGuideTest {
                 echo quince | tidemark produce orders --client-config sasl.username=alice --client-config sasl.password.file=alice.password
                 tidemark consume orders --from earliest --client-config-file tidemark-cluster/certs/user-bob.properties
                 """).lines()).containsSubsequence("apple", "plum", "quince");
+    }
+
+    @Test
+    void aBrokerJoinsWithANewCertificate() throws Exception {
+        String address = "127.0.0.1:" + FreePorts.take(1).get(0);
+
+        assertThat(run("address=" + address + "\n" + """
+                tidemark cert node 4 --host 127.0.0.1 --dir tidemark-cluster/certs
+                sed -E 's,/node-1([./]),/node-4\\1,; /^(node.id|process.roles|listeners|[a-z]+.listener)=/d' tidemark-cluster/node-1/node.properties > node-4.properties
+                printf '%s\\n' node.id=4 process.roles=broker "listeners=$address" >> node-4.properties
+                tidemark format --config node-4.properties
+                tidemark server --config node-4.properties &
+                trap 'kill $!; wait $! || true' EXIT
+                for attempt in $(seq 20); do
+                  tidemark topic create everywhere --replication-factor 4 && break
+                done
+                """)).contains("Created topic everywhere");
     }
 
     @Test

@@ -95,8 +95,9 @@ final class ClusterStart implements Callable<Integer> {
     private LocalCluster reopen() {
         LocalCluster cluster = directory.open(session);
         if (secure && !cluster.layout().isSecure()) {
-            throw CommandException.usage(directory.path() + " contains a cluster that was created without --secure:"
-                    + " use another --dir, or secure it by rolling restarts (see docs/guide/security.md)");
+            throw CommandException.usage(
+                    directory.path() + " contains a cluster that was created without --secure:"
+                            + " use another --dir, or secure it by rolling restarts (see docs/operations/securing-a-cluster.md)");
         }
         int nodes = cluster.layout().nodes().size();
         if (nodeCount != null && nodeCount != nodes) {
