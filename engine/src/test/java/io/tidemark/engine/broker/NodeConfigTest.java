@@ -126,6 +126,11 @@ class NodeConfigTest {
             log.dirs                 | /data # fast disk      | comment on its own line
             log.retention.hours      | 0                      | must be -1 for no limit
             authorizer.mode          | audit                  | needs ssl.certificate.location
+            authentication.required  | true                   | needs ssl.certificate.location
+            sasl.enabled.mechanisms  | PLAIN                  | no effect without TLS
+            sasl.enabled.mechanisms  | GSSAPI                 | must list only
+            sasl.oauthbearer.expected.issuer   | idp                | all or none
+            sasl.oauthbearer.jwks.endpoint.url | http://idp.invalid | only for localhost
             authorizer.class.name    | StandardAuthorizer     | set authorizer.mode=enforce
             super.users              | admin                  | User:NAME
             super.users              | User:a,User:b          | semicolons

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -118,7 +119,10 @@ class LoginClientMatrixTest {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            return process.waitFor() + " " + Files.readString(output);
+            assertThat(process.waitFor(60, TimeUnit.SECONDS))
+                    .as("%s exits", client)
+                    .isTrue();
+            return process.exitValue() + " " + Files.readString(output);
         } finally {
             process.destroyForcibly();
         }

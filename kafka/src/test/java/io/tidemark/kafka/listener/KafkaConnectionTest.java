@@ -15,6 +15,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.DefaultChannelId;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
@@ -151,6 +152,13 @@ class KafkaConnectionTest {
                 channel.runPendingTasks();
             }
         }
+    }
+
+    @Test
+    void theEndOfTheTlsStreamClosesTheConnection() {
+        EmbeddedChannel channel = connect();
+        channel.pipeline().fireUserEventTriggered(SslCloseCompletionEvent.SUCCESS);
+        assertThat(channel.isOpen()).isFalse();
     }
 
     @Test
