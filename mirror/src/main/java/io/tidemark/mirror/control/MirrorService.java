@@ -125,7 +125,7 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
             Supplier<CompletableFuture<R>> operation) {
         UnaryCalls.later(request, observer, (context, same) -> {
             authorizer.require(context, permission, Authorizer.CLUSTER);
-            if (copiesAcls(request)) {
+            if (mayCopyAcls(request)) {
                 authorizer.require(context, Permission.CLUSTER_ALTER_SECURITY, Authorizer.CLUSTER);
             }
             ControlLimits.check(
@@ -138,9 +138,11 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
         });
     }
 
-    private static boolean copiesAcls(Message request) {
+    /** A link that copies ACLs would take them from its new source. */
+    private static boolean mayCopyAcls(Message request) {
         return (request instanceof CreateMirrorRequest create
                         && create.getSpec().getSyncAcls())
+                || (request instanceof AlterMirrorRequest alter && alter.hasSource())
                 || (request instanceof ReverseMirrorRequest reverse
                         && reverse.getLink().getSpec().getSyncAcls());
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.MethodDescriptor;
 import io.tidemark.engine.request.Permission;
+import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.CreateMirrorRequest;
 import io.tidemark.v1.MirrorServiceGrpc;
 import io.tidemark.v1.MirrorSpec;
@@ -50,5 +51,18 @@ class MirrorPermissionsTest {
                 .build();
 
         assertThatThrownBy(() -> service.createMirror(request, null)).hasMessageStartingWith("PERMISSION_DENIED");
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // A denied call does not use its observer.
+    void changingTheSourceNeedsThePermissionToChangeAcls() {
+        MirrorService service = new MirrorService(
+                (context, permission, resource) -> permission != Permission.CLUSTER_ALTER_SECURITY, () -> {
+                    throw new AssertionError("reached the control plane");
+                });
+
+        assertThatThrownBy(() -> service.alterMirror(
+                        AlterMirrorRequest.newBuilder().setSource("").build(), null))
+                .hasMessageContaining("CLUSTER_ALTER_SECURITY");
     }
 }
