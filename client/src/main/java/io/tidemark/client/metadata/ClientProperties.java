@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 
 /** Reads client settings from a {@code .properties} file. */
@@ -27,12 +28,9 @@ public final class ClientProperties {
      */
     public static SortedMap<String, String> read(Path file) throws IOException {
         SortedMap<String, String> settings = TextFiles.readProperties(file);
-        // A secret on a line of its own would be quoted as the name of an unknown setting.
-        if (settings.entrySet().stream()
-                .anyMatch(
-                        entry -> entry.getValue().matches("=?") && ClientKeys.SETTINGS.named(entry.getKey()) == null)) {
+        if (mayHaveStraySecret(settings)) {
             throw new IOException(
-                    file + " has a line that is not SETTING=VALUE; keep each value on the line of its setting");
+                    file + " has a line that is not a known SETTING=VALUE; keep each value on the line of its setting");
         }
         for (ConfigKey<String> key : PATHS) {
             try {
@@ -42,6 +40,15 @@ public final class ClientProperties {
             }
         }
         return settings;
+    }
+
+    /** A password file given by mistake, or a secret on a line of its own, must not be quoted as an unknown setting. */
+    private static boolean mayHaveStraySecret(Map<String, String> settings) {
+        boolean isSuspect = settings.size() == 1 || settings.containsValue("");
+        return settings.entrySet().stream()
+                .filter(entry -> ClientKeys.SETTINGS.named(entry.getKey()) == null)
+                .anyMatch(entry -> entry.getValue().matches("=?")
+                        || (isSuspect && !entry.getKey().contains(".")));
     }
 
     private static String resolve(Path file, String value) {

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClientSecurityTest {
     private static final ClientConfig BASE = ClientConfig.of("127.0.0.1:1");
@@ -68,9 +69,10 @@ class ClientSecurityTest {
                 .containsEntry("ssl.ca.location", directory.resolve("ca.pem").toString());
     }
 
-    @Test
-    void aSecretOnItsOwnLineIsNotQuoted(@TempDir Path directory) throws IOException {
-        Path file = Files.writeString(directory.resolve("c.properties"), "sasl.password=\nhunter2==\n");
+    @ParameterizedTest
+    @ValueSource(strings = {"sasl.password=\nhunter2==", "sasl.password=\nhunter2:x", "hunter2 and more"})
+    void aSecretOnItsOwnLineIsNotQuoted(String text, @TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("c.properties"), text);
         assertThatThrownBy(() -> ClientProperties.read(file))
                 .hasMessageContaining("SETTING=VALUE")
                 .hasMessageNotContaining("hunter2");
