@@ -56,6 +56,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -270,9 +271,11 @@ class SecuredNodeTest {
         assertThat(security.getCertificatesList())
                 .extracting(NodeCertificate::getRole)
                 .containsExactly("node", "node_ca", "client_ca");
-        try (InputStream page = URI.create("http://" + HOST + ":" + ports.get(2) + "/metrics")
+        var scrape = (HttpsURLConnection) URI.create("https://" + HOST + ":" + ports.get(2) + "/metrics")
                 .toURL()
-                .openStream()) {
+                .openConnection();
+        scrape.setSSLSocketFactory(credentials(null).jdkContext().getSocketFactory());
+        try (InputStream page = scrape.getInputStream()) {
             assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8))
                     .contains(
                             "tidemark_tls_reload_failing 1",
