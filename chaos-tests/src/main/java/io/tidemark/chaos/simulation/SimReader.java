@@ -76,6 +76,8 @@ final class SimReader extends SimClient {
         }
         PartitionKey wanted = new PartitionKey(known.topicId(), partition);
         if (!wanted.equals(key)) {
+            // An undeleted topic is read from its start again, which the checker must see as a new reading.
+            jumps++;
             key = wanted;
             position = 0;
             near = -1;

@@ -52,6 +52,14 @@ class SimulationTest {
         assertThat(run(true, SEEDS / 5)).isNotEmpty();
     }
 
+    @Test
+    void aTopicThatIsReplacedAndThenUndeletedIsReadAgain() {
+        List<String> output = new ArrayList<>();
+        Campaign campaign = new Campaign(true, output::add);
+        campaign.run(805_830_288, 1, 0);
+        assertThat(campaign.violations()).as("%s", output).isEmpty();
+    }
+
     /** Runs seeds on all processors, each on one, and gives what they reached; none may break an invariant. */
     private static SortedSet<String> run(boolean swarm, long seeds) throws InterruptedException {
         List<String> said = Collections.synchronizedList(new ArrayList<>());
