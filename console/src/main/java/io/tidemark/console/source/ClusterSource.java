@@ -8,13 +8,11 @@ import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.MonotonicClock;
-import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.TopicDescription;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +21,7 @@ public final class ClusterSource implements AutoCloseable {
     /** Two nodes may serve one topology, so its topics can be older than its metadata index. This bounds the error. */
     private static final long TOPICS_AGE_MS = 2_000;
 
-    private final ClientConfig config;
-    private final Admin admin;
+    private final KnownBrokers brokers;
     private final Cached<Topology> topology;
     private final Cached<DiskUsage> usage;
 
@@ -33,16 +30,16 @@ public final class ClusterSource implements AutoCloseable {
     private long lastExpiryMs;
 
     public ClusterSource(ClientConfig config) {
-        this.config = config;
-        admin = Admin.create(config);
+        brokers = new KnownBrokers(config);
         topology = new Cached<>(Duration.ofMillis(200), this::readTopology);
         usage = new Cached<>(
                 Duration.ofSeconds(5),
-                () -> DiskUsage.read(admin, topology().cluster().getBrokersList()));
+                () -> DiskUsage.read(admin(), topology().cluster().getBrokersList()));
     }
 
+    /** The client for one request; it may be replaced later. */
     public Admin admin() {
-        return admin;
+        return brokers.admin();
     }
 
     /** The caller closes it. */
@@ -56,7 +53,7 @@ public final class ClusterSource implements AutoCloseable {
 
     /** Queries the cluster, so that a missing topic and a forbidden one fail with their own errors. */
     public TopicDescription topic(String name) {
-        return admin.describeTopics(List.of(name)).get(0);
+        return admin().describeTopics(List.of(name)).get(0);
     }
 
     /** Never fails, because views are useful without sizes. */
@@ -89,20 +86,16 @@ public final class ClusterSource implements AutoCloseable {
                 .with("auto.offset.reset", "earliest"));
     }
 
-    /** A new client starts from the live brokers, since the original bootstrap nodes may have died. */
     private ClientConfig currentConfig() {
-        String live = topology().cluster().getBrokersList().stream()
-                .filter(broker -> !broker.getFenced())
-                .map(broker -> NodeAddress.of(broker.getEndpoint()).toString())
-                .collect(Collectors.joining(","));
-        return live.isEmpty() ? config : config.with("bootstrap.servers", live);
+        return brokers.unfenced(topology().cluster());
     }
 
     /** The topics are large, so they are reused while the metadata index is unchanged. */
     private Topology readTopology() {
-        DescribeClusterResponse cluster = admin.describeCluster();
+        DescribeClusterResponse cluster = admin().describeCluster();
+        brokers.update(cluster);
         if (last == null || !last.cluster().equals(cluster) || MonotonicClock.nowMs() >= lastExpiryMs) {
-            last = Topology.of(cluster, admin.describeTopics(List.of()));
+            last = Topology.of(cluster, admin().describeTopics(List.of()));
             lastExpiryMs = MonotonicClock.nowMs() + TOPICS_AGE_MS;
         }
         return last;
@@ -110,6 +103,6 @@ public final class ClusterSource implements AutoCloseable {
 
     @Override
     public void close() {
-        admin.close();
+        brokers.close();
     }
 }

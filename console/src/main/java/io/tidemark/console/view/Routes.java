@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.console.view;
 
-import io.tidemark.client.admin.Admin;
 import io.tidemark.console.http.Query;
 import io.tidemark.console.record.RecordBrowser;
 import io.tidemark.console.source.Cached;
 import io.tidemark.console.source.ClusterSource;
 import io.tidemark.console.source.Topology;
 import io.tidemark.diagnostics.Diagnostics;
+import io.tidemark.diagnostics.DoctorReport;
 import io.tidemark.diagnostics.MirrorProgress;
 import java.time.Duration;
 import java.util.List;
@@ -27,21 +27,19 @@ public final class Routes {
 
     /** Every route. */
     public static Map<String, Function<Query, Object>> of(ClusterSource source) {
-        Admin admin = source.admin();
-        Diagnostics diagnostics = new Diagnostics(admin);
-        var health = new Cached<>(STATUS_AGE, () -> FindingGroup.of(diagnostics.health()));
-        var doctor = new Cached<>(DOCTOR_AGE, () -> diagnostics.report(List.of(), Diagnostics.BACKUP_MAX_AGE));
-        var quorum = new Cached<>(STATUS_AGE, admin::checkQuorum);
-        var mirrors = new Cached<>(STATUS_AGE, () -> MirrorProgress.ofAll(admin.mirrors()));
-        var backups = new Cached<>(STATUS_AGE, admin::describeBackups);
+        var health = new Cached<>(STATUS_AGE, () -> FindingGroup.of(new Diagnostics(source.admin()).health()));
+        var doctor = new Cached<>(DOCTOR_AGE, () -> report(source, List.of()));
+        var quorum = new Cached<>(STATUS_AGE, () -> source.admin().checkQuorum());
+        var mirrors = new Cached<>(
+                STATUS_AGE, () -> MirrorProgress.ofAll(source.admin().mirrors()));
+        var backups = new Cached<>(STATUS_AGE, () -> source.admin().describeBackups());
         TopicViews topics = new TopicViews(source);
         GroupViews groups = new GroupViews(source);
 
         Map<String, Function<Query, Object>> routes = new TreeMap<>(ofTopology(source::topology));
         routes.put("health", query -> health.get());
         routes.put("protection", query -> ProtectionView.of(doctor.get(), query));
-        routes.put("checklist", query -> diagnostics
-                .report(List.of(query.required("name")), Diagnostics.BACKUP_MAX_AGE)
+        routes.put("checklist", query -> report(source, List.of(query.required("name")))
                 .topics());
         routes.put("disks", query -> source.usage().disks());
         routes.put("topics", topics::list);
@@ -64,5 +62,9 @@ public final class Routes {
                 query -> ClusterTotals.of(topology.get()),
                 "map",
                 query -> MapView.of(topology.get(), query));
+    }
+
+    private static DoctorReport report(ClusterSource source, List<String> topics) {
+        return new Diagnostics(source.admin()).report(topics, Diagnostics.BACKUP_MAX_AGE);
     }
 }
