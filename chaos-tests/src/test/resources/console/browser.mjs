@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+// The browser's side of ConsoleBrowserTest. With $CONSOLE_SCREENSHOTS set, it saves screenshots in that directory.
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { createRequire } from "node:module";
+import { homedir } from "node:os";
+
+const { CHROMIUM, CONSOLE_LINK, CONSOLE_SCREENSHOTS, HOSTILE, PATH } = process.env;
+const { origin } = new URL(CONSOLE_LINK);
+const tools = `${homedir()}/.cache/tidemark/browser/`;
+const executablePath =
+  CHROMIUM ??
+  PATH.split(":")
+    .map((directory) => `${directory}/chromium`)
+    .find(existsSync);
+assert(executablePath && existsSync(tools), "Chromium or Playwright is missing: run build/install-browser");
+
+const { chromium } = createRequire(tools)("playwright-core");
+const browser = await chromium.launch({
+  executablePath,
+  args: ["--disable-gpu", "--disable-quic", "--disable-sync", "--disable-background-networking"],
+});
+const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+const faults = [];
+page.setDefaultTimeout(60_000);
+page.on("pageerror", (error) => faults.push(error.stack));
+page.on("request", (request) => request.url().startsWith(`${origin}/`) || faults.push(request.url()));
+page.on("console", (message) => /Content Security|Trusted/.test(message.text()) && faults.push(message.text()));
+
+const see = (text) => page.getByText(text).filter({ visible: true }).first().waitFor();
+const follow = (name) => page.getByRole("link", { name, exact: true }).last().click();
+const appears = (selector) => page.waitForFunction((wanted) => globalThis.document.querySelector(wanted), selector);
+
+async function check(name) {
+  if (CONSOLE_SCREENSHOTS) await page.screenshot({ path: `${CONSOLE_SCREENSHOTS}/${name}.png` });
+  assert.equal(await page.locator("main img").count(), 0, "text became markup");
+  assert.doesNotMatch(await page.locator("main").innerText(), /undefined|NaN|\[object/);
+  assert.deepEqual(faults, []);
+}
+
+async function timed(what, action) {
+  const start = performance.now();
+  await action();
+  console.log(`${what}: ${Math.round(performance.now() - start)} ms`);
+}
+
+async function killAndAwaitMap(broker) {
+  const row = `[data-broker="${broker}"]`;
+  await appears(`${row} .leader`);
+  await timed(`From the kill of broker ${broker} until the map shows new leaders`, async () => {
+    console.log(`kill ${broker}`);
+    await appears(`.map:has(${row} .lagging):not(:has(${row} .leader))`);
+  });
+}
+
+async function recordsStayExact() {
+  await follow("Topics");
+  await follow("orders");
+  await see("4 records");
+  for (const row of await page.locator(".record summary").all()) await row.press("Enter");
+  const blocks = await page.locator("pre").allTextContents();
+  assert(blocks.includes(HOSTILE) && blocks.includes(`${HOSTILE}: ${HOSTILE}`));
+  assert(blocks.includes('{\n  "id": 9223372036854775807,\n  "note": "a, \\u202e{b}"\n}'));
+  await see("as int64: -9223372036854775807");
+  await see("truncated");
+  await check("records");
+  await page.getByLabel("Partition").fill("6");
+  await see("must be a whole number from 0 to 5");
+}
+
+async function everyViewRenders() {
+  const expected = {
+    Partitions: "High watermark",
+    Configuration: "retention.ms",
+    Protection: "Checklist",
+    "Consumer groups": HOSTILE,
+    [HOSTILE]: "9,223,372,036,854,775,807",
+    Quorum: "Raft address",
+    Mirrors: "No link copies",
+    Backups: "Restorable until",
+  };
+  for (const [link, text] of Object.entries(expected)) {
+    await follow(link);
+    await see(text);
+    await check(link === HOSTILE ? "group" : link);
+  }
+  await follow("Protection");
+  await see("Site loss");
+}
+
+async function failures() {
+  await page.goto(origin);
+  await see("This page needs the console's link");
+  await page.goto(CONSOLE_LINK);
+  await see("The cluster is healthy");
+  assert.doesNotMatch(page.url(), /token/);
+  await recordsStayExact();
+  await everyViewRenders();
+
+  await follow("Replica map");
+  await page.locator(".map .cell").first().press("ArrowRight");
+  await see("orders-1 is in sync");
+  // Broker 1 is also the console's only bootstrap address.
+  await killAndAwaitMap(1);
+  await page.keyboard.press("ArrowRight");
+  await see("orders-2 is under-replicated");
+  await recordsStayExact();
+  await follow("Consumer groups");
+  await see(HOSTILE);
+  await follow("Overview");
+  await see("is down or unreachable");
+  await check("degraded");
+
+  console.log("kill 2");
+  await see("The cluster has no active controller");
+  await see("Quorum has no leader");
+  await check("no-controller");
+  console.log("kill 3");
+  await see("The cluster is unreachable");
+  await check("unreachable");
+}
+
+async function large() {
+  await page.goto(CONSOLE_LINK);
+  await see(HOSTILE);
+  await timed("Opening the map of 10,000 partitions", async () => {
+    await page.goto(`${origin}/#/map`);
+    await appears('[data-key="events-100/0"]');
+  });
+  assert.equal(await page.locator(".map .cell").count(), 3000);
+  await timed("The next page", async () => {
+    await page.locator(".pager a[href]").click();
+    await appears('[data-key="events-105/0"]');
+  });
+  await killAndAwaitMap(1);
+  await check("large");
+  await page.locator("[name=problems]").check();
+  await see("1–500 of 4,900");
+  await page.locator("[name=q]").fill("events-199");
+  await appears('[data-key="events-199/0"]');
+  await check("large-filtered");
+}
+
+try {
+  await { failures, large }[process.argv[2]]();
+} catch (error) {
+  console.log(faults, (await page.locator("main").innerText()).slice(0, 2000));
+  throw error;
+} finally {
+  await browser.close();
+}
