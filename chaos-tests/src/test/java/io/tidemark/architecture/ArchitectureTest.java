@@ -180,6 +180,13 @@ class ArchitectureTest {
                     resideInAnyPackage("io.tidemark.engine..", "io.tidemark.metadata..", "io.tidemark.cli.."));
 
     @ArchTest
+    static final ArchRule onlyCertificateIssuingUsesBouncyCastle = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.tidemark.pki..")
+            .should()
+            .dependOnClassesThat(resideInAPackage("org.bouncycastle.."));
+
+    @ArchTest
     static final ArchRule diagnosticsSeeOnlyTheClient = classes()
             .that(resideInAPackage("io.tidemark.diagnostics.."))
             .should()

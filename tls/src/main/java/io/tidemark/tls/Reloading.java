@@ -55,14 +55,18 @@ final class Reloading<T> {
             }
             error = "";
         } catch (TlsException | RuntimeException e) {
-            String reason = e instanceof TlsException ? String.valueOf(e.getMessage()) : e.toString();
-            if (!reason.equals(error)) {
-                LOG.warn("Failed to reload the TLS files; the previous ones stay in use: {}", reason);
-            }
-            failures.incrementAndGet();
-            error = reason;
+            onFailure(e instanceof TlsException ? String.valueOf(e.getMessage()) : e.toString());
         }
         return current;
+    }
+
+    /** Logs a repeated failure only once. */
+    private void onFailure(String reason) {
+        if (!reason.equals(error)) {
+            LOG.warn("Failed to reload the TLS files; the previous ones stay in use: {}", reason);
+        }
+        failures.incrementAndGet();
+        error = reason;
     }
 
     /** Why the last reload failed; empty if it succeeded. */
