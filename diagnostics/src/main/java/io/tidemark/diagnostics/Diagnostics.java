@@ -67,7 +67,7 @@ public final class Diagnostics {
         boolean hasQuorum = findings.stream().noneMatch(finding -> finding.code() == FindingCode.QUORUM_NO_LEADER);
         SiteCheckup sites = SiteCheckup.of(admin, recorded, hasQuorum);
         List<TopicDescription> described = admin.describeTopics(topics).stream()
-                .filter(topic -> !topics.isEmpty() || !topic.getName().startsWith(ReservedNames.DRILL_PREFIX))
+                .filter(topic -> !topics.isEmpty() || !ReservedNames.isDrillTopic(topic.getName()))
                 .toList();
         // Topics with equal overrides have equal effective configs, so a few requests serve thousands of topics.
         Map<List<String>, Map<String, String>> configsByOverrides = new HashMap<>();

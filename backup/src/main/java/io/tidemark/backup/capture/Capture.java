@@ -51,8 +51,7 @@ public final class Capture {
     }
 
     public Capture(RepositoryState state, Predicate<String> filter, Output output) {
-        this.filter = filter.and(name -> !name.startsWith(ReservedNames.DRILL_PREFIX))
-                .or(TopicSettings.GROUP_OFFSETS::equals);
+        this.filter = filter.and(name -> !ReservedNames.isDrillTopic(name)).or(TopicSettings.GROUP_OFFSETS::equals);
         this.output = output;
         this.pending = new PendingChanges(state.nextTimelineId());
         this.catalog = state.toCatalog();
