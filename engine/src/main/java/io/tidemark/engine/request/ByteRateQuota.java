@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /** One broker's produce or fetch quota, shared by all its listeners. Takes no lock for a caller without a quota. Thread-safe. */
 public final class ByteRateQuota {
     /** The longest delay of one request, well below the request timeouts of clients. */
-    static final int DELAY_MAX_MS = 2_000;
+    public static final int DELAY_MAX_MS = 2_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(ByteRateQuota.class);
     private static final int USERS_MAX = 4_096;

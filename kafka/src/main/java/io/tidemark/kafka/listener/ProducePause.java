@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.kafka.listener;
 
+import io.tidemark.engine.request.ByteRateQuota;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
@@ -21,6 +22,7 @@ final class ProducePause {
     private final ScheduledExecutorService thread;
     private final Runnable resume;
     private boolean scheduled;
+    private long waitedMs;
 
     ProducePause(ScheduledExecutorService thread, Runnable resume) {
         this.thread = thread;
@@ -33,7 +35,10 @@ final class ProducePause {
         if (inputEnded && throttleMs > LEFT_BEHIND_MAX_MS) {
             throw new BadConnectionException("the requests that it left behind exceed its produce quota");
         }
-        if (throttleMs == 0 || inputEnded) {
+        // The user's gRPC producers may stay this far ahead all the time, so waiting for 0 could take forever.
+        int toleratedMs = waitedMs < ByteRateQuota.DELAY_MAX_MS ? 0 : ByteRateQuota.DELAY_MAX_MS;
+        if (throttleMs <= toleratedMs || inputEnded) {
+            waitedMs = 0;
             return false;
         }
         if (!scheduled) {
@@ -43,6 +48,7 @@ final class ProducePause {
             Future<?> unused = thread.schedule(
                     () -> {
                         scheduled = false;
+                        waitedMs += delayMs;
                         resume.run();
                     },
                     delayMs,
