@@ -21,6 +21,10 @@ record ReplicaSafety(Map<Integer, String> racks, QuorumHealth quorum) {
         if (partition.getIsrCount() + partition.getElrCount() < 2) {
             return about(partition, Verdict.NO, "has no second complete copy");
         }
+        if (partition.getIsrCount() < 2) {
+            return about(
+                    partition, Verdict.PARTLY, "depends on a copy that is out of sync, whose disk may be lost already");
+        }
         return partition.getMinIsr() < 2
                 ? about(
                         partition,
@@ -61,8 +65,14 @@ record ReplicaSafety(Map<Integer, String> racks, QuorumHealth quorum) {
         if (mostInOneRack(partition.getReplicasList()) >= partition.getMinIsr()) {
             return about(partition, Verdict.PARTLY, "may acknowledge a record that is in one rack if its ISR shrinks");
         }
-        return losesQuorum(Math.max(1, mostInOneRack(quorum.live())))
-                ? new Answer(Verdict.PARTLY, "records survive, but one rack can take the quorum's majority with it")
+        int together = mostInOneRack(quorum.live());
+        if (losesQuorum(Math.max(1, together))) {
+            return new Answer(Verdict.PARTLY, "records survive, but one rack can take the quorum's majority with it");
+        }
+        int unplaced = (int)
+                quorum.live().stream().filter(id -> !racks.containsKey(id)).count();
+        return losesQuorum(together + unplaced)
+                ? new Answer(Verdict.UNKNOWN, "records survive, but failover depends on voters whose racks are unknown")
                 : new Answer(Verdict.YES, "reads and writes continue in the other racks");
     }
 

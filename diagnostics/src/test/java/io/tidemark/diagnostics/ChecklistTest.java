@@ -8,6 +8,7 @@ import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.PartitionRecord;
+import io.tidemark.v1.QuorumVoter;
 import io.tidemark.v1.RestoreDrillResult;
 import io.tidemark.v1.TopicDescription;
 import java.time.Duration;
@@ -27,11 +28,14 @@ class ChecklistTest {
 
     private final BackupStatus.Builder recorded = BackupStatus.newBuilder();
     private boolean hasController = true;
+    private Set<Integer> voters = Set.of();
+    private List<Integer> eligible = List.of();
 
     /** One replica per character of {@code racks}, which names its rack. */
     private TopicSafety check(String racks, int inSync, int minIsr) {
         Map<Integer, String> byBroker = new HashMap<>();
-        PartitionRecord.Builder partition = PartitionRecord.newBuilder().setMinIsr(minIsr);
+        PartitionRecord.Builder partition =
+                PartitionRecord.newBuilder().setMinIsr(minIsr).addAllElr(eligible);
         for (int id = 0; id < racks.length(); id++) {
             partition.addReplicas(id);
             byBroker.put(id, racks.substring(id, id + 1));
@@ -54,7 +58,12 @@ class ChecklistTest {
     }
 
     private QuorumHealth quorum() {
-        return new QuorumHealth(hasController, List.of(), Set.of());
+        return new QuorumHealth(
+                hasController,
+                voters.stream()
+                        .map(id -> QuorumVoter.newBuilder().setNodeId(id).build())
+                        .toList(),
+                voters);
     }
 
     private static String verdicts(Map<?, Answer> answers) {
@@ -76,6 +85,21 @@ class ChecklistTest {
     void replicationCoversDiskBrokerAndRackButNeverSiteOrBadWrites(
             String racks, int inSync, int minIsr, String expected) {
         assertThat(verdicts(check(racks, inSync, minIsr).survives())).isEqualTo(expected + " no no");
+    }
+
+    @Test
+    void aCopyOutsideTheIsrIsNoFullProtection() {
+        eligible = List.of(1, 2);
+        assertThat(verdicts(check("abc", 1, 2).survives())).startsWith("partly partly partly");
+        assertThat(verdicts(check("abc", 0, 2).survives())).startsWith("partly partly partly");
+    }
+
+    @Test
+    void dedicatedVotersMayAllBeInOneRack() {
+        voters = Set.of(0, 1, 2);
+        assertThat(verdicts(check("abc", 3, 2).survives())).startsWith("yes yes yes");
+        voters = Set.of(7, 8, 9);
+        assertThat(verdicts(check("abc", 3, 2).survives())).startsWith("yes yes unknown");
     }
 
     @Test
