@@ -24,7 +24,7 @@ public final class ClusterSamples {
 
     private record Backup(String topic, BackupStatus status) {}
 
-    /** The gauges of an image, with the backups of at most {@code detailLimit} topics. */
+    /** The gauges of an image, with at most {@code detailLimit} backup ages and as many restore drills. */
     public static Samples of(ClusterImage image, long wallMs, int detailLimit) {
         Samples out = new Samples();
         List<PartitionImage> all = livePartitions(image).toList();
@@ -59,24 +59,33 @@ public final class ClusterSamples {
         List<Backup> backups = new ArrayList<>();
         image.rows(BackupCommands.TABLE).forEach((topicId, status) -> {
             TopicImage topic = image.topics().get(topicId);
-            if (topic != null && !topic.isDeleted() && (status.getRestorableUntilMs() > 0 || status.hasDrill())) {
+            if (topic != null && !topic.isDeleted()) {
                 backups.add(new Backup(topic.name(), status));
             }
         });
-        backups.sort(Comparator.comparingLong(backup -> backup.status().getRestorableUntilMs()));
-        backups.stream().limit(detailLimit).forEach(backup -> {
-            BackupStatus status = backup.status();
-            if (status.getRestorableUntilMs() > 0) {
-                out.add(
+        // Each series has its own order, so that the limit hides neither the oldest backup nor a failed drill.
+        List<Backup> ages = backups.stream()
+                .filter(backup -> backup.status().getRestorableUntilMs() > 0)
+                .sorted(Comparator.comparingLong(backup -> backup.status().getRestorableUntilMs()))
+                .toList();
+        List<Backup> drills = backups.stream()
+                .filter(backup -> backup.status().hasDrill())
+                .sorted(Comparator.comparing(
+                        backup -> backup.status().getDrill().getPassed()))
+                .toList();
+        ages.stream()
+                .limit(detailLimit)
+                .forEach(backup -> out.add(
                         Metric.TOPIC_BACKUP_AGE_SECONDS,
-                        Math.max(0, wallMs - status.getRestorableUntilMs()) / 1e3,
-                        backup.topic());
-            }
-            if (status.hasDrill()) {
-                out.add(Metric.TOPIC_RESTORE_DRILL_PASSED, status.getDrill().getPassed(), backup.topic());
-            }
-        });
-        out.add(Metric.SCRAPE_OMITTED, Math.max(0, backups.size() - detailLimit), "backups");
+                        Math.max(0, wallMs - backup.status().getRestorableUntilMs()) / 1e3,
+                        backup.topic()));
+        drills.stream()
+                .limit(detailLimit)
+                .forEach(backup -> out.add(
+                        Metric.TOPIC_RESTORE_DRILL_PASSED,
+                        backup.status().getDrill().getPassed(),
+                        backup.topic()));
+        out.add(Metric.SCRAPE_OMITTED, Math.max(0, Math.max(ages.size(), drills.size()) - detailLimit), "backups");
     }
 
     private static int inSync(PartitionImage partition) {

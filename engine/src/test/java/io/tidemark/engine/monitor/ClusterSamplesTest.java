@@ -11,15 +11,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tidemark.engine.observe.Metric;
+import io.tidemark.metadata.command.BackupCommands;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.TableChanges;
+import io.tidemark.metadata.image.Tables;
+import io.tidemark.metadata.image.TopicImage;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.pcollections.TreePMap;
 
 class ClusterSamplesTest {
     private static final PartitionImage ADDING_THREE = Fixtures.partition(List.of(1, 2), List.of(3), -1);
@@ -37,6 +44,32 @@ class ClusterSamplesTest {
                         "cluster_partitions_under_replicated 3.0",
                         "cluster_partitions_reassigning 1.0")
                 .noneMatch(line -> line.startsWith("topic_backup_age"));
+    }
+
+    @Test
+    void theLimitHidesNeitherTheOldestBackupNorAFailedDrill() throws IOException {
+        var users = new TopicImage(new UUID(2, 2), "users", List.of(inSync(1)), new TreeMap<>());
+        var oldest = new BackupCommands.Result(Fixtures.TOPIC, 1_000, new BackupCommands.Drill(true, 1));
+        var failed = new BackupCommands.Result(users.topicId(), 2_000, new BackupCommands.Drill(false, 1));
+        TableChanges rows =
+                TableChanges.NONE.put(BackupCommands.TABLE, oldest.toRow()).put(BackupCommands.TABLE, failed.toRow());
+        ClusterImage base = image(inSync(1));
+        var image = new ClusterImage(
+                9,
+                "cluster",
+                base.brokers(),
+                base.topics().plus(users.topicId(), users),
+                TreePMap.empty(),
+                TreePMap.empty(),
+                0,
+                base.featureLevel(),
+                Tables.EMPTY.apply(rows));
+
+        assertThat(series(ClusterSamples.of(image, 5_000, 1)))
+                .filteredOn(line -> line.startsWith("topic_"))
+                .containsExactlyInAnyOrder(
+                        "topic_backup_age_seconds{topic=\"orders\"} 4.0",
+                        "topic_restore_drill_passed{topic=\"users\"} 0.0");
     }
 
     @Test
