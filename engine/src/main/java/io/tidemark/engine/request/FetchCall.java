@@ -50,7 +50,6 @@ final class FetchCall {
     private static final long HASH_FACTOR = 0x9E3779B97F4A7C15L;
 
     private final RequestContext context;
-    private final RequestContext caller;
     private final FetchRequest request;
     private final DataPath path;
     private final Responder<FetchResponse> out;
@@ -83,7 +82,6 @@ final class FetchCall {
 
     FetchCall(RequestContext context, FetchRequest request, DataPath path, Responder<FetchResponse> out) {
         this.context = context;
-        this.caller = context;
         this.request = request;
         this.path = path;
         this.out = out;
@@ -99,7 +97,7 @@ final class FetchCall {
         if (phase == Phase.CLOSED) {
             return;
         }
-        overQuota = delayedMs > 0 && path.quotas().fetch().throttleMs(caller) > 0;
+        overQuota = delayedMs > 0 && path.quotas().fetch().throttleMs(context) > 0;
         waitMs = request.getMaxWaitMs() - delayedMs;
         mayPark = waitMs > 0 && !overQuota;
         startPass(overQuota ? 0 : maxBytes());
@@ -114,7 +112,7 @@ final class FetchCall {
         MemoryPool pool = path.memory().fetch();
         int bytes = maxBytes(Math.max(pool.fairBytes(), Math.min(FAIR_MIN_BYTES, pool.shareBytes())));
         // One second of the quota at a time keeps the pauses short.
-        long rate = path.quotas().fetch().rate(caller);
+        long rate = path.quotas().fetch().rate(context);
         return rate == 0 ? bytes : (int) Math.min(bytes, rate);
     }
 
@@ -330,7 +328,7 @@ final class FetchCall {
         reads.forEach(PartitionRead::dropBatches);
         if (phase != Phase.CLOSED) {
             path.metrics().fetchAnswered(foundBytes, System.nanoTime() - startNs);
-            int throttleMs = path.quotas().fetch().charge(caller, foundBytes == 0 ? 0 : sizeBytes);
+            int throttleMs = path.quotas().fetch().charge(context, foundBytes == 0 ? 0 : sizeBytes);
             out.respond(
                     throttleMs == 0
                             ? response
