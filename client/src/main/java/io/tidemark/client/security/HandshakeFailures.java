@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
 /** Recognizes the TLS failures that another attempt will not fix, from the JDK's provider and from BoringSSL. */
 final class HandshakeFailures {
     private static final int CAUSES_MAX = 12;
+    /** A node on BoringSSL sends internal_error for a certificate that its trust manager refuses. */
     private static final Pattern CERTIFICATE_ALERT =
-            Pattern.compile("alert:?[ _](\\w*certificate\\w*|unknown_ca|access_denied|decrypt_error)");
+            Pattern.compile("alert:?[ _](\\w*certificate\\w*|unknown_ca|access_denied|decrypt_error|internal_error)");
+
     private static final Pattern PROTOCOL_ALERT =
             Pattern.compile("alert:?[ _](handshake_failure|protocol_version|no_application_protocol)");
     private static final Pattern WRONG_HOST = Pattern.compile("subject alternative|no name matching");

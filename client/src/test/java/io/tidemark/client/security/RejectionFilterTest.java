@@ -44,4 +44,16 @@ class RejectionFilterTest {
             assertThat(filter.onFailure(status)).isSameAs(status);
         }
     }
+
+    @Test
+    void bothProvidersAlertsForAForeignClientCertificateAreFinal() {
+        for (String alert : List.of(
+                "Received fatal alert: certificate_unknown",
+                "Received fatal alert: internal_error",
+                "error:10000438:SSL routines:OPENSSL_internal:TLSV1_ALERT_INTERNAL_ERROR")) {
+            assertThat(filter.onFailure(Status.UNAVAILABLE.withCause(new SSLException(alert)))
+                            .toString())
+                    .contains("UNAUTHENTICATED", "rejected the client certificate");
+        }
+    }
 }
