@@ -19,6 +19,7 @@ import io.tidemark.v1.ChangeQuorumResponse;
 import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.NodeServiceGrpc;
+import io.tidemark.v1.SecurityServiceGrpc;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -54,12 +55,13 @@ final class AccessCalls implements ServerInterceptor {
                 : next.startCall(call, headers);
     }
 
-    private @Nullable StatusRuntimeException refusal(RequestContext context, MethodDescriptor<?, ?> method) {
+    @Nullable
+    StatusRuntimeException refusal(RequestContext context, MethodDescriptor<?, ?> method) {
         String name = method.getFullMethodName();
         if (name.startsWith("grpc.health.") || name.startsWith("grpc.reflection.")) {
             return null;
         }
-        if (authorizer.defers(context)) {
+        if (authorizer.defers(context) || (!authorizer.isReady() && usesSecurityTables(method))) {
             return Status.UNAVAILABLE
                     .withDescription("this node has not loaded the current ACLs yet; retry")
                     .asRuntimeException();
@@ -70,6 +72,12 @@ final class AccessCalls implements ServerInterceptor {
                 : OUTSIDE_REQUEST_LAYER.contains(method.getServiceName());
         Refusal denied = checkedHere ? authorizer.check(context, required, Authorizer.CLUSTER) : null;
         return denied == null ? null : Faults.refused("NOT_AUTHORIZED", denied);
+    }
+
+    /** These calls wait in every mode, for super users too: a mirror or a backup would copy an old or empty list of ACLs. */
+    private static boolean usesSecurityTables(MethodDescriptor<?, ?> method) {
+        return SecurityServiceGrpc.SERVICE_NAME.equals(method.getServiceName())
+                && !RpcPermissions.WITHOUT_ACL.contains(method.getFullMethodName());
     }
 
     /** Audits a ChangeQuorum call once, even if the caller does not wait for the outcome. */
