@@ -7,11 +7,13 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
+import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.Uuids;
 import java.util.List;
 
-/** Renders one admin request within a size limit. Binary fields other than topic ids, and a mirror's client settings, are hidden. */
+/** Renders one admin request within a size limit. Hides binary fields other than topic ids, and text that may be a credential. */
 final class RequestJson {
     private static final int TEXT_MAX_CHARS = 300;
     private static final JsonPrimitive HIDDEN = new JsonPrimitive("[hidden]");
@@ -41,11 +43,24 @@ final class RequestJson {
                 if (!list.isEmpty()) {
                     json.add(field.getName(), field.getName().endsWith("client_configs") ? HIDDEN : array(field, list));
                 }
+            } else if (isMisplacedSecret(message, field)) {
+                json.add(field.getName(), HIDDEN);
             } else if (message.hasField(field) || (value instanceof Number && !field.hasPresence())) {
                 json.add(field.getName(), value(field, value));
             }
         }
         return json;
+    }
+
+    /** Rejected requests are recorded too, such as one that sets Kafka's {@code sasl.jaas.config} or has a password in an address. */
+    private static boolean isMisplacedSecret(Message message, FieldDescriptor field) {
+        if (message instanceof MapEntry<?, ?> config) {
+            return field.getName().equals("value")
+                    && TopicConfigs.keys().stream().noneMatch(key -> key.name().equals(config.getKey()));
+        }
+        return field.getName().equals("source")
+                && message.getField(field) instanceof String address
+                && address.contains("@");
     }
 
     private JsonArray array(FieldDescriptor field, List<?> values) {

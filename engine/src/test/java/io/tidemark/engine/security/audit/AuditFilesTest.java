@@ -14,6 +14,7 @@ import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.runtime.Clock;
+import io.tidemark.v1.AlterConfigsRequest;
 import io.tidemark.v1.AlterUsersRequest;
 import io.tidemark.v1.DeleteTopicRequest;
 import io.tidemark.v1.ElectLeadersRequest;
@@ -85,6 +86,24 @@ class AuditFilesTest {
         assertThat(Stream.of("principal", "host", "client_id", "outcome")
                         .map(key -> event.get(key).getAsString()))
                 .containsExactly("User:alice", "10.0.0.1", ALICE.clientId(), "OK");
+    }
+
+    @Test
+    void secretsInRejectedConfigsAndAddressesAreHidden() {
+        Message configs = AlterConfigsRequest.newBuilder()
+                .putSet("retention.ms", "12345")
+                .putSet("listener.name.a.ssl.keystore.key", "s3cret")
+                .putSet("sasl.jaas.config", "s3cret")
+                .putSet("SCRAM-SHA-256", "[password=s3cret]")
+                .build();
+        Message link = MirrorSpec.newBuilder()
+                .setSource("kafka://bob:s3cret@east:9092")
+                .build();
+
+        assertThat(RequestJson.of(configs).toString())
+                .contains("12345", "sasl.jaas.config")
+                .doesNotContain("s3cret");
+        assertThat(RequestJson.of(link).toString()).doesNotContain("s3cret");
     }
 
     @Test
