@@ -25,6 +25,7 @@ import java.util.concurrent.ExecutionException;
 final class BrokerSamples implements AutoCloseable {
     private final int brokerId;
     private final int detailLimit;
+    private final int replicaLimit;
     private final MetadataClient metadata;
     private final GroupHost groups;
     private final ReplicaSurvey survey;
@@ -35,6 +36,7 @@ final class BrokerSamples implements AutoCloseable {
         this.groups = groups;
         brokerId = broker.config().nodeId();
         detailLimit = broker.config().metricsDetailLimit();
+        replicaLimit = broker.config().metricsReplicaLimit();
         metadata = broker.metadata();
         survey = new ReplicaSurvey(broker.dataPath().directory(), broker.clock());
         reader = new LagReader(survey, broker.dataPath().authorizer(), broker.clock());
@@ -52,7 +54,7 @@ final class BrokerSamples implements AutoCloseable {
                 .toList();
         long unopened =
                 survey.unopened().stream().filter(key -> isLive(key.topicId())).count();
-        return ReplicaSamples.of(live, (int) unopened, detailLimit);
+        return ReplicaSamples.of(live, (int) unopened, replicaLimit);
     }
 
     private boolean isLive(UUID topicId) {

@@ -75,7 +75,12 @@ final class ConfigKey {
             "metrics.detail.limit",
             "2000",
             number(0, 100_000),
-            "Most replicas that get their own metric series on a node. The same limit applies to mirror partitions, backed-up topics and pairs of group and topic. Totals cover everything.");
+            "Most mirror partitions, backed-up topics and pairs of group and topic that get their own metric series on a node. Totals cover everything.");
+    static final Setting<Long> METRICS_REPLICA_LIMIT = ALL.define(
+            "metrics.replica.limit",
+            "-1",
+            number(-1, 100_000),
+            "Most replicas that get their own metric series on a node; -1 for all. Totals cover everything.");
     static final Setting<Path> LOG_DIRS = ALL.define(
             "log.dirs",
             null,

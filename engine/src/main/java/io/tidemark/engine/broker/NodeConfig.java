@@ -152,6 +152,11 @@ public final class NodeConfig {
         return get(ConfigKey.ADVERTISED_LISTENERS).orElseGet(this::listener);
     }
 
+    int metricsReplicaLimit() {
+        long limit = number(ConfigKey.METRICS_REPLICA_LIMIT);
+        return limit < 0 ? Integer.MAX_VALUE : (int) limit;
+    }
+
     /** The value of {@code metrics.detail.limit}. */
     public int metricsDetailLimit() {
         return (int) number(ConfigKey.METRICS_DETAIL_LIMIT);

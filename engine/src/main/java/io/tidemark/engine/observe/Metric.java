@@ -95,7 +95,7 @@ public enum Metric {
     SCRAPE_OMITTED(
             Section.NODE,
             "tidemark_scrape_omitted",
-            "Replicas, subscriptions or backups left out by metrics.detail.limit",
+            "Replicas, subscriptions or backups left out by metrics.replica.limit or metrics.detail.limit",
             "kind"),
 
     PARTITIONS(Section.BROKER, "tidemark_partitions", "Replicas on this broker"),

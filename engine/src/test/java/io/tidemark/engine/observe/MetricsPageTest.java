@@ -57,7 +57,7 @@ class MetricsPageTest {
             case BROKER ->
                 "This broker's partitions\nThe gauges cover all local replicas. They are absent while the broker is recovering its logs or is stalled.";
             case REPLICA ->
-                "Per replica\nAt most `metrics.detail.limit` replicas are listed. The leader reports the lag of the follower in the `replica` label.";
+                "Per replica\nAt most `metrics.replica.limit` replicas are listed. The leader reports the lag of the follower in the `replica` label.";
             case GROUP ->
                 "Consumer groups\nA group's coordinator reports these for the partitions with a committed offset, for gRPC and Kafka consumers alike.";
             case REQUEST ->
