@@ -114,6 +114,7 @@ async function failures() {
   console.log("kill 2");
   await see("The cluster has no active controller");
   await see("Quorum has no leader");
+  await page.locator(".stats > div", { hasText: "Offline" }).getByText("–").waitFor();
   await check("no-controller");
   console.log("kill 3");
   await see("The cluster is unreachable");
@@ -123,6 +124,8 @@ async function failures() {
 async function large() {
   await page.goto(CONSOLE_LINK);
   await see(HOSTILE);
+  await see("You are not authorized to see this");
+  await check("denied");
   await timed("Opening the map of 10,000 partitions", async () => {
     await page.goto(`${origin}/#/map`);
     await appears('[data-key="events-100/0"]');

@@ -2,8 +2,9 @@
 // Types and labels of brokers and partitions, which several views share.
 import { badge, stats } from "./components.js";
 import { h } from "./dom.js";
-import { count } from "./format.js";
+import { UNKNOWN, count } from "./format.js";
 import { href } from "./location.js";
+/** @import { Tone } from "./components.js" */
 /** @import { Long } from "./format.js" */
 
 /**
@@ -40,14 +41,17 @@ export function topicLink(name, tab) {
 }
 
 /** @param {Cluster} cluster */
-export function clusterStats({ brokers, topics, partitions, states }) {
+export function clusterStats({ controller, brokers, topics, partitions, states }) {
   const up = brokers.filter((broker) => broker.state !== "fenced").length;
+  // Without a controller no failure is recorded, so a count of 0 would mean nothing.
+  /** @param {string} text @param {Tone | false} tone @returns {[string, Tone | false]} */
+  const ifCurrent = (text, tone) => (controller < 0 ? [UNKNOWN, false] : [text, tone]);
   return stats([
-    ["Brokers up", `${up} of ${brokers.length}`, up < brokers.length && "warn"],
+    ["Brokers up", ...ifCurrent(`${up} of ${brokers.length}`, up < brokers.length && "warn")],
     ["Topics", count(topics)],
     ["Partitions", count(partitions)],
-    ["Under-replicated", count(states.UNDER_REPLICATED), states.UNDER_REPLICATED > 0 && "warn"],
-    ["Under min ISR", count(states.UNDER_MIN_ISR), states.UNDER_MIN_ISR > 0 && "bad"],
-    ["Offline", count(states.OFFLINE), states.OFFLINE > 0 && "bad"],
+    ["Under-replicated", ...ifCurrent(count(states.UNDER_REPLICATED), states.UNDER_REPLICATED > 0 && "warn")],
+    ["Under min ISR", ...ifCurrent(count(states.UNDER_MIN_ISR), states.UNDER_MIN_ISR > 0 && "bad")],
+    ["Offline", ...ifCurrent(count(states.OFFLINE), states.OFFLINE > 0 && "bad")],
   ]);
 }

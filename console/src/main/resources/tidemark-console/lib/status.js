@@ -55,5 +55,6 @@ function summary({ controller, states, brokers }) {
     if (states[state]) return badge(tone, `${plural(states[state], "partition")} ${label}`);
   }
   const impaired = brokers.find((broker) => broker.state !== "live");
-  return impaired ? badge("warn", `Broker ${impaired.id}: ${impaired.state}`) : badge("good", "All replicas in sync");
+  if (impaired) return badge("warn", `Broker ${impaired.id}: ${impaired.state}`);
+  return badge("good", states.IN_SYNC ? `${plural(states.IN_SYNC, "partition")} in sync` : "Connected");
 }

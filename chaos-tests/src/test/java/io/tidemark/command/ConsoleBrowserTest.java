@@ -13,6 +13,7 @@ import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.console.http.ApiException;
 import io.tidemark.console.http.ConsoleServer;
 import io.tidemark.console.source.Topology;
 import io.tidemark.console.view.Routes;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -65,7 +67,11 @@ class ConsoleBrowserTest {
     @Test
     void pagesAndFiltersTenThousandPartitions() throws Exception {
         AtomicReference<Topology> topology = new AtomicReference<>(synthetic(-1));
-        try (ConsoleServer server = new ConsoleServer(0, Routes.ofTopology(topology::get))) {
+        var routes = new TreeMap<>(Routes.ofTopology(topology::get));
+        routes.put("health", query -> {
+            throw new ApiException(ApiException.Kind.DENIED, HOSTILE);
+        });
+        try (ConsoleServer server = new ConsoleServer(0, routes)) {
             browse("large", server.link().toString(), node -> topology.set(synthetic(node)));
         }
     }
