@@ -20,8 +20,8 @@ import java.util.concurrent.CompletionStage;
 
 /** One DeleteAcls call. The broker evaluates the filters, so the metadata log and the audit log name the exact ACLs. */
 final class AclDeletion {
-    /** This many ACLs of the largest size fit into {@link SecurityRequests#CHANGE_MAX_BYTES}. */
-    private static final int BATCH_ACLS = 300;
+    /** The tag and length of an ACL in a log entry. */
+    private static final int FRAMING_BYTES = 3;
 
     private final AdminBackend backend;
     private final RequestContext context;
@@ -69,17 +69,37 @@ final class AclDeletion {
         if (!previous.isOk() || remaining.isEmpty()) {
             return CompletableFuture.completedFuture(previous);
         }
-        List<Acl> batch = remaining.subList(0, Math.min(BATCH_ACLS, remaining.size()));
+        List<Acl> batch = remaining.subList(0, batchSize(remaining));
         return submit(batch).thenCompose(answer -> {
+            audit(batch, answer);
+            return remove(answer, remaining.subList(batch.size(), remaining.size()));
+        });
+    }
+
+    /** Fills a log entry, because every node rebuilds its index after each one. */
+    private static int batchSize(List<Acl> acls) {
+        int bytes = 0;
+        for (int count = 0; count < acls.size(); count++) {
+            bytes += acls.get(count).getSerializedSize() + FRAMING_BYTES;
+            if (bytes > SecurityRequests.CHANGE_MAX_BYTES) {
+                return count;
+            }
+        }
+        return acls.size();
+    }
+
+    /** The audit log would truncate a longer list. */
+    private void audit(List<Acl> batch, CommandAnswer answer) {
+        for (int from = 0; from < batch.size(); from += SecurityRequests.CHANGES_MAX) {
+            List<Acl> part = batch.subList(from, Math.min(batch.size(), from + SecurityRequests.CHANGES_MAX));
             backend.authorizer()
                     .audit()
                     .changed(
                             context,
                             "DeleteAcls",
-                            DeletedAcls.newBuilder().addAllAcls(batch).build(),
+                            DeletedAcls.newBuilder().addAllAcls(part).build(),
                             answer.error());
-            return remove(answer, remaining.subList(batch.size(), remaining.size()));
-        });
+        }
     }
 
     private CompletionStage<CommandAnswer> submit(List<Acl> removed) {

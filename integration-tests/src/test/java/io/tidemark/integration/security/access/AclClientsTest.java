@@ -14,12 +14,14 @@ import io.tidemark.client.serialization.TypedProducer;
 import io.tidemark.testkit.ClusterSecurity;
 import io.tidemark.testkit.EmbeddedCluster;
 import io.tidemark.tls.ClientTls;
+import io.tidemark.v1.Acl;
 import io.tidemark.v1.AclFilter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -152,6 +154,20 @@ class AclClientsTest {
                 return response.startsWith("PERMISSION_DENIED");
             });
         }
+    }
+
+    @Test
+    void oneFilterDeletesMoreAclsThanFitIntoALogEntry() {
+        Acl.Builder acl = AccessCluster.acl("bulk", "TOPIC:READ").toBuilder();
+        cluster.admin
+                .security()
+                .createAcls(IntStream.range(0, 19_000)
+                        .mapToObj(i -> acl.setResourceName("t".repeat(50) + i).build())
+                        .toList());
+        AclFilter bulk = AclFilter.newBuilder().setPrincipal("User:bulk").build();
+
+        assertThat(cluster.admin.security().deleteAcls(List.of(bulk)).size()).isEqualTo(19_000);
+        assertThat(cluster.admin.security().describeAcls(bulk)).isEmpty();
     }
 
     /** Asks node 1. */
