@@ -83,7 +83,8 @@ final class Prometheus implements AutoCloseable {
             return log().contains("Server is ready");
         });
         await("min(up) == 1 and sum(tidemark_controller_active) == 1");
-        await("absent(ALERTS)");
+        // The machine's own disk may be low.
+        await("absent(ALERTS{alertname!~'TidemarkDisk.*'})");
     }
 
     /** Waits until the query returns a series. */

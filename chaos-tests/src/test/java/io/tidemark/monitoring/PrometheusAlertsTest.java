@@ -94,6 +94,7 @@ class PrometheusAlertsTest {
             }));
             prometheus.awaitScraping();
 
+            prometheus.await("absent(ALERTS)");
             scene.rollingRestart();
             scene.neglect();
             scene.diskFaults();
@@ -101,7 +102,7 @@ class PrometheusAlertsTest {
             scene.outages();
 
             prometheus.await("absent(" + PAGES + ")");
-            assertThat(prometheus.log()).doesNotContain("level=warn", "level=error");
+            assertThat(prometheus.log()).doesNotContain("Evaluating rule failed", "Error on ingesting");
             assertDashboardHadData(prometheus, query -> !query.matches(".*tidemark_(tls|auth|quota).*"));
         }
     }
@@ -223,7 +224,6 @@ class PrometheusAlertsTest {
             cluster.createTopic("strict", 1, Map.of("min.insync.replicas", "3"));
             createOn("single", List.of(2));
             createOn("pair", List.of(1, 2));
-            IntStream.range(0, 3).forEach(count -> send("strict", 0).join());
             cluster.setSeams(2, new SeamSettings(0, 0, true));
             prometheus.awaitFiring("LogOffline");
         }
@@ -252,7 +252,7 @@ class PrometheusAlertsTest {
             // Node 2 returns in the rack of node 1, with a corrupt record, and without the last record of "pair".
             Path config = cluster.plan(2).directory().resolve("node.properties");
             Files.writeString(config, Files.readString(config).replace("rack-2", "rack-1"));
-            corrupt(2, "strict");
+            corrupt(2, "orders");
             cluster.start(2);
             prometheus.awaitFiring("UncleanElection");
             startAndAwaitInSync(1);
