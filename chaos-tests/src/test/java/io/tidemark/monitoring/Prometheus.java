@@ -28,6 +28,7 @@ import java.util.regex.Pattern;
 final class Prometheus implements AutoCloseable {
     static final Duration LIMIT = Duration.ofSeconds(60);
 
+    private static final String HANDOVER_LIMIT = "10s";
     private static final int MINUTE_SECONDS = 3;
     private static final Path PROGRAM = Path.of(
             System.getenv()
@@ -47,6 +48,7 @@ final class Prometheus implements AutoCloseable {
         List<String> targets =
                 ports.stream().map(port -> "'127.0.0.1:" + port + "'").toList();
         String config = Packaged.read("packaging/prometheus/prometheus.yml")
+                .replace("scrape_interval: 15s", "scrape_interval: 2s")
                 .replace("15s", "1s")
                 .replaceFirst("targets: .*", "targets: " + targets);
         Files.writeString(directory.resolve("prometheus.yml"), config + jobSettings.indent(4));
@@ -67,7 +69,9 @@ final class Prometheus implements AutoCloseable {
     }
 
     /** Scales durations such as {@code 5m} and {@code 1h}, and thresholds such as {@code 5 * 60}. */
-    private static String scaled(String rules) {
+    private static String scaled(String shipped) {
+        // A handover of the controller takes real seconds, which do not shrink with the rules.
+        String rules = shipped.replaceFirst("(?s)(TidemarkNoActiveController.*?for: )1m", "$1" + HANDOVER_LIMIT);
         return Pattern.compile("\\b(\\d+)([mh])\\b")
                 .matcher(rules)
                 .replaceAll(

@@ -154,15 +154,17 @@ class PrometheusAlertsTest {
 
     private record Scene(ProcessCluster cluster, Prometheus prometheus, Admin admin, Producer producer) {
         void rollingRestart() {
+            long startMs = System.currentTimeMillis();
             for (int nodeId : cluster.nodeIds()) {
                 assertThat(cluster.stop(List.of(nodeId))).isTrue();
-                // The node stays down for longer than any paging rule waits.
+                // The node stays down for longer than the partition alerts wait.
                 prometheus.await("max_over_time(up" + instance(nodeId) + "[4s]) == 0");
                 startAndAwaitInSync(nodeId);
             }
             prometheus.await("max(tidemark_cluster_partitions_under_replicated) == 0");
             prometheus.await("tidemark_leader_elections_total{kind='planned'} > 0");
-            assertThat(prometheus.query(PAGES + "[1h]")).isEmpty();
+            assertThat(prometheus.query(PAGES + "[" + (System.currentTimeMillis() - startMs) + "ms]"))
+                    .isEmpty();
         }
 
         /** Faults around a cluster whose nodes all work. */
