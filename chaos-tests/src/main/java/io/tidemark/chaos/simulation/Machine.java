@@ -81,6 +81,7 @@ final class Machine {
         }
         powered = true;
         starts++;
+        disk.onRestart();
         startedMs = stage.world().nowMs();
         stage.world().say("broker " + node + " starts, life " + starts);
         SimBroker next = new SimBroker(stage, this);

@@ -182,6 +182,11 @@ final class SimDisk implements LogStore {
         return lost.contains(key);
     }
 
+    /** Recovery will find the flipped bits, also in a log whose earlier failure was reported and that resumed without reopening. */
+    void onRestart() {
+        lost.addAll(flipped);
+    }
+
     void lossReported() {
         lost.clear();
         lost.addAll(flipped);

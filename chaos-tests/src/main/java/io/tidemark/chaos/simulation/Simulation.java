@@ -202,6 +202,10 @@ final class Simulation implements Stage, SimQuorum.Cluster {
                 acceptLosses();
             }
             runFor(200);
+            if (oracle.isBeyondBudget()) {
+                // The last replica has returned, and none was intact.
+                return;
+            }
             unrest = unrest();
         }
         if (world.violation() == null) {
@@ -211,7 +215,7 @@ final class Simulation implements Stage, SimQuorum.Cluster {
 
     /** Nothing happens any more, and nothing gets lost by it. */
     private void watch() {
-        if (config.waits() && world.violation() == null) {
+        if (config.waits() && world.violation() == null && !oracle.isBeyondBudget()) {
             runFor(WATCH_MS);
             String unrest = Rest.missing(this, producers, consumers);
             if (unrest != null && world.violation() == null) {

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class SimulationTest {
@@ -52,12 +53,18 @@ class SimulationTest {
         assertThat(run(true, SEEDS / 5)).isNotEmpty();
     }
 
-    @Test
-    void aTopicThatIsReplacedAndThenUndeletedIsReadAgain() {
+    @ParameterizedTest(name = "{1}")
+    @CsvSource({
+        "805830288, a topic is replaced and then undeleted",
+        "805831541, the last rolled-back replica returns after the faults end",
+        "805831710, recovery finds a bit that flipped before a reported failure",
+        "805832062, a leader inherits the high watermark of an uncleanly deposed one"
+    })
+    void aRareLegalHistoryIsAccepted(long seed, String history) {
         List<String> output = new ArrayList<>();
         Campaign campaign = new Campaign(true, output::add);
-        campaign.run(805_830_288, 1, 0);
-        assertThat(campaign.violations()).as("%s", output).isEmpty();
+        campaign.run(seed, 1, 0);
+        assertThat(campaign.violations()).as("%s: %s", history, output).isEmpty();
     }
 
     /** Runs seeds on all processors, each on one, and gives what they reached; none may break an invariant. */
