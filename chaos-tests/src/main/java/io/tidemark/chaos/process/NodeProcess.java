@@ -81,13 +81,19 @@ final class NodeProcess {
         }
     }
 
-    /** Asks it to leave in good order; returns at once. */
+    /** Sends SIGTERM. {@link Process#destroy} would also close its input, which halts the node. */
     void terminate() {
         isEndExpected = true;
         Process current = process;
         if (current != null) {
-            current.destroy();
+            current.toHandle().destroy();
         }
+    }
+
+    /** Whether it has exited with the code of a graceful shutdown after SIGTERM. */
+    boolean hasExitedGracefully() {
+        Process current = process;
+        return current != null && !current.isAlive() && (current.exitValue() == 0 || current.exitValue() == 128 + 15);
     }
 
     void awaitEnd() {

@@ -202,15 +202,17 @@ public final class ProcessCluster implements AutoCloseable {
         return killCount;
     }
 
-    /** Stops nodes in good order, all at once; true when all left in time, those that do not are killed. */
+    /** Stops nodes with SIGTERM, all at once, and kills those that take too long. Returns whether all shut down gracefully. */
     public boolean stop(Collection<Integer> nodeIds) {
         thaw(nodeIds);
+        List<Integer> running =
+                nodeIds.stream().filter(nodeId -> process(nodeId).isAlive()).toList();
         nodeIds.forEach(nodeId -> process(nodeId).terminate());
         boolean isOrderly = true;
         long deadlineNanos = System.nanoTime() + STOP_LIMIT.toNanos();
-        for (int nodeId : nodeIds) {
+        for (int nodeId : running) {
             Duration left = Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
-            if (!process(nodeId).hasEndedWithin(left)) {
+            if (!process(nodeId).hasEndedWithin(left) || !process(nodeId).hasExitedGracefully()) {
                 isOrderly = false;
                 kill(List.of(nodeId));
                 forcedStops.add(
