@@ -37,8 +37,17 @@ public record Setting<T>(String name, @Nullable String defaultText, ValueType<T>
         } catch (IllegalArgumentException e) {
             String reason = String.valueOf(e.getMessage()).replace(", not \"" + canonical + "\"", "");
             throw new IllegalArgumentException(
-                    name + "=" + shown(input) + " is invalid: " + shown(reason) + syntaxHint(input), e);
+                    name + "=" + shown(withoutLogin(input)) + " is invalid: " + shown(withoutLogin(reason))
+                            + syntaxHint(input),
+                    e);
         }
+    }
+
+    /** A URL may hold a password. */
+    private static String withoutLogin(String text) {
+        int start = text.indexOf("://");
+        int end = text.lastIndexOf('@');
+        return start < 0 || end < start ? text : text.substring(0, start) + "://[hidden]" + text.substring(end);
     }
 
     private static String syntaxHint(String input) {

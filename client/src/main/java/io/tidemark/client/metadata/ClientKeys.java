@@ -26,7 +26,7 @@ public final class ClientKeys {
             "bootstrap.servers",
             null,
             ValueType.of("a comma-separated list of HOST:PORT", NodeAddress::parseList),
-            "Nodes to contact first; the client discovers the rest of the cluster from them.");
+            "Nodes to contact first. Producers and consumers discover the others. An admin client may use only these, so list several.");
 
     /** Name of this client in thread names and logs. */
     public static final ConfigKey<String> CLIENT_ID =

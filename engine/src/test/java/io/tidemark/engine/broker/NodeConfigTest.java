@@ -131,6 +131,7 @@ class NodeConfigTest {
             sasl.enabled.mechanisms  | GSSAPI                 | must list only
             sasl.oauthbearer.expected.issuer   | idp                | all or none
             sasl.oauthbearer.jwks.endpoint.url | http://idp.invalid | only for localhost
+            sasl.oauthbearer.jwks.endpoint.url | https://u:secret@idp.invalid | =https://[hidden]@idp.invalid is
             authorizer.class.name    | StandardAuthorizer     | set authorizer.mode=enforce
             super.users              | admin                  | User:NAME
             super.users              | User:a,User:b          | semicolons
