@@ -15,6 +15,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.UUID;
@@ -157,7 +158,13 @@ public final class DirectoryStore implements ObjectStore {
     private synchronized void createDirectory(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             createDirectory(parent(directory));
-            Files.createDirectories(directory);
+            if (directory.equals(root)
+                    && root.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+                Files.createDirectories(
+                        root, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            } else {
+                Files.createDirectories(directory);
+            }
             fsync(parent(directory));
         }
     }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -28,6 +29,15 @@ class DirectoryStoreTest {
         store.delete("config");
 
         assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void aNewRepositoryIsPrivateToItsOwner(@TempDir Path directory) throws Exception {
+        Path root = directory.resolve("repository");
+        ObjectStores.open(root.toString()).createIfAbsent("config", new byte[] {1});
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(root)))
+                .isEqualTo("rwx------");
     }
 
     @Test
