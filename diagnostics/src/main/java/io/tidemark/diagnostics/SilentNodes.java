@@ -4,10 +4,12 @@ package io.tidemark.diagnostics;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.NodeAddress;
+import io.tidemark.v1.AuthorizationMode;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeQuorumResponse;
 import io.tidemark.v1.QuorumVoter;
+import io.tidemark.v1.WhoAmIResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -21,9 +23,20 @@ public final class SilentNodes {
 
     private SilentNodes() {}
 
-    /** The nodes that the cluster knows now. */
+    /** The cluster's nodes. A caller under ACLs gets only the brokers, since asking for the voters could log a denial. */
     public static SilentNodes known(Admin admin) {
-        return of(admin.describeCluster(), admin.describeQuorum());
+        return of(
+                admin.describeCluster(),
+                isUnderAcls(admin) ? DescribeQuorumResponse.getDefaultInstance() : admin.describeQuorum());
+    }
+
+    private static boolean isUnderAcls(Admin admin) {
+        try {
+            WhoAmIResponse caller = admin.security().whoAmI();
+            return caller.getAuthorization() != AuthorizationMode.AUTHORIZATION_MODE_OFF && !caller.getSuperUser();
+        } catch (TidemarkException | UnsupportedOperationException withoutSecurity) {
+            return false;
+        }
     }
 
     static SilentNodes of(DescribeClusterResponse cluster, DescribeQuorumResponse quorum) {
@@ -53,7 +66,7 @@ public final class SilentNodes {
         }
         String text = (silent.size() == 1 ? "node " : "nodes ") + String.join(", ", silent)
                 + (silent.size() == 1 ? " does" : " do") + " not answer";
-        return votersLeft.size() * 2 > voters.size()
+        return voters.isEmpty() || votersLeft.size() * 2 > voters.size()
                 ? text
                 : text + ": only " + votersLeft.size() + " of " + voters.size()
                         + " voters of the metadata quorum are left, so no leader can be elected";

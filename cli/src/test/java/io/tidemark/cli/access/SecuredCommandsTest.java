@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.client.Outcome;
+import io.tidemark.client.admin.Admin;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.diagnostics.SilentNodes;
 import io.tidemark.v1.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,6 +43,13 @@ class SecuredCommandsTest {
         assertThat(site.run("alice", 1, "consume orders --from earliest")).contains("User:alice", "orders");
         assertThat(site.admin("user delete alice --yes")).contains("ACLs still apply");
         assertThat(site.run("alice", 1, "user whoami")).contains("UNAUTHENTICATED");
+    }
+
+    @Test
+    void watchingForStalledWritesNeedsNoAcl() {
+        try (Admin admin = Admin.create(site.cluster.security().certificateConfig("erin"))) {
+            assertThat(SilentNodes.known(admin).describe(admin)).isEmpty();
+        }
     }
 
     @Test
