@@ -47,7 +47,7 @@ function diskTable(byBroker) {
     const percent = Math.round(100 - (100 * Number(usableBytes)) / Math.max(1, Number(totalBytes)));
     return { id, usableBytes, totalBytes, percent };
   });
-  const rows = table(disks, "No broker reported its disk. This needs permission to describe the cluster.", [
+  const rows = table(disks, "No disk reports: the brokers are unreachable, or you may not describe them.", [
     ["Broker", ({ id }) => h("strong", {}, `Broker ${id}`)],
     ["Capacity", ({ totalBytes }) => bytes(totalBytes), "number"],
     ["Free", ({ usableBytes }) => bytes(usableBytes), "number"],

@@ -55,8 +55,8 @@ public final class Diagnostics {
     public DoctorReport report(List<String> topics, Duration backupMaxAge) {
         QuorumHealth quorum = QuorumHealth.check(admin);
         DescribeClusterResponse cluster = admin.describeCluster();
-        List<Finding> findings =
-                new ArrayList<>(QuorumCheckup.run(quorum.voters().size()));
+        List<Finding> findings = new ArrayList<>(QuorumCheckup.run(
+                quorum.voters().size(), quorum.voters().size() - quorum.live().size()));
         findings.addAll(ClusterHealth.problems(quorum, cluster, List.of()));
         findings.addAll(BrokerCheckup.run(admin, cluster, topics));
         Map<Integer, String> racks = racks(cluster);

@@ -10,7 +10,7 @@ final class QuorumCheckup {
 
     private QuorumCheckup() {}
 
-    static List<Finding> run(int voterCount) {
+    static List<Finding> run(int voterCount, int downCount) {
         if (voterCount == 0) {
             return List.of();
         }
@@ -26,8 +26,10 @@ final class QuorumCheckup {
             findings.add(new Finding(
                     FindingCode.QUORUM_FAULT_TOLERANCE,
                     Resource.QUORUM,
-                    "has " + voterCount + " voters and tolerates the loss of " + tolerated
-                            + ", counting any that are already down",
+                    "has " + voterCount + " voters and tolerates the loss of "
+                            + (downCount == 0
+                                    ? tolerated
+                                    : Math.max(0, tolerated - downCount) + " more, with " + downCount + " down"),
                     ""));
         }
         if (voterCount > 1 && voterCount % 2 == 0) {
