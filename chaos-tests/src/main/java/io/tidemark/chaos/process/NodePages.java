@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** The pages of a node's HTTP listener. */
 public final class NodePages {
     private static final int LIMIT_MS = 400;
+    private static final int HTTPS_LIMIT_MS = 2_000;
     /** What is asked for once only may take long on a busy machine. */
     private static final int LONG_LIMIT_MS = 5_000;
 
@@ -63,7 +64,7 @@ public final class NodePages {
     /** The node's state page; null while it does not answer. */
     static @Nullable JsonObject state(NodePlan node) {
         try {
-            HttpURLConnection connection = open(node, "/state", LIMIT_MS);
+            HttpURLConnection connection = open(node, "/state", node.https() == null ? LIMIT_MS : HTTPS_LIMIT_MS);
             try {
                 return JsonParser.parseString(text(connection.getInputStream())).getAsJsonObject();
             } finally {

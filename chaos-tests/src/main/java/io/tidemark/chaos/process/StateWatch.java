@@ -23,6 +23,8 @@ import java.util.function.LongSupplier;
 /** Asks every node of itself, again and again, each on a thread of its own, and keeps what they told. */
 public final class StateWatch implements AutoCloseable {
     private static final long PAUSE_NANOS = 200_000_000L;
+    /** Each sample costs a TLS handshake. */
+    private static final long HTTPS_PAUSE_NANOS = 1_000_000_000L;
 
     private final String topic;
     private final LongSupplier clockNanos;
@@ -55,7 +57,7 @@ public final class StateWatch implements AutoCloseable {
             if (state != null) {
                 add(sample(timeNanos, state), state);
             }
-            LockSupport.parkNanos(PAUSE_NANOS);
+            LockSupport.parkNanos(node.https() == null ? PAUSE_NANOS : HTTPS_PAUSE_NANOS);
         }
     }
 

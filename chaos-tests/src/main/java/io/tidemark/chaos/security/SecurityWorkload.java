@@ -24,7 +24,7 @@ public final class SecurityWorkload implements AutoCloseable {
     public static final String ACLS_ARE_ENFORCED = "AclsAreEnforced";
 
     private static final long STEP_MS = 250;
-    private static final int STEPS_PER_ROTATION = 20;
+    private static final int STEPS_PER_ROTATION = 32;
 
     private final ProcessCluster cluster;
     private final ExecutorService threads = Executors.newCachedThreadPool();

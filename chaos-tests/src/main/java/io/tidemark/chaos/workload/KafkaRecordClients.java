@@ -26,8 +26,6 @@ record KafkaRecordClients(WorkloadPlan plan) implements RecordClients {
     private Map<String, Object> config() {
         Map<String, Object> config = new HashMap<>(plan.config().values());
         config.put("bootstrap.servers", plan.kafkaBootstrap());
-        config.put("socket.connection.setup.timeout.ms", "2000");
-        config.put("socket.connection.setup.timeout.max.ms", "3000");
         if (config.containsKey("sasl.username")) {
             config.put("security.protocol", "SASL_SSL");
             config.put("ssl.truststore.type", "PEM");
@@ -37,8 +35,24 @@ record KafkaRecordClients(WorkloadPlan plan) implements RecordClients {
                     "sasl.jaas.config",
                     ScramLoginModule.class.getName() + " required username=\"" + config.remove("sasl.username")
                             + "\" password=\"" + config.remove("sasl.password") + "\";");
+        } else {
+            // The setup includes the handshake and the login, so secured clients keep the longer defaults.
+            config.put("socket.connection.setup.timeout.ms", "2000");
+            config.put("socket.connection.setup.timeout.max.ms", "3000");
         }
         return config;
+    }
+
+    /** Connects to every leader once, so that the history does not begin with the class loading of TLS, SASL and the listener. */
+    @Override
+    public void warmUp() {
+        try (var consumer = new KafkaConsumer<>(config(), new ByteArrayDeserializer(), new LongDeserializer())) {
+            consumer.endOffsets(
+                    plan.partitions().stream()
+                            .map(partition -> new TopicPartition(plan.topic(), partition))
+                            .toList(),
+                    Duration.ofMinutes(1));
+        }
     }
 
     @Override

@@ -26,6 +26,7 @@ public final class LogWorkload {
     private static final Duration LAST_LIMIT = Duration.ofSeconds(400);
     private static final Duration GROUP_LIMIT = Duration.ofSeconds(60);
     private static final long WRITE_PAUSE_MEAN_MS = 8;
+    private static final Duration SECURED_START_PAUSE = Duration.ofMillis(500);
     private static final int MEMBERS = 3;
 
     private final WorkloadPlan plan;
@@ -62,25 +63,34 @@ public final class LogWorkload {
      * and three for each node that work on registers.
      */
     public void start(int writers, int readers) {
+        RecordClients.of(plan).warmUp();
         for (int i = 0; i < writers; i++) {
-            clients.start("writer-" + i, new WritingClient(context, generator(), WRITE_PAUSE_MEAN_MS));
+            startClient("writer-" + i, new WritingClient(context, generator(), WRITE_PAUSE_MEAN_MS));
         }
         for (int i = 0; i < readers; i++) {
-            clients.start("reader-" + i, new ReadingClient(context, generator()));
+            startClient("reader-" + i, new ReadingClient(context, generator()));
         }
         for (int i = 0; i < MEMBERS; i++) {
-            clients.start("member-" + i, new GroupMemberClient(context, generator()));
+            startClient("member-" + i, new GroupMemberClient(context, generator()));
         }
-        clients.start("silent-member", new SilentMember(context, generator()));
-        clients.start("committed-asker", new CommittedOffsetsClient(context, generator()));
-        clients.start("asker", new AskingClient(context, generator()));
-        clients.start("trimmer", new TrimmingClient(context, generator()));
+        startClient("silent-member", new SilentMember(context, generator()));
+        startClient("committed-asker", new CommittedOffsetsClient(context, generator()));
+        startClient("asker", new AskingClient(context, generator()));
+        startClient("trimmer", new TrimmingClient(context, generator()));
         AtomicLong registerValue = new AtomicLong();
         AtomicLong committedValue = new AtomicLong();
         for (String node : plan.nodes()) {
-            clients.start("register-" + node, new RegisterClient(context, generator(), registerValue, node));
-            clients.start("topic-life-" + node, new TopicLifeClient(context, generator(), registerValue, node));
-            clients.start("offset-" + node, new OffsetRegisterClient(context, generator(), committedValue, node));
+            startClient("register-" + node, new RegisterClient(context, generator(), registerValue, node));
+            startClient("topic-life-" + node, new TopicLifeClient(context, generator(), registerValue, node));
+            startClient("offset-" + node, new OffsetRegisterClient(context, generator(), committedValue, node));
+        }
+    }
+
+    /** Secured clients start one by one. All their first handshakes at once would saturate a small machine. */
+    private void startClient(String name, Runnable client) {
+        clients.start(name, client);
+        if (plan.config().values().containsKey("ssl.ca.location")) {
+            context.pause(SECURED_START_PAUSE.toNanos());
         }
     }
 

@@ -12,6 +12,9 @@ interface RecordClients {
         return plan.kafkaBootstrap().isEmpty() ? new GrpcRecordClients(plan) : new KafkaRecordClients(plan);
     }
 
+    /** Prepares the library without changing the topic. */
+    default void warmUp() {}
+
     Writer writer();
 
     Reader reader();
