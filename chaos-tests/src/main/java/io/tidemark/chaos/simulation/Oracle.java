@@ -314,6 +314,19 @@ final class Oracle {
                     RecordBatch.endOffset(batch),
                     RecordBatch.crc(batch)));
         }
+        ReplicaState state = broker.stateOf(key);
+        if (state != null && state.role() == ReplicaState.Role.OFFLINE && !beyondBudget) {
+            commitLastRead(broker, key);
+        }
+    }
+
+    /** A read may outlast the round in which its replica raised the high watermark and went offline. All candidates must hold it. */
+    private void commitLastRead(SimBroker broker, PartitionKey key) {
+        PartitionImage metadata = stage.quorum().image().partition(key);
+        PartitionLog log = broker.machine().disk().log(key);
+        if (log != null && metadata != null && metadata.lastUncleanLeaderEpoch() < 0) {
+            commitTold(key, log);
+        }
     }
 
     private void checkServed(Served batch) {
