@@ -2,11 +2,11 @@
 package io.tidemark.diagnostics;
 
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.DrillTopics;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.TopicDescription;
-import io.tidemark.wire.ReservedNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -67,7 +67,7 @@ public final class Diagnostics {
         boolean hasQuorum = findings.stream().noneMatch(finding -> finding.code() == FindingCode.QUORUM_NO_LEADER);
         SiteCheckup sites = SiteCheckup.of(admin, recorded, hasQuorum);
         List<TopicDescription> described = admin.describeTopics(topics).stream()
-                .filter(topic -> !topics.isEmpty() || !ReservedNames.isDrillTopic(topic.getName()))
+                .filter(topic -> !topics.isEmpty() || !DrillTopics.isDrillTopic(topic.getName()))
                 .toList();
         // Topics with equal overrides have equal effective configs, so a few requests serve thousands of topics.
         Map<List<String>, Map<String, String>> configsByOverrides = new HashMap<>();

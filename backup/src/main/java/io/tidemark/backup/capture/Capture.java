@@ -12,7 +12,7 @@ import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.format.Change;
 import io.tidemark.backup.format.Index;
 import io.tidemark.backup.format.RepositoryState;
-import io.tidemark.wire.ReservedNames;
+import io.tidemark.client.admin.DrillTopics;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,7 +51,7 @@ public final class Capture {
     }
 
     public Capture(RepositoryState state, Predicate<String> filter, Output output) {
-        this.filter = filter.and(name -> !ReservedNames.isDrillTopic(name)).or(TopicSettings.GROUP_OFFSETS::equals);
+        this.filter = filter.and(name -> !DrillTopics.isDrillTopic(name)).or(TopicSettings.GROUP_OFFSETS::equals);
         this.output = output;
         this.pending = new PendingChanges(state.nextTimelineId());
         this.catalog = state.toCatalog();
