@@ -91,7 +91,9 @@ class NodeMetricsTest {
                 .containsPattern("group_lag_seconds\\S+ \\d{1,3}\\.\\d+\n")
                 .contains(
                         LAG + " 3.0", "controller_active 1.0", "cluster_partitions_leaderless 0.0", "disk_free_bytes ")
-                .contains("api=\"DescribeGroup\",code=\"GROUP_NOT_FOUND\",protocol=\"grpc\"")
+                .contains("api=\"DescribeGroup\",code=\"GROUP_NOT_FOUND\",protocol=\"grpc\"");
+        // Kafka's client asks either broker.
+        assertThat(awaitSeries("") + await(2, "/metrics", "tidemark_"))
                 .contains("code=\"UNKNOWN_TOPIC_OR_PARTITION\",protocol=\"kafka\"");
 
         nodes.get(1).abandon();
