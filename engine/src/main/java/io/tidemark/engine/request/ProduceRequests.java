@@ -102,10 +102,42 @@ public final class ProduceRequests {
 
     /** Writes and charges one batch without any delay, for a listener that waits out {@link ByteRateQuota#throttleMs} before it reads a request. */
     public void produceUnpaced(RequestContext context, ProduceRequest request, Consumer<ProduceResponse> answer) {
-        TopicAccess.Resolved target = topics.resolve(
+        write(context, resolve(context, request), request, answer);
+    }
+
+    /**
+     * Like {@link #produceUnpaced}, unless this broker leads the partition and is still opening its log. Refusing the first
+     * batches and accepting the next would reorder the records of a producer without idempotence.
+     *
+     * @return false if the caller has to submit the batch again; {@code answer} is not called then
+     */
+    public boolean produceUnlessOpening(
+            RequestContext context, ProduceRequest request, int brokerId, Consumer<ProduceResponse> answer) {
+        TopicAccess.Resolved target = resolve(context, request);
+        TopicImage topic = target.topic();
+        PartitionKey key = target.key();
+        if (topic != null
+                && key != null
+                && path.directory().isOpening(key)
+                && topic.partitions().get(key.partition()).leader() == brokerId) {
+            return false;
+        }
+        write(context, target, request, answer);
+        return true;
+    }
+
+    private TopicAccess.Resolved resolve(RequestContext context, ProduceRequest request) {
+        return topics.resolve(
                 context,
                 Permission.TOPIC_WRITE,
                 new PartitionRef(request.getTopic(), request.getTopicId(), request.getPartition()));
+    }
+
+    private void write(
+            RequestContext context,
+            TopicAccess.Resolved target,
+            ProduceRequest request,
+            Consumer<ProduceResponse> answer) {
         TopicImage topic = target.topic();
         PartitionKey key = target.key();
         if (topic == null || key == null) {

@@ -64,6 +64,30 @@ class ProduceRequestsTest {
         assertThat(write(1, accepted, 0)).as("another partition").isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
     }
 
+    @Test
+    void onlyAnAuthorizedWriteToTheLeaderWaitsForTheLogToOpen() {
+        List<ErrorCode> outcomes = new ArrayList<>();
+        broker.whileOpening(0, () -> {
+            assertThat(offer("user", 1, outcomes)).isFalse();
+            assertThat(offer("stranger", 1, outcomes)).isTrue();
+            assertThat(offer("user", 2, new ArrayList<>())).as("on a follower").isTrue();
+        });
+
+        assertThat(offer("user", 1, outcomes)).isTrue();
+        assertThat(outcomes).containsExactly(ErrorCode.ERROR_CODE_NOT_AUTHORIZED, ErrorCode.ERROR_CODE_UNSPECIFIED);
+    }
+
+    private boolean offer(String peer, int brokerId, List<ErrorCode> outcomes) {
+        boolean taken = broker.writes()
+                .produceUnlessOpening(
+                        SteppedBroker.peer(peer),
+                        SteppedBroker.write(0, Compression.NONE, 1, 1),
+                        brokerId,
+                        response -> outcomes.add(response.getError()));
+        broker.run();
+        return taken;
+    }
+
     private ErrorCode write(int partition, long producerId, int sequence) {
         BatchBuilder batch = new BatchBuilder(Compression.NONE);
         batch.producer(producerId, (short) 0, sequence);

@@ -33,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 
 /** Broker 1 as the only in-sync replica of the topic "orders", with a shard and a clock that the test steps. */
@@ -140,6 +141,21 @@ public final class SteppedBroker implements AutoCloseable {
             assertThat(produce(write(partition, Compression.NONE, 1, valueBytes)))
                     .isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
         }
+    }
+
+    /** Replaces a partition's log with an empty one, and runs the action before that is open. */
+    public void whileOpening(int partition, Runnable action) {
+        PartitionDirectory directory = engine.directory();
+        directory.delete(new PartitionKey(TOPIC_ID, partition));
+        CompletableFuture<Void> deleted = directory.idle();
+        while (!deleted.isDone()) {
+            run();
+        }
+        action.run();
+        new AssignmentTracker(1, directory, path.metrics())
+                .activate(path.image().get());
+        directory.idle().join();
+        run();
     }
 
     /** Runs the shard until it is idle. */

@@ -9,8 +9,6 @@ import io.tidemark.engine.request.ProduceRequests;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaEndpoints;
-import io.tidemark.metadata.image.PartitionKey;
-import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.Acks;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.InitProducerIdResponse;
@@ -99,20 +97,6 @@ final class ProduceApi {
                 : ByteString.copyFrom(batch.duplicate());
     }
 
-    /**
-     * Metadata names the leader of a new partition before its log is open. Refusing the first batches and accepting the next
-     * would reorder the records of a producer without idempotence, which is librdkafka's default.
-     */
-    private boolean isOpening(TopicPartition partition) {
-        TopicImage topic = path.image().get().topic(partition.topic());
-        int index = partition.partition();
-        return topic != null
-                && index >= 0
-                && index < topic.partitions().size()
-                && topic.partitions().get(index).leader() == brokerId
-                && path.directory().isOpening(new PartitionKey(topic.topicId(), index));
-    }
-
     private record Write(TopicPartition partition, ByteBuffer batch, PartitionProduceResponse result) {}
 
     /**
@@ -188,9 +172,6 @@ final class ProduceApi {
         /** Returns false if the batch has to be submitted again. The engine reports overload before it returns. */
         private boolean submit(Write write) {
             long leftMs = timeoutMs - (clock.monotonicMs() - startMs);
-            if (leftMs > Math.max(0, timeoutMs - OPENING_WAIT_MS) && isOpening(write.partition())) {
-                return false;
-            }
             // The callback must not keep the frame alive, so it refers to the parts of the write.
             TopicPartition partition = write.partition();
             PartitionProduceResponse result = write.result();
@@ -203,7 +184,11 @@ final class ProduceApi {
                     .setTimeoutMs((int) Math.max(1, leftMs))
                     .setBatch(detach(write.batch()))
                     .build();
-            writes.produceUnpaced(call.context(), request, outcome::complete);
+            if (leftMs <= Math.max(0, timeoutMs - OPENING_WAIT_MS)) {
+                writes.produceUnpaced(call.context(), request, outcome::complete);
+            } else if (!writes.produceUnlessOpening(call.context(), request, brokerId, outcome::complete)) {
+                return false;
+            }
             if (leftMs > 0 && outcome.isDone() && outcome.join().getError() == ErrorCode.ERROR_CODE_OVERLOADED) {
                 return false;
             }
