@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.transport;
 
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -14,6 +15,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tidemark.engine.health.PeerProbe;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.tls.NodeDialer;
+import io.tidemark.tls.NodeTls;
 import io.tidemark.wire.ConnectionKind;
 import java.util.HashMap;
 import java.util.Map;
@@ -45,7 +47,7 @@ public final class PeerProbeClient implements PeerProbe, AutoCloseable {
         this(timeoutMs, NodeDialer.PLAINTEXT);
     }
 
-    /** With the node's transport security. */
+    /** With the node's transport security. A probe that has to connect gets at least the time limit of a TLS handshake. */
     public PeerProbeClient(long timeoutMs, NodeDialer dialer) {
         this.dialer = dialer;
         this.timeoutMs = timeoutMs;
@@ -62,9 +64,19 @@ public final class PeerProbeClient implements PeerProbe, AutoCloseable {
         ManagedChannel channel = channelTo(peer);
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         HealthGrpc.newStub(channel)
-                .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)
+                .withDeadlineAfter(timeoutMsOn(channel), TimeUnit.MILLISECONDS)
                 .check(HealthCheckRequest.getDefaultInstance(), new Response(channel, result));
         return result;
+    }
+
+    /**
+     * A peer computes handshakes in turn, so one that is abandoned and restarted may never finish on a busy peer. Waiting does
+     * not delay detection: the caller grades a peer by how long it has been silent, even while a probe is in flight.
+     */
+    private long timeoutMsOn(ManagedChannel channel) {
+        boolean needsHandshake =
+                !dialer.equals(NodeDialer.PLAINTEXT) && channel.getState(false) != ConnectivityState.READY;
+        return needsHandshake ? Math.max(timeoutMs, NodeTls.HANDSHAKE_TIMEOUT_MS) : timeoutMs;
     }
 
     private ManagedChannel channelTo(BrokerImage peer) {

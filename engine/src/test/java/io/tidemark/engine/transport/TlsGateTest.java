@@ -8,6 +8,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
+import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.pki.CertificateAuthority;
 import io.tidemark.tls.ClientTls;
 import io.tidemark.tls.NodeDialer;
@@ -28,6 +30,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
@@ -118,6 +121,15 @@ class TlsGateTest {
                 .startsWith("tidemark-net");
         assertThat(threadOfControlConnection(NodeDialer.PLAINTEXT)).startsWith("tidemark-net");
         assertThat(tls.plaintextConnections()).isOne();
+    }
+
+    @Test
+    void aPeerProbeCompletesAHandshakeThatTakesLongerThanItsTimeout() {
+        UUID any = new UUID(1, 1);
+        BrokerImage peer =
+                new BrokerImage(1, 1, any, new Endpoint(HOST, server.port()), "", any, false, false, false, any, 4);
+
+        assertThat(open(new PeerProbeClient(1, tls)).probe(peer).join()).isTrue();
     }
 
     @Test
