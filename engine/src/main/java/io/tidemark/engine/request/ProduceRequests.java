@@ -100,6 +100,12 @@ public final class ProduceRequests {
         }
     }
 
+    /** Whether a write was refused because its caller is too far over its quota, which is not a fault of the broker. */
+    public static boolean isQuotaRefusal(ProduceResponse response) {
+        return response.getThrottleTimeMs() > ByteRateQuota.DELAY_MAX_MS
+                && response.getError() == ErrorCode.ERROR_CODE_OVERLOADED;
+    }
+
     /** Writes and charges one batch without any delay, for a listener that waits out {@link ByteRateQuota#throttleMs} before it reads a request. */
     public void produceUnpaced(RequestContext context, ProduceRequest request, Consumer<ProduceResponse> answer) {
         write(context, resolve(context, request), request, answer);

@@ -12,6 +12,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.tidemark.engine.observe.EngineMetrics;
+import io.tidemark.engine.request.ProduceRequests;
 import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchResponse;
@@ -23,7 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Counts failed calls, and the error codes in responses. Replication and the controller's service are not counted. */
+/** Counts failed calls, and the error codes in responses. Replication, the controller's service and quota refusals are not counted. */
 public final class ErrorCounter implements ServerInterceptor {
     private static final String PROTOCOL = "grpc";
     private static final Map<Descriptors.Descriptor, List<FieldDescriptor>> ERROR_FIELDS = new ConcurrentHashMap<>();
@@ -67,9 +68,9 @@ public final class ErrorCounter implements ServerInterceptor {
         @Override
         public void sendMessage(R message) {
             if (message instanceof ProduceStreamResponse streamed) {
-                count(streamed.getProduce().getErrorValue());
+                count(streamed.getProduce());
             } else if (message instanceof ProduceResponse produced) {
-                count(produced.getErrorValue());
+                count(produced);
             } else if (message instanceof FetchResponse fetched) {
                 for (int i = 0; i < fetched.getPartitionsCount(); i++) {
                     count(fetched.getPartitions(i).getErrorValue());
@@ -98,6 +99,12 @@ public final class ErrorCounter implements ServerInterceptor {
                         ERROR_FIELDS.computeIfAbsent(message.getDescriptorForType(), ErrorCounter::errorFields)) {
                     inspect(message.getField(field));
                 }
+            }
+        }
+
+        private void count(ProduceResponse response) {
+            if (!ProduceRequests.isQuotaRefusal(response)) {
+                count(response.getErrorValue());
             }
         }
 
