@@ -188,12 +188,16 @@ groups:
           runbook_url: docs/operations/alerts.md#tidemarkconsumerlag
 
       - alert: TidemarkMirrorBehind
-        expr: max by (cluster, link) (tidemark_mirror_link_recovery_point_seconds) > 5 * 60
+        # A broker reports a link without a recovery point until each of its partitions has caught up once.
+        expr: >-
+          max by (cluster, link) (tidemark_mirror_link_recovery_point_seconds) > 5 * 60
+          or count by (cluster, link)
+          (tidemark_mirror_link_partitions_stopped unless tidemark_mirror_link_recovery_point_seconds)
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: "A failover of mirror {{ $labels.link }} would lose over five minutes of writes"
+          summary: "A failover of mirror {{ $labels.link }} could lose over five minutes of writes"
           runbook_url: docs/operations/alerts.md#tidemarkmirrorbehind
 
       - alert: TidemarkMirrorStopped
@@ -206,7 +210,7 @@ groups:
           runbook_url: docs/operations/alerts.md#tidemarkmirrorstopped
 
       - alert: TidemarkBackupStale
-        expr: max by (cluster, topic) (tidemark_topic_backup_age_seconds) > 25 * 3600
+        expr: max by (cluster, topic) (tidemark_topic_backup_age_seconds) > 26 * 3600
         for: 5m
         labels:
           severity: warning

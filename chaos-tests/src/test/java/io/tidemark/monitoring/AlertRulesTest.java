@@ -4,6 +4,7 @@ package io.tidemark.monitoring;
 import static io.tidemark.monitoring.Packaged.find;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.diagnostics.Diagnostics;
 import io.tidemark.engine.observe.Metric;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,6 +20,12 @@ class AlertRulesTest {
     private static final String RUNBOOK = "docs/operations/alerts.md";
     private static final String METRIC = "\\b(tidemark_\\w+)";
     private static final String ALERT = "- alert: (\\w+)";
+
+    @Test
+    void theBackupAlertAndDoctorHaveTheSameLimit() throws IOException {
+        assertThat(Packaged.rules())
+                .contains("(tidemark_topic_backup_age_seconds) > " + Diagnostics.BACKUP_MAX_AGE.toHours() + " * 3600");
+    }
 
     @Test
     void everyMetricAndLabelExists() throws IOException {

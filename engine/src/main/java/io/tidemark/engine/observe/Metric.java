@@ -234,7 +234,7 @@ public enum Metric {
     MIRROR_LINK_RECOVERY_POINT_SECONDS(
             Section.MIRROR,
             "tidemark_mirror_link_recovery_point_seconds",
-            "The largest recovery point of the link's partitions led here",
+            "The largest recovery point of the link's partitions led here; absent if one is unknown",
             "link"),
     MIRROR_LINK_PARTITIONS_STOPPED(
             Section.MIRROR,
@@ -244,7 +244,7 @@ public enum Metric {
     MIRROR_RECOVERY_POINT_SECONDS(
             Section.MIRROR,
             "tidemark_mirror_recovery_point_seconds",
-            "Seconds of source writes that a failover could lose; +Inf until the copy has caught up once",
+            "Seconds of source writes that a failover could lose; absent until the copy has caught up once",
             "link",
             "partition",
             "topic"),

@@ -40,9 +40,8 @@ final class CopyMetrics {
     CopyMetrics(MeterRegistry registry, Clock clock, int detailLimit) {
         this.registry = registry;
         this.detailLimit = detailLimit;
-        ToDoubleFunction<CopyStatus> recoveryPoint = status -> status.completeUntilMs() < 0
-                ? Double.POSITIVE_INFINITY
-                : status.recoveryPointMs(clock.wallMs()) / 1000.0;
+        ToDoubleFunction<CopyStatus> recoveryPoint =
+                status -> status.completeUntilMs() < 0 ? Double.NaN : status.recoveryPointMs(clock.wallMs()) / 1000.0;
         ToDoubleFunction<CopyStatus> stopped = status -> status.state().isStopped() ? 1 : 0;
         partitionGauges = List.of(
                 gauge(Metric.MIRROR_RECOVERY_POINT_SECONDS, recoveryPoint, Math::max),

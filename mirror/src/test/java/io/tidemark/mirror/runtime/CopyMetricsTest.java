@@ -67,7 +67,16 @@ class CopyMetricsTest {
     @Test
     void unknownProgressDoesNotLookCaughtUp() {
         report(40, -1, -1);
-        assertThat(gauge(RECOVERY_POINT)).isEqualTo(Double.POSITIVE_INFINITY);
+        assertThat(gauge(RECOVERY_POINT)).isNaN();
+        // The alert finds such a link by the one series being present without the other.
+        assertThat(registry.get("tidemark.mirror.link.recovery.point.seconds")
+                        .gauge()
+                        .value())
+                .isNaN();
+        assertThat(registry.get("tidemark.mirror.link.partitions.stopped")
+                        .gauge()
+                        .value())
+                .isZero();
         assertThat(gauge(LAG)).isNaN();
     }
 
