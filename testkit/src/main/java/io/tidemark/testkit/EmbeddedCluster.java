@@ -138,6 +138,8 @@ public final class EmbeddedCluster implements AutoCloseable {
             all.put("node.id", String.valueOf(id));
             all.put("log.dirs", home.toString());
             all.put("listeners", "127.0.0.1:" + ports.get(2 * id - 1));
+            // The nodes share the JVM, so none should size itself for the whole machine.
+            all.putIfAbsent("num.shards", "2");
             all.putIfAbsent("group.initial.rebalance.delay.ms", "0");
             all.putIfAbsent("kafka.listener", "127.0.0.1:" + ports.get(2 * nodes + id - 1));
             all.put("controller.quorum.voters", String.join(",", voters));

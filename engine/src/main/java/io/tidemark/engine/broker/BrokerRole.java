@@ -5,6 +5,7 @@ import io.tidemark.engine.drill.BrokerOutage;
 import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.log.LogStore.StoredLog;
 import io.tidemark.engine.log.chronicle.QueueWarmUp;
+import io.tidemark.engine.memory.ThreadCounts;
 import io.tidemark.engine.observe.BrokerSnapshot;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.observe.PartitionSnapshot;
@@ -88,7 +89,7 @@ final class BrokerRole {
     private final BrokerOutage outage;
     private final ImageProgress progress = new ImageProgress();
     private final StartingBrokers starting;
-    private final ExecutorService decoding = Executors.newFixedThreadPool(2, new NamedThreads("tidemark-decode"));
+    private final ExecutorService decoding;
     private volatile @Nullable LifecycleThread life;
     private volatile @Nullable BrokerSamples samples;
 
@@ -106,6 +107,8 @@ final class BrokerRole {
         this.config = config;
         this.directory = directory;
         this.parts = parts;
+        decoding = Executors.newFixedThreadPool(
+                ThreadCounts.ofJvm().workers(config.shardCount()), new NamedThreads("tidemark-decode"));
         starting = new StartingBrokers(parts.clock());
         identity = new BrokerIdentity(config.nodeId());
         outage = new BrokerOutage(identity, parts.loops()::silenceClients);
@@ -125,7 +128,7 @@ final class BrokerRole {
         settings = new TopicSettings(config.topicDefaults(), parts.metadata()::image);
         engine = new PartitionEngine(
                 new PartitionEngine.Settings(
-                        (int) config.number(ConfigKey.NUM_SHARDS),
+                        config.shardCount(),
                         REQUEST_CAPACITY,
                         config.number(ConfigKey.LOG_RETENTION_CHECK_INTERVAL_MS),
                         config.replication()),

@@ -109,8 +109,11 @@ final class ConfigKey {
             "10000",
             millis(100, 600_000),
             "Time after which a follower that has not caught up is removed from the ISR.");
-    static final Setting<Long> NUM_SHARDS =
-            ALL.define("num.shards", "2", number(1, 256), "Number of threads that own partitions.");
+    static final Setting<Optional<Long>> NUM_SHARDS = ALL.define(
+            "num.shards",
+            "",
+            number(1, 256).optional(),
+            "Number of threads that own partitions. Defaults to half of the processors, at most one for each 512 MiB of heap, and from 2 to 32.");
     static final Setting<Long> NUM_PARTITIONS =
             ALL.define("num.partitions", "1", number(1, 10_000), "Default partition count of new topics.");
     static final Setting<Long> DEFAULT_REPLICATION_FACTOR = ALL.define(

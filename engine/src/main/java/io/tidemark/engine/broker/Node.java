@@ -4,6 +4,7 @@ package io.tidemark.engine.broker;
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
+import io.tidemark.engine.memory.ThreadCounts;
 import io.tidemark.engine.observe.HttpEndpoint;
 import io.tidemark.engine.observe.HttpPage;
 import io.tidemark.engine.observe.TlsMetrics;
@@ -81,14 +82,11 @@ public final class Node {
         this.fatal = fatal;
         try {
             closing.add("pages", pages);
-            // Half the processors: the others fetch from leaders, fsync logs and run busy shards.
-            loops = new EventLoops(
-                    Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
-                    NodeMemory.of(MemoryLimits.ofJvm()),
-                    startTls());
+            loops = new EventLoops(ThreadCounts.ofJvm().network(), NodeMemory.of(MemoryLimits.ofJvm()), startTls());
             closing.add("network", loops);
             directory = openDirectory();
             closing.add("directory lock", DirectoryLock.take(directory.path()));
+            logSizes(config);
             NativeCodecs.prepare(System.getProperties(), directory.path());
             quorum = config.hasQuorumRole() ? startQuorum() : null;
             metadata = RemoteMetadataClient.connect(
@@ -110,6 +108,22 @@ public final class Node {
         }
         enableHandover();
         server.setServing(true);
+    }
+
+    private static void logSizes(NodeConfig config) {
+        ThreadCounts threads = ThreadCounts.ofJvm();
+        int workers = threads.workers(config.shardCount());
+        LOG.info(
+                "Node {} sizing: processors={}, heap={} MiB, direct memory={} MiB, network threads={}{}",
+                config.nodeId(),
+                threads.processors(),
+                threads.heapBytes() >> 20,
+                MemoryLimits.ofJvm().directBytes() >> 20,
+                threads.network(),
+                config.hasBrokerRole()
+                        ? ", num.shards=" + config.shardCount() + ", fsync threads=" + workers + ", decoding threads="
+                                + workers
+                        : "");
     }
 
     private @Nullable NodeTls startTls() throws StartupException {

@@ -4,6 +4,7 @@ package io.tidemark.engine.broker;
 import io.tidemark.config.Setting;
 import io.tidemark.engine.group.ClassicSettings;
 import io.tidemark.engine.group.GroupSettings;
+import io.tidemark.engine.memory.ThreadCounts;
 import io.tidemark.engine.replication.ReplicationConfig;
 import io.tidemark.engine.runtime.TopicDefaults;
 import io.tidemark.metadata.client.VoterAddress;
@@ -119,7 +120,17 @@ public final class NodeConfig {
     public SortedMap<String, String> effective() {
         SortedMap<String, String> effective = new TreeMap<>();
         ConfigKey.ALL.all().forEach(key -> effective.put(key.name(), text(key)));
+        effective.put(ConfigKey.NUM_SHARDS.name(), String.valueOf(shardCount()));
         return Collections.unmodifiableSortedMap(effective);
+    }
+
+    /** Whether the setting has its default, which may be derived from the machine. */
+    public boolean isDefault(Key key) {
+        return values.getOrDefault(key.name(), key.defaultText()).equals(key.defaultText());
+    }
+
+    int shardCount() {
+        return get(ConfigKey.NUM_SHARDS).map(Long::intValue).orElseGet(ThreadCounts.ofJvm()::shards);
     }
 
     /** Node id; also the broker id. */

@@ -21,17 +21,19 @@ public record MemoryLimits(long heapBytes, long directBytes) {
 
     private static MemoryLimits readJvm() {
         long heap = Runtime.getRuntime().maxMemory();
-        long direct;
+        // Without the option, the JVM allows as much direct memory as heap.
+        return new MemoryLimits(heap, jvmOption("MaxDirectMemorySize", heap));
+    }
+
+    /** A size option of this JVM, or the fallback if it is unset or unknown. */
+    static long jvmOption(String name, long fallback) {
         try {
             HotSpotDiagnosticMXBean vm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-            direct = vm == null
-                    ? 0
-                    : Long.parseLong(vm.getVMOption("MaxDirectMemorySize").getValue());
+            long value = vm == null ? 0 : Long.parseLong(vm.getVMOption(name).getValue());
+            return value > 0 ? value : fallback;
         } catch (IllegalArgumentException | LinkageError notHotSpot) {
-            direct = 0;
+            return fallback;
         }
-        // Without the option, the JVM allows as much direct memory as heap.
-        return new MemoryLimits(heap, direct > 0 ? direct : heap);
     }
 
     /** The unit of the budgets whose bytes pass through both the heap and direct memory. */

@@ -25,7 +25,6 @@ public record EngineThreads(
         ExecutorService cleaner) {
 
     private static final int LOG_THREADS = 2;
-    private static final int FLUSH_THREADS = 2;
 
     /** With a dedicated thread for compaction. */
     public EngineThreads(
@@ -42,10 +41,10 @@ public record EngineThreads(
     }
 
     /** Threads of this node's own. */
-    static EngineThreads own(@Nullable Helpers helpers) {
+    static EngineThreads own(@Nullable Helpers helpers, int flushThreads) {
         return new EngineThreads(
                 Executors.newFixedThreadPool(LOG_THREADS, new NamedThreads("tidemark-log")),
-                Executors.newFixedThreadPool(FLUSH_THREADS, new NamedThreads("tidemark-flush")),
+                Executors.newFixedThreadPool(flushThreads, new NamedThreads("tidemark-flush")),
                 Executors.newSingleThreadScheduledExecutor(new NamedThreads("tidemark-housekeeping")),
                 helpers);
     }

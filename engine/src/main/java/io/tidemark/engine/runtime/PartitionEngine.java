@@ -3,6 +3,7 @@ package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.health.Progress;
 import io.tidemark.engine.log.LogStore;
+import io.tidemark.engine.memory.ThreadCounts;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.replication.ReplicationConfig;
 import io.tidemark.metadata.client.MetadataClient;
@@ -70,7 +71,7 @@ public final class PartitionEngine {
                 topics,
                 parts,
                 HintFile.at(dataDirectory.resolve("high-watermarks")),
-                EngineThreads.own(helpers));
+                EngineThreads.own(helpers, ThreadCounts.ofJvm().workers(settings.shardCount())));
     }
 
     /** Not started, on given threads. */

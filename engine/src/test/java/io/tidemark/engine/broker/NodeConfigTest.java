@@ -4,6 +4,7 @@ package io.tidemark.engine.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.engine.memory.ThreadCounts;
 import io.tidemark.metadata.image.Endpoint;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -61,6 +62,21 @@ class NodeConfigTest {
 
         assertThat(config.nodeId()).isEqualTo(7);
         assertThat(config.effective()).containsEntry("num.shards", "4").containsEntry("broker.rack", "a");
+    }
+
+    @Test
+    void reportsTheDerivedShardCountAsADefaultAndDeclaresNone() throws ConfigException {
+        NodeConfig config = NodeConfig.load(null, Map.of(), MINIMAL);
+        NodeConfig.Key key = NodeConfig.keys().stream()
+                .filter(each -> each.name().equals("num.shards"))
+                .findFirst()
+                .orElseThrow();
+
+        assertThat(key.defaultText()).isEmpty();
+        assertThat(config.effective())
+                .containsEntry("num.shards", String.valueOf(ThreadCounts.ofJvm().shards()));
+        assertThat(config.isDefault(key)).isTrue();
+        assertThat(with("num.shards", "2").isDefault(key)).isFalse();
     }
 
     @Test

@@ -275,7 +275,7 @@ class PartitionDirectoryTest {
                 TestCluster.topic(TestCluster.partition(1, 0, 0, List.of(1))).withConfigs(compacted);
         follow(TestCluster.image(5, topic));
         Housekeeping housekeeping = new Housekeeping(
-                EngineThreads.own(null),
+                EngineThreads.own(null, 2),
                 directory,
                 HighWatermarkHints.load(folder.resolve("high-watermarks")),
                 new TopicSettings(new TopicDefaults(1 << 20, 60_000, -1, -1, 1 << 20), () -> metadata.image),

@@ -114,7 +114,7 @@ final class ConfigDescriptions {
         for (NodeConfig.Key key : NodeConfig.keys()) {
             String value = settings.getOrDefault(key.name(), "");
             ConfigSource source =
-                    value.equals(key.defaultText()) ? ConfigSource.DEFAULT_CONFIG : ConfigSource.STATIC_BROKER_CONFIG;
+                    broker.config().isDefault(key) ? ConfigSource.DEFAULT_CONFIG : ConfigSource.STATIC_BROKER_CONFIG;
             configs.put(
                     key.name(),
                     entry(List.of(level(key.name(), value, source)), key.documentation())

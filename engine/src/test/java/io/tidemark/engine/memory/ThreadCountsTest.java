@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ThreadCountsTest {
+    @ParameterizedTest
+    @CsvSource({
+        "1, 1024, 2, 1",
+        "2, 96, 2, 1",
+        "2, 8192, 2, 1",
+        "8, 4096, 4, 4",
+        "64, 96, 2, 2",
+        "64, 1024, 2, 8",
+        "64, 8192, 16, 32",
+        "128, 65536, 32, 64"
+    })
+    void followTheProcessorsAsFarAsTheHeapAllows(int processors, long heapMib, int shards, int network) {
+        ThreadCounts counts = new ThreadCounts(processors, heapMib << 20);
+
+        assertThat(counts.shards()).isEqualTo(shards);
+        assertThat(counts.network()).isEqualTo(network);
+        assertThat(counts.workers(256)).isEqualTo(shards);
+        assertThat(counts.workers(1)).isEqualTo(2);
+    }
+}
