@@ -43,8 +43,14 @@ final class OverloadRun implements AutoCloseable {
     OverloadRun(Path home, Path directory, int nodeCount, Profile profile) throws IOException {
         Path options =
                 home.toAbsolutePath().resolve("conf/jvm-" + profile.name().toLowerCase(Locale.ROOT) + ".options");
+        List<String> jvmOptions = new ArrayList<>(List.of("@" + options));
+        if (profile == Profile.SERVER) {
+            // What the launcher chooses with 8 GiB of memory. The loads must exceed the budgets on any host.
+            jvmOptions.addAll(
+                    List.of("-Xms1g", "-Xmx1g", "-XX:MaxDirectMemorySize=512m", "-Dio.netty.allocator.maxOrder=11"));
+        }
         cluster = ProcessCluster.start(
-                new ClusterSetup(home, directory, nodeCount, Storage.PLAIN, List.of("@" + options), false, Map.of()),
+                new ClusterSetup(home, directory, nodeCount, Storage.PLAIN, jvmOptions, false, Map.of()),
                 new LoopbackNetwork());
     }
 

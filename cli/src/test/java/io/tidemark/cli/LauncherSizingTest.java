@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs the launcher with a real JVM that prints its final flags instead of starting the command. */
+class LauncherSizingTest {
+    private final Path home;
+    private final Path serverOptions;
+
+    LauncherSizingTest(@TempDir Path directory) throws IOException {
+        home = directory.resolve("an installation");
+        Files.createDirectories(home.resolve("lib"));
+        Path conf = Files.createDirectories(home.resolve("conf"));
+        serverOptions = conf.resolve("jvm-server.options");
+        Files.copy(Path.of(System.getProperty("tidemark.source", ".."), "tidemark"), home.resolve("tidemark"));
+        for (String name : List.of("jvm.options", "jvm-24.options", "jvm-client.options", "jvm-server.options")) {
+            Files.copy(Path.of("src/main/distribution/conf", name), conf.resolve(name));
+        }
+    }
+
+    private String run(int exitCode, String options, String... words) throws IOException, InterruptedException {
+        ProcessBuilder builder =
+                new ProcessBuilder("bash", home.resolve("tidemark").toString());
+        builder.command().addAll(List.of(words));
+        builder.environment().keySet().retainAll(List.of("PATH"));
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("TIDEMARK_JVM_OPTIONS", options + " -XX:+PrintFlagsFinal -version");
+        Process process = builder.redirectErrorStream(true).start();
+        process.getOutputStream().close();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
+        return output;
+    }
+
+    private static String flag(String name, long mebibytes) {
+        return " " + name + " += " + (mebibytes << 20) + " ";
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @CsvSource({
+        "512m, '', 128, 64",
+        "2g, '', 1024, 512",
+        "31g, '', 4096, 2048",
+        "128g, '', 8192, 4096",
+        "64g, -Xmx512m, 512, 512",
+        "4g, -Xms2g, 2048, 512",
+        "4g, -XX:MaxRAMPercentage=50, 2048, 512",
+        "384m, -Xmx64m, 64, 64"
+    })
+    void derivesTheSizesThatAreNotSet(String memory, String options, long heap, long direct) throws Exception {
+        assertThat(run(0, "-XX:MaxRAM=" + memory + " " + options, "server"))
+                .containsPattern(flag("MaxHeapSize", heap))
+                .containsPattern(flag("MaxDirectMemorySize", direct));
+    }
+
+    @Test
+    void anEditedFileOverridesTheDefaultsAndTheEnvironmentOverridesTheFile() throws Exception {
+        Files.writeString(serverOptions, "-XX:MaxDirectMemorySize=1g\r\n\n\"-Xmx512m\" # not -Xmx4g");
+
+        assertThat(run(0, "-XX:MaxDirectMemorySize=100m", "server"))
+                .containsPattern(flag("MaxHeapSize", 512))
+                .containsPattern(flag("MaxDirectMemorySize", 100));
+    }
+
+    @Test
+    void configPrintSeesTheHeapOfTheServer() throws Exception {
+        assertThat(run(0, "-XX:MaxRAM=16g", "config", "print")).containsPattern(flag("MaxHeapSize", 2048));
+    }
+
+    @Test
+    void refusesTooLittleMemoryInOneLine() throws Exception {
+        assertThat(run(1, "-XX:MaxRAM=256m", "server"))
+                .hasLineCount(1)
+                .contains("256 MiB of memory is too little", "at least 448 MiB");
+    }
+}
