@@ -87,10 +87,13 @@ class NodeMetricsTest {
 
         awaitSeries("replica_max_lag_seconds{replica=\"2\"} 0.0");
         // The age is measured from arrival, although the records' timestamps are from 1970.
-        assertThat(awaitSeries("group_lag_seconds{"))
+        assertThat(awaitSeries(
+                        "group_lag_seconds{",
+                        LAG + " 3.0",
+                        "controller_active 1.0",
+                        "cluster_partitions_leaderless 0.0",
+                        "disk_free_bytes "))
                 .containsPattern("group_lag_seconds\\S+ \\d{1,3}\\.\\d+\n")
-                .contains(
-                        LAG + " 3.0", "controller_active 1.0", "cluster_partitions_leaderless 0.0", "disk_free_bytes ")
                 .contains("api=\"DescribeGroup\",code=\"GROUP_NOT_FOUND\",protocol=\"grpc\"");
         // Kafka's client asks either broker.
         assertThat(awaitSeries("") + await(2, "/metrics", "tidemark_"))
@@ -98,8 +101,8 @@ class NodeMetricsTest {
 
         nodes.get(1).abandon();
 
-        String page = awaitSeries("cluster_partitions_leaderless 1.0");
-        assertThat(page).contains("brokers_fenced 1.0").doesNotContain(LAG, " NaN");
+        String page = awaitSeries("cluster_partitions_leaderless 1.0", "brokers_fenced 1.0");
+        assertThat(page).doesNotContain(LAG, " NaN");
         awaitSeries("leader_elections_total{kind=\"unplanned\"} [1-9]");
         assertThat(page.lines().filter(line -> line.startsWith("# TYPE tidemark_") && !line.endsWith("_max gauge")))
                 .doesNotHaveDuplicates()
@@ -125,12 +128,14 @@ class NodeMetricsTest {
         await(id, "/in-sync", "in sync");
     }
 
-    private String awaitSeries(String series) {
-        return await(1, "/metrics", "tidemark_" + series);
+    /** Waits for one page with all the series, because a scrape omits each source that is slow. */
+    private String awaitSeries(String... series) {
+        return await(
+                1, "/metrics", Stream.of(series).map(name -> "tidemark_" + name).toArray(String[]::new));
     }
 
-    /** The text is a regular expression, except for its braces. */
-    private String await(int nodeId, String path, String text) {
+    /** Each text is a regular expression, except for its braces. */
+    private String await(int nodeId, String path, String... texts) {
         while (true) {
             String page;
             try (InputStream in =
@@ -139,14 +144,20 @@ class NodeMetricsTest {
             } catch (IOException notYet) {
                 page = notYet.toString();
             }
-            if (Pattern.compile(text.replace("{", "\\{")).matcher(page).find()) {
+            if (containsAll(page, texts)) {
                 return page;
             }
             assertThat(Thread.interrupted())
-                    .as("timed out waiting for %s in %s", text, page)
+                    .as("timed out waiting for %s in %s", List.of(texts), page)
                     .isFalse();
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         }
+    }
+
+    private static boolean containsAll(String page, String... texts) {
+        return Stream.of(texts)
+                .allMatch(text ->
+                        Pattern.compile(text.replace("{", "\\{")).matcher(page).find());
     }
 
     private String address(int index) {

@@ -73,8 +73,18 @@ class LoginTest {
     private static LoginCluster node;
 
     @BeforeAll
+    @Timeout(180)
     static void start() throws Exception {
         node = new LoginCluster(directory, Map.of());
+        // The node closes a connection that has had no valid login for ten seconds, even during a call.
+        assertThat(whoAmI(node.grpc(basic("alice", PASSWORD)))).isEqualTo("User:alice");
+        // A new partition's log opens in the background, and raw calls do not retry.
+        FetchRequest both = FetchRequest.newBuilder()
+                .addPartitions(FetchPartition.newBuilder().setTopic(TOPIC))
+                .addPartitions(FetchPartition.newBuilder().setTopic(LoginCluster.EMPTY_TOPIC))
+                .build();
+        DataClients.await(() -> FetchServiceGrpc.newBlockingStub(node.admin()).fetch(both).getPartitionsList().stream()
+                .allMatch(partition -> partition.getErrorValue() == 0));
     }
 
     @AfterAll

@@ -25,6 +25,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +53,14 @@ class AuditFilesTest {
                 Clock.system(),
                 registry.counter("denied"),
                 registry.counter("dropped"));
+    }
+
+    /** Closing waits only two seconds, and denials are written after the fsync of the changes. */
+    private static void awaitText(Path file, String text) throws IOException {
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        while (!Files.readString(file).contains(text) && System.nanoTime() - deadlineNs < 0) {
+            LockSupport.parkNanos(5_000_000);
+        }
     }
 
     @Test
@@ -117,6 +127,7 @@ class AuditFilesTest {
             audit.changed(ALICE, "DeleteTopic", REQUEST, ERROR_CODE_UNSPECIFIED);
         }
 
+        awaitText(directory.resolve("denials.jsonl"), "\"count\":873}");
         assertThat(directory.resolve("denials.jsonl"))
                 .content()
                 .hasLineCount(PendingEvents.DENIALS_PER_HOST_MAX + 2)

@@ -62,6 +62,8 @@ final class AccessCluster implements AutoCloseable {
         admin = Admin.create(nodes.clientConfig());
         topicId = admin.createTopic("orders", 1, 1, Map.of()).getTopicId();
         GrpcCaller root = grpc(ClusterSecurity.ADMIN);
+        await(() -> !root.call("FetchService/Fetch", "partitions { topic: 'orders' }")
+                .contains("error"));
         await(() -> !root.call("GroupService/FindCoordinator", "group_id: 'billing'")
                 .contains("error"));
         await(() -> !root.call("GroupService/CommitOffsets", "group_id: 'billing' offsets { topic: 'orders' }")
