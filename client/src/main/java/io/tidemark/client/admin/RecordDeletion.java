@@ -48,6 +48,7 @@ final class RecordDeletion {
     }
 
     private long delete(TopicPartition partition, long beforeOffset, long deadlineMs) {
+        long startMs = MonotonicClock.nowMs();
         while (true) {
             long leftMs = deadlineMs - MonotonicClock.nowMs();
             if (leftMs <= 0) {
@@ -65,7 +66,7 @@ final class RecordDeletion {
                         answer.getError(), what(partition) + ": " + reason(answer), outcomeOf(answer.getError()));
             }
             metadata.requestUpdate(partition.topic());
-            new Pause(what(partition)).between(PAUSE_MS, deadlineMs);
+            new Pause(what(partition)).backOff(PAUSE_MS, startMs, deadlineMs);
         }
     }
 

@@ -151,7 +151,7 @@ public final class CoordinatorCalls {
             } catch (InterruptedException interrupted) {
                 throw new Pause(question.what()).interrupted();
             }
-            new Pause(question.what()).between(PAUSE_MS, deadlineMs);
+            new Pause(question.what()).backOff(PAUSE_MS, deadlineMs - timeoutMs, deadlineMs);
             leftMs = deadlineMs - MonotonicClock.nowMs();
         }
         throw new TidemarkException(
@@ -188,7 +188,7 @@ public final class CoordinatorCalls {
                         Outcome.NOT_WRITTEN);
             }
             if (known == null) {
-                new Pause("finding the coordinator").between(PAUSE_MS, deadlineMs);
+                new Pause("finding the coordinator").backOff(PAUSE_MS, deadlineMs - timeoutMs, deadlineMs);
             }
         }
         return known;

@@ -87,6 +87,7 @@ final class OffsetLookup {
     Map<TopicPartition, Long> lookUp(Map<TopicPartition, Wanted> wanted, long deadlineMs) {
         Map<TopicPartition, Wanted> missing = new LinkedHashMap<>(wanted);
         Map<TopicPartition, Long> found = new LinkedHashMap<>();
+        long startMs = MonotonicClock.nowMs();
         while (!missing.isEmpty()) {
             long leftMs = deadlineMs - MonotonicClock.nowMs();
             for (Attempt attempt : start(missing, Math.max(1, Math.min(leftMs, ATTEMPT_TIMEOUT_MS)))) {
@@ -96,7 +97,7 @@ final class OffsetLookup {
             if (missing.isEmpty() || MonotonicClock.nowMs() >= deadlineMs) {
                 break;
             }
-            PAUSE.between(PAUSE_MS, deadlineMs);
+            PAUSE.backOff(PAUSE_MS, startMs, deadlineMs);
         }
         return found;
     }

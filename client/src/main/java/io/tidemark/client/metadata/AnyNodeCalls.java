@@ -96,7 +96,7 @@ public final class AnyNodeCalls {
             if (rejection != null) {
                 throw rejection.toException(question.what(), isUnsure ? Outcome.UNKNOWN : Outcome.NOT_WRITTEN);
             }
-            pause.between(PAUSE_MS, deadlineMs);
+            pause.backOff(PAUSE_MS, deadlineMs - timeoutMs, deadlineMs);
         }
     }
 

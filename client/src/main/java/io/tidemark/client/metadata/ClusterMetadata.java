@@ -24,8 +24,6 @@ import org.slf4j.LoggerFactory;
  * on internal threads and must not block.
  */
 public final class ClusterMetadata implements AutoCloseable {
-    /** Asking again sooner than this would only meet the same image. */
-    private static final int DEMAND_INTERVAL_MS = 20;
 
     /** More responses than one query yields, so that they do not all come from a query that was already in flight. */
     private static final int CONFIRMING_ANSWERS = 4;
@@ -41,6 +39,7 @@ public final class ClusterMetadata implements AutoCloseable {
     private final Set<String> demanded = new LinkedHashSet<>();
     private final TopicAbsences absences = new TopicAbsences();
     private final MetadataAccess access = new MetadataAccess();
+    private final RefreshBackoff backoff = new RefreshBackoff(MonotonicClock.nowMs());
     private final List<NodeAddress> bootstrap;
     private final int maxAgeMs;
     private final MetadataQueries queries;
@@ -49,7 +48,6 @@ public final class ClusterMetadata implements AutoCloseable {
     private volatile ClusterView view = ClusterView.empty();
     private volatile String clusterId = "";
     private long nextPeriodicMs = MonotonicClock.nowMs();
-    private long nextDemandMs = MonotonicClock.nowMs();
     private long topicAnswers;
     private boolean hasAnswer;
     private boolean closed;
@@ -139,10 +137,11 @@ public final class ClusterMetadata implements AutoCloseable {
         }
         long deadlineMs = MonotonicClock.nowMs() + Math.min(timeoutMs, CONFIRM_TIMEOUT_MS);
         synchronized (lock) {
+            backoff.reset(MonotonicClock.nowMs());
             long confirmedAt = topicAnswers + CONFIRMING_ANSWERS;
             do {
                 requestUpdate(topic);
-                waitMs(Math.min(DEMAND_INTERVAL_MS, deadlineMs - MonotonicClock.nowMs()));
+                waitMs(Math.min(RefreshBackoff.MIN_INTERVAL_MS, deadlineMs - MonotonicClock.nowMs()));
                 limit = view.maxBatchBytes(topic);
             } while (limit < neededBytes
                     && topicAnswers < confirmedAt
@@ -179,6 +178,7 @@ public final class ClusterMetadata implements AutoCloseable {
 
     private TopicView awaitUnknownTopic(String topic, long deadlineMs) {
         synchronized (lock) {
+            backoff.reset(MonotonicClock.nowMs());
             while (true) {
                 TopicView known = view.topic(topic);
                 if (known != null) {
@@ -194,7 +194,7 @@ public final class ClusterMetadata implements AutoCloseable {
                     throw noMetadata(topic);
                 }
                 requestUpdate(topic);
-                waitMs(Math.min(DEMAND_INTERVAL_MS, deadlineMs - nowMs));
+                waitMs(Math.min(RefreshBackoff.MIN_INTERVAL_MS, deadlineMs - nowMs));
             }
         }
     }
@@ -231,10 +231,10 @@ public final class ClusterMetadata implements AutoCloseable {
                     nextPeriodicMs = nowMs + maxAgeMs;
                     return take(watched, nowMs);
                 }
-                if (nowMs >= nextDemandMs && !demanded.isEmpty()) {
+                if (nowMs >= backoff.nextMs() && !demanded.isEmpty()) {
                     return take(demanded, nowMs);
                 }
-                long wakeMs = demanded.isEmpty() ? nextPeriodicMs : nextDemandMs;
+                long wakeMs = demanded.isEmpty() ? nextPeriodicMs : backoff.nextMs();
                 waitMs(watched.isEmpty() ? maxAgeMs : wakeMs - nowMs);
             }
             return null;
@@ -244,7 +244,7 @@ public final class ClusterMetadata implements AutoCloseable {
     private Set<String> take(Set<String> topics, long nowMs) {
         Set<String> taken = new LinkedHashSet<>(topics);
         demanded.clear();
-        nextDemandMs = nowMs + DEMAND_INTERVAL_MS;
+        backoff.onRefresh(nowMs);
         return taken;
     }
 

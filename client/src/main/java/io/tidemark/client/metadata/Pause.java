@@ -31,6 +31,11 @@ public record Pause(String what, Outcome ifInterrupted) {
         }
     }
 
+    /** Like {@link #between}, but waits longer the longer ago the call started: an eighth of that time, up to 500 ms. */
+    public void backOff(long minMs, long startMs, long deadlineMs) {
+        between(RefreshBackoff.intervalMs(minMs, MonotonicClock.nowMs() - startMs), deadlineMs);
+    }
+
     /** Restores the interrupt flag and returns the exception to throw. */
     public TidemarkException interrupted() {
         Thread.currentThread().interrupt();
