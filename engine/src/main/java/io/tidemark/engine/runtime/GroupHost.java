@@ -239,9 +239,13 @@ public final class GroupHost implements ImageListener {
                 OffsetsTopic.partitionOf(groupId, offsets.partitions().size()));
     }
 
-    /** Has the controller make the offsets topic; whoever needs it asks again. */
+    /** Asks the controller to create the offsets topic. The client that needs it retries. */
     public void createTopic() {
         ClusterImage image = metadata.image();
+        // A starting node has no metadata yet, and would size the topic for a single broker.
+        if (!image.brokers().containsKey(parts.brokerId())) {
+            return;
+        }
         if (image.topic(OffsetsTopic.NAME) != null || !isCreating.compareAndSet(false, true)) {
             return;
         }
