@@ -35,6 +35,8 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- Tests on real processes check liveness, so nothing may compete with them for the processors. -->
+          <forkCount>1</forkCount>
           <systemPropertyVariables>
             <tidemark.home>${maven.multiModuleProjectDirectory}/cli/target/tidemark</tidemark.home>
           </systemPropertyVariables>

@@ -7,6 +7,7 @@ import io.tidemark.chaos.fault.Battlefield;
 import io.tidemark.chaos.fault.Injury;
 import io.tidemark.chaos.fault.Nemesis;
 import io.tidemark.chaos.process.ClusterSetup;
+import io.tidemark.chaos.process.LoopbackNetwork;
 import io.tidemark.chaos.process.NamespaceNetwork;
 import io.tidemark.chaos.process.Network;
 import io.tidemark.chaos.process.NodePlan;
@@ -110,9 +111,8 @@ public final class ChaosRun implements ObservedRun {
 
     private Result runToTheEnd() throws IOException, InterruptedException {
         Path directory = plan.setup().directory();
-        Network network = plan.isNamespaced() ? new NamespaceNetwork() : new ProxyNetwork();
         ClusterSetup setup = plan.setup().withDefault("log.retention.check.interval.ms", "500");
-        try (ProcessCluster cluster = ProcessCluster.start(setup, network);
+        try (ProcessCluster cluster = ProcessCluster.start(setup, network());
                 CleanupWorkload cleanup = new CleanupWorkload(cluster);
                 SecurityWorkload security = new SecurityWorkload(cluster);
                 BackupWorkload backup = plan.hasBackup() ? new BackupWorkload(cluster) : null;
@@ -166,6 +166,13 @@ public final class ChaosRun implements ObservedRun {
             }
             return new Result(record, verdict, RunFigures.of(record), cluster.killCount());
         }
+    }
+
+    private Network network() {
+        if (plan.isNamespaced()) {
+            return new NamespaceNetwork();
+        }
+        return plan.needsProxies() ? new ProxyNetwork() : new LoopbackNetwork();
     }
 
     private void checkRestore(@Nullable BackupWorkload backup, History history, HistoryRecorder recorder)

@@ -28,7 +28,7 @@ record Mix(
         Map<String, String> topicConfig) {
     private static final String KILL = "kill-leader";
 
-    /** On plain directories behind proxies. */
+    /** On plain directories, without network namespaces. */
     static Mix of(String name, String... nemeses) {
         return new Mix(name, List.of(nemeses), false, Storage.PLAIN, 0, false, Map.of());
     }

@@ -24,7 +24,7 @@ final class RunFacts {
         facts.put("seconds of load", plan.load().toMillis() / 1_000.0);
         facts.put("faults", names(plan.nemeses()));
         facts.put("nodes", setup.nodeCount());
-        facts.put("network", plan.isNamespaced() ? "namespaces" : "proxies");
+        facts.put("network", plan.isNamespaced() ? "namespaces" : plan.needsProxies() ? "proxies" : "loopback");
         facts.put("storage", setup.storage().toString());
         facts.put("node settings", setup.config());
         facts.put("JVM options", setup.jvmOptions());

@@ -12,7 +12,7 @@ import java.util.Map;
  *
  * @param seed where all its choices begin
  * @param setup the cluster, and where all files of the run lie
- * @param isNamespaced whether nodes live in network namespaces, else behind proxies
+ * @param isNamespaced whether nodes live in network namespaces
  * @param nemeses kinds of faults; those that do not suit the cluster are left out, and told
  * @param load how long clients work
  * @param topicConfig configs of the topic beyond the usual
@@ -37,5 +37,10 @@ public record RunPlan(
             Duration load,
             Map<String, String> topicConfig) {
         this(seed, setup, isNamespaced, nemeses, load, topicConfig, seed, false);
+    }
+
+    /** Whether nodes outside network namespaces need proxies. */
+    boolean needsProxies() {
+        return nemeses.stream().anyMatch(Nemesis::usesNetwork);
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,8 +74,10 @@ class ChaosSelectionTest {
                     row.topicConfig());
             return new RunFolder(plan, row.name(), replay).run();
         });
+        Path failure = Path.of(result.folder(), "failure.txt");
+        String details = Files.exists(failure) ? Files.readString(failure) : "";
         assertThat(result.word())
-                .as("%s; all of it lies in %s", result.reasons(), result.folder())
+                .as("%s; see %s%n%.4000s", result.reasons(), result.folder(), details)
                 .isEqualTo(RunResult.GOOD);
         assertThat(result.choice().planned()).hasSameSizeAs(row.faults());
     }

@@ -18,6 +18,11 @@ record HalfOpen(Role role) implements Nemesis {
     }
 
     @Override
+    public boolean usesNetwork() {
+        return true;
+    }
+
+    @Override
     public Injury strike(Battlefield field) throws IOException {
         return Partition.cut(
                 field.cluster().network(),

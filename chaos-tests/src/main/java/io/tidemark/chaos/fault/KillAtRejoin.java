@@ -35,6 +35,11 @@ final class KillAtRejoin implements Nemesis {
     }
 
     @Override
+    public boolean usesNetwork() {
+        return true;
+    }
+
+    @Override
     public Injury strike(Battlefield field) throws IOException {
         field.awaitWhole();
         int leader = field.hotLeader();

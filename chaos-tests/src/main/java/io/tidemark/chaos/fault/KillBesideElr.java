@@ -18,6 +18,11 @@ final class KillBesideElr implements Nemesis {
     }
 
     @Override
+    public boolean usesNetwork() {
+        return true;
+    }
+
+    @Override
     public Injury strike(Battlefield field) throws IOException {
         LoneLeader scene = LoneLeader.bring(field, field.cluster()::freeze);
         int uncleanEpoch = uncleanEpoch(field);

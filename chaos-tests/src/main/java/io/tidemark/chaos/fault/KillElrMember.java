@@ -17,6 +17,11 @@ final class KillElrMember implements Nemesis {
     }
 
     @Override
+    public boolean usesNetwork() {
+        return true;
+    }
+
+    @Override
     public Injury strike(Battlefield field) throws IOException {
         LoneLeader scene = LoneLeader.bring(field, field.cluster()::freeze);
         return scene.kill(scene.eligible());

@@ -29,6 +29,11 @@ final class KillInCatchUp implements Nemesis {
     }
 
     @Override
+    public boolean usesNetwork() {
+        return true;
+    }
+
+    @Override
     public Injury strike(Battlefield field) throws IOException {
         field.awaitWhole();
         int leader = field.hotLeader();

@@ -18,6 +18,11 @@ final class KillLastInSync implements Nemesis {
     }
 
     @Override
+    public boolean usesNetwork() {
+        return true;
+    }
+
+    @Override
     public Injury strike(Battlefield field) throws IOException {
         LoneLeader scene = LoneLeader.bring(field, follower -> field.cluster().kill(List.of(follower)));
         field.cluster().kill(List.of(scene.leader()));

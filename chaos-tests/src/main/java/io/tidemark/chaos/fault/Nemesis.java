@@ -12,6 +12,11 @@ public interface Nemesis {
     /** Whether this cluster and this machine allow it. */
     boolean suits(Battlefield field);
 
+    /** Whether it cuts or slows links. Other faults run without proxies, so a dead node's port refuses connections. */
+    default boolean usesNetwork() {
+        return false;
+    }
+
     /** Does it and returns at once. */
     Injury strike(Battlefield field) throws IOException;
 

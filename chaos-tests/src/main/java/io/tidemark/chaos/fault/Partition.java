@@ -28,6 +28,11 @@ final class Partition implements Nemesis {
     }
 
     @Override
+    public boolean usesNetwork() {
+        return true;
+    }
+
+    @Override
     public Injury strike(Battlefield field) throws IOException {
         return cut(field.cluster().network(), shape.links(field));
     }

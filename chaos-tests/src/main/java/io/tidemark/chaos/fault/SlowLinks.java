@@ -23,6 +23,11 @@ final class SlowLinks implements Nemesis {
     }
 
     @Override
+    public boolean usesNetwork() {
+        return true;
+    }
+
+    @Override
     public Injury strike(Battlefield field) throws IOException {
         int leader = field.hotLeader();
         for (int other : field.others(leader)) {

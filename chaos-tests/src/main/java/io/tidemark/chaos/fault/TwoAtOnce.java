@@ -43,6 +43,11 @@ final class TwoAtOnce implements Nemesis {
     }
 
     @Override
+    public boolean usesNetwork() {
+        return true;
+    }
+
+    @Override
     public Injury strike(Battlefield field) throws IOException {
         List<Pair> suiting = pairs.stream().filter(pair -> pair.suits(field)).toList();
         Pair pair = suiting.get(field.random().nextInt(suiting.size()));

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All on loopback with nothing between: for what is to be seen without faults. Nothing can be cut or slowed. */
+/** Nodes connect directly over loopback. Nothing can be cut or slowed. */
 public final class LoopbackNetwork implements Network {
     private static final String HOST = "127.0.0.1";
 

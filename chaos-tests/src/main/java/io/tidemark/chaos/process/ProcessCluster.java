@@ -390,11 +390,12 @@ public final class ProcessCluster implements AutoCloseable {
     /** Waits until a condition holds. */
     public static void await(String what, Duration limit, BooleanSupplier condition) {
         long deadlineNanos = System.nanoTime() + limit.toNanos();
-        while (!condition.getAsBoolean()) {
+        for (long askedNanos = System.nanoTime(); !condition.getAsBoolean(); askedNanos = System.nanoTime()) {
             if (System.nanoTime() > deadlineNanos) {
                 throw new IllegalStateException("not within " + limit.toSeconds() + " s: " + what);
             }
-            LockSupport.parkNanos(POLL.toNanos());
+            // An expensive condition is polled less often, to leave the processors to the nodes.
+            LockSupport.parkNanos(POLL.toNanos() + Math.min(10 * POLL.toNanos(), 4 * (System.nanoTime() - askedNanos)));
         }
     }
 

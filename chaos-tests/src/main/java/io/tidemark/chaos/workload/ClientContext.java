@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.workload;
 
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -13,7 +12,8 @@ import java.util.function.BooleanSupplier;
  * @param recorder where they note what they do
  * @param progress what was acknowledged and read
  * @param nextProcess ids of clients; a client that crashed comes back under a new one
- * @param abandoned clients that crashed; closed when the workload ends, as if their machine had kept the connection
+ * @param abandoned clients that crashed and whose connections are still open
+ * @param pace slows the clients down on a saturated machine
  * @param stopping whether the workload ends
  */
 record ClientContext(
@@ -21,7 +21,8 @@ record ClientContext(
         HistoryRecorder recorder,
         SeenProgress progress,
         AtomicInteger nextProcess,
-        ConcurrentLinkedQueue<AutoCloseable> abandoned,
+        CrashedClients abandoned,
+        Pace pace,
         BooleanSupplier stopping) {
     private static final long BUSY_STEP_NANOS = 50_000_000;
 
@@ -39,7 +40,7 @@ record ClientContext(
 
     void pause(long nanos) {
         if (nanos > 0 && !isStopping()) {
-            LockSupport.parkNanos(nanos);
+            LockSupport.parkNanos(pace.stretch(nanos, System.nanoTime()));
         }
     }
 }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -27,6 +26,9 @@ public final class LogWorkload {
     private static final Duration GROUP_LIMIT = Duration.ofSeconds(60);
     private static final long WRITE_PAUSE_MEAN_MS = 8;
     private static final Duration SECURED_START_PAUSE = Duration.ofMillis(500);
+    /** Longer than the group takes to remove a silent member, so that closing it cannot help the cluster. */
+    private static final Duration CRASHED_CLIENT_LINGER = Duration.ofSeconds(15);
+
     private static final int MEMBERS = 3;
 
     private final WorkloadPlan plan;
@@ -54,7 +56,8 @@ public final class LogWorkload {
                 recorder,
                 new SeenProgress(plan.partitionCount()),
                 new AtomicInteger(),
-                new ConcurrentLinkedQueue<>(),
+                new CrashedClients(),
+                Pace.ofThisMachine(),
                 () -> stopping);
     }
 
@@ -64,6 +67,7 @@ public final class LogWorkload {
      */
     public void start(int writers, int readers) {
         RecordClients.of(plan).warmUp();
+        clients.start("crashed-clients", this::closeCrashedClients);
         for (int i = 0; i < writers; i++) {
             startClient("writer-" + i, new WritingClient(context, generator(), WRITE_PAUSE_MEAN_MS));
         }
@@ -90,7 +94,7 @@ public final class LogWorkload {
     private void startClient(String name, Runnable client) {
         clients.start(name, client);
         if (plan.config().values().containsKey("ssl.ca.location")) {
-            context.pause(SECURED_START_PAUSE.toNanos());
+            context.busyFor(SECURED_START_PAUSE.toMillis());
         }
     }
 
@@ -115,7 +119,7 @@ public final class LogWorkload {
         LastReader reader = new LastReader(context, plan.config());
         ClientThreads last = new ClientThreads();
         last.start("last-clients", () -> {
-            closeAbandoned();
+            context.abandoned().closeOlderThan(Duration.ZERO);
             reader.run();
             near.run();
             readOnAsGroup(reader.all());
@@ -134,16 +138,13 @@ public final class LogWorkload {
     public void abandon() throws InterruptedException {
         stopping = true;
         clients.await(END_LIMIT);
-        closeAbandoned();
+        context.abandoned().closeOlderThan(Duration.ZERO);
     }
 
-    private void closeAbandoned() {
-        for (AutoCloseable client : context.abandoned()) {
-            try {
-                client.close();
-            } catch (Exception e) {
-                throw new IllegalStateException("an abandoned client cannot be closed", e);
-            }
+    private void closeCrashedClients() {
+        while (!stopping) {
+            context.busyFor(1_000);
+            context.abandoned().closeOlderThan(CRASHED_CLIENT_LINGER);
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.List;
  */
 final class ReadingClient implements Runnable {
     private static final long CRASH_MEAN_MS = 30_000;
+    private static final long PAUSE_MEAN_MS = 4;
     private static final Duration POLL = Duration.ofMillis(200);
 
     private final ClientContext context;
@@ -39,6 +40,7 @@ final class ReadingClient implements Runnable {
                 assign(generator.partitions(context.progress().behind()), false);
             }
             lastNanos = nowNanos;
+            context.pause(generator.pauseNanos(PAUSE_MEAN_MS));
         }
         consumer.close();
     }
