@@ -74,11 +74,18 @@ final class OriginalBatches {
 
     /** The batches that a stored one stands for. One of unknown origin stands for itself, and so matches nothing. */
     Collection<ByteBuffer> of(ByteBuffer stored) {
-        Collection<ByteBuffer> originals = isRewritten(stored)
-                ? ofEpoch(stored)
-                        .subMap(RecordBatch.baseOffset(stored), RecordBatch.endOffset(stored))
-                        .values()
-                : List.of();
+        if (!isRewritten(stored)) {
+            return List.of(stored);
+        }
+        NavigableMap<Long, ByteBuffer> ofEpoch = ofEpoch(stored);
+        long from = RecordBatch.baseOffset(stored);
+        // An empty follower clips a placeholder at its log start, which may lie inside an original batch.
+        Map.Entry<Long, ByteBuffer> first = CompactedBatches.isPlaceholder(stored) ? ofEpoch.floorEntry(from) : null;
+        if (first != null && RecordBatch.endOffset(first.getValue()) > from) {
+            from = first.getKey();
+        }
+        Collection<ByteBuffer> originals =
+                ofEpoch.subMap(from, RecordBatch.endOffset(stored)).values();
         return originals.isEmpty() ? List.of(stored) : originals;
     }
 

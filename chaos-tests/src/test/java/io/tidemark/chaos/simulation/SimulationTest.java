@@ -56,6 +56,7 @@ class SimulationTest {
     @ParameterizedTest(name = "{1}")
     @CsvSource({
         "246670359, a read completes after its replica went offline",
+        "246671179, a follower starts its log inside a batch that compaction has removed",
         "805830288, a topic is replaced and then undeleted",
         "805831541, the last rolled-back replica returns after the faults end",
         "805831710, recovery finds a bit that flipped before a reported failure",
