@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
-/** Many seeds one after the other, and what came of them. */
+/** Runs a range of seeds, reports each failure at once, and sums up the results. */
 final class Campaign {
     private static final int PROGRESS_SEEDS = 100;
 
@@ -26,15 +30,39 @@ final class Campaign {
 
     /** Runs seeds from the first on, until there are enough or, if it is set, the time is over. */
     void run(long first, long count, long limitMs) {
-        for (long seed = first; seed < first + count; seed++) {
-            if (limitMs > 0 && elapsedSeconds() * 1000 >= limitMs) {
-                return;
+        run(first, count, limitMs, 1);
+    }
+
+    /** Shares the seeds among threads. Each seed runs on one of them, so its history does not depend on their number. */
+    void run(long first, long count, long limitMs, int threads) {
+        AtomicLong next = new AtomicLong(first);
+        Runnable worker = () -> {
+            while (limitMs <= 0 || elapsedSeconds() * 1000 < limitMs) {
+                long seed = next.getAndIncrement();
+                if (seed >= first + count) {
+                    return;
+                }
+                add(outcomeOf(seed));
             }
-            add(Simulation.run(seed, swarm, false));
+        };
+        List<CompletableFuture<Void>> others = IntStream.range(1, threads)
+                .mapToObj(number ->
+                        CompletableFuture.runAsync(worker, task -> new Thread(task, "simulator-" + number).start()))
+                .toList();
+        worker.run();
+        others.forEach(CompletableFuture::join);
+    }
+
+    private Simulation.Outcome outcomeOf(long seed) {
+        try {
+            return Simulation.run(seed, swarm, false);
+        } catch (RuntimeException | AssertionError thrown) {
+            Violation violation = new Violation("no uncaught exception", thrown.toString(), 0, 0);
+            return new Simulation.Outcome(seed, 0, 0, 0, violation, new TreeMap<>(), List.of());
         }
     }
 
-    private void add(Simulation.Outcome outcome) {
+    private synchronized void add(Simulation.Outcome outcome) {
         seeds++;
         steps += outcome.steps();
         virtualMs += outcome.virtualMs();

@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Runs many seeds, {@code [--first N] [--seeds N] [--minutes N] [--swarm]}, or one with all that it says, {@code --seed N
+ * Runs many seeds, {@code [--first N] [--seeds N] [--minutes N] [--threads N] [--swarm]}, or one with a trace, {@code --seed N
  * [--swarm] [--shrink]}, or a kept plan, {@code --replay FILE}. Prints steps per second, what was reached and what was
  * broken; ends with 1 when an invariant was. With {@code --shrink} it prints the smallest plan that still breaks it.
  * Without {@code --first} a campaign starts at a random seed. {@code --mirror} simulates two clusters and a link.
@@ -20,7 +20,7 @@ import java.util.TreeMap;
 public final class SimulationMain {
     private static final int SHRINK_RUNS = 400;
     private static final List<String> NAMES =
-            List.of("seeds", "minutes", "first", "swarm", "seed", "shrink", "replay", "mirror");
+            List.of("seeds", "minutes", "first", "swarm", "seed", "shrink", "replay", "mirror", "threads");
 
     private SimulationMain() {}
 
@@ -54,7 +54,7 @@ public final class SimulationMain {
             System.exit(MirrorSimulation.campaign(first, seeds, minutes * 60_000, swarm, System.out::println) ? 0 : 1);
         }
         Campaign campaign = new Campaign(swarm, System.out::println);
-        campaign.run(first, seeds, minutes * 60_000);
+        campaign.run(first, seeds, minutes * 60_000, Integer.parseInt(options.getOrDefault("threads", "1")));
         campaign.summary();
         System.exit(campaign.failures() == 0 ? 0 : 1);
     }
@@ -93,6 +93,11 @@ public final class SimulationMain {
                 System.err.println("unknown option --" + name + "; known are " + NAMES);
                 System.exit(2);
             }
+        }
+        String threads = options.get("threads");
+        if (threads != null && (!threads.matches("[1-9][0-9]{0,2}") || options.containsKey("mirror"))) {
+            System.err.println("--threads takes a number from 1 to 999, and cannot be combined with --mirror");
+            System.exit(2);
         }
         return options;
     }

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -37,19 +36,19 @@ class SimulationTest {
 
     @Test
     @Tag("full")
-    void noSeedOfTheCommonScheduleBreaksAnInvariantAndTogetherTheyReachWhatIsRare() throws InterruptedException {
+    void noSeedOfTheCommonScheduleBreaksAnInvariantAndTogetherTheyReachWhatIsRare() {
         SortedSet<String> reached = run(false, SEEDS);
 
         assertThat(reached).containsAll(Coverage.ofAnyCampaign());
     }
 
     @Test
-    void aSampleOfTheCommonScheduleBreaksNoInvariant() throws InterruptedException {
+    void aSampleOfTheCommonScheduleBreaksNoInvariant() {
         assertThat(run(false, 16)).isNotEmpty();
     }
 
     @Test
-    void noRandomConfigurationBreaksAnInvariant() throws InterruptedException {
+    void noRandomConfigurationBreaksAnInvariant() {
         assertThat(run(true, SEEDS / 5)).isNotEmpty();
     }
 
@@ -70,32 +69,13 @@ class SimulationTest {
     }
 
     /** Runs seeds on all processors, each on one, and gives what they reached; none may break an invariant. */
-    private static SortedSet<String> run(boolean swarm, long seeds) throws InterruptedException {
-        List<String> said = Collections.synchronizedList(new ArrayList<>());
-        int parts = Runtime.getRuntime().availableProcessors();
-        List<Campaign> campaigns = new ArrayList<>();
-        List<Thread> threads = new ArrayList<>();
-        for (int part = 0; part < parts; part++) {
-            long first = 1 + seeds * part / parts;
-            long next = 1 + seeds * (part + 1) / parts;
-            Campaign campaign = new Campaign(swarm, said::add);
-            Thread thread = new Thread(() -> campaign.run(first, next - first, 0), "seeds from " + first);
-            campaigns.add(campaign);
-            threads.add(thread);
-            thread.start();
-        }
-        SortedSet<String> reached = new TreeSet<>();
-        long done = 0;
-        for (int part = 0; part < parts; part++) {
-            threads.get(part).join();
-            reached.addAll(campaigns.get(part).coverage().keySet());
-            done += campaigns.get(part).seeds();
-            assertThat(campaigns.get(part).violations())
-                    .as(String.join("\n", said))
-                    .isEmpty();
-        }
-        assertThat(done).isEqualTo(seeds);
-        return reached;
+    private static SortedSet<String> run(boolean swarm, long seeds) {
+        List<String> output = new ArrayList<>();
+        Campaign campaign = new Campaign(swarm, output::add);
+        campaign.run(1, seeds, 0, Runtime.getRuntime().availableProcessors());
+        assertThat(campaign.violations()).as(String.join("\n", output)).isEmpty();
+        assertThat(campaign.seeds()).isEqualTo(seeds);
+        return new TreeSet<>(campaign.coverage().keySet());
     }
 
     static Stream<String> kept() throws IOException {
