@@ -5,9 +5,6 @@ import io.tidemark.engine.log.EpochStart;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.record.RecordBatch;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +18,6 @@ final class LogMatching implements Invariant {
     public String name() {
         return "I3 log matching";
     }
-
-    private record Line(long base, long end, int crc, int leaderEpoch) {}
 
     @Override
     public @Nullable String onCluster(Stage stage) {
@@ -38,18 +33,18 @@ final class LogMatching implements Invariant {
     }
 
     private static @Nullable String check(Stage stage, PartitionKey key) {
-        List<List<Line>> logs = new ArrayList<>();
+        List<List<BatchHeader>> logs = new ArrayList<>();
         for (Machine machine : stage.machines()) {
             PartitionLog log = machine.disk().log(key);
             if (log == null) {
                 continue;
             }
-            List<Line> lines = linesOf(log, stage.oracle().truth(key).originals());
-            String fault = faultWithin(lines, log);
+            List<BatchHeader> headers = stage.oracle().truth(key).scanned(log).headers();
+            String fault = faultWithin(headers, log);
             if (fault != null) {
                 return "broker " + machine.node() + " " + fault;
             }
-            logs.add(lines);
+            logs.add(headers);
         }
         for (int i = 0; i < logs.size(); i++) {
             for (int j = i + 1; j < logs.size(); j++) {
@@ -62,58 +57,42 @@ final class LogMatching implements Invariant {
         return null;
     }
 
-    private static List<Line> linesOf(PartitionLog log, OriginalBatches originals) {
-        List<Line> lines = new ArrayList<>();
-        try {
-            originals.scan(
-                    log,
-                    log.logStartOffset(),
-                    batch -> lines.add(new Line(
-                            RecordBatch.baseOffset(batch),
-                            RecordBatch.endOffset(batch),
-                            RecordBatch.crc(batch),
-                            RecordBatch.leaderEpoch(batch))));
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
-        return lines;
-    }
-
-    private static @Nullable String faultWithin(List<Line> lines, PartitionLog log) {
+    private static @Nullable String faultWithin(List<BatchHeader> headers, PartitionLog log) {
+        long logStart = log.logStartOffset();
         int epochAt = -1;
         long next = -1;
         List<EpochStart> epochs = log.epochs();
-        for (Line line : lines) {
-            if (next >= 0 && line.base != next) {
-                return "offsets are not dense at " + line;
+        for (BatchHeader header : headers) {
+            if (next >= 0 && header.baseOffset() != next) {
+                return "offsets are not dense at " + header;
             }
-            next = line.end;
-            while (epochAt + 1 < epochs.size() && epochs.get(epochAt + 1).startOffset() <= line.base) {
+            next = header.endOffset();
+            while (epochAt + 1 < epochs.size() && epochs.get(epochAt + 1).startOffset() <= header.baseOffset()) {
                 epochAt++;
             }
-            if (line.base >= log.logStartOffset()
-                    && (epochAt < 0 || epochs.get(epochAt).leaderEpoch() != line.leaderEpoch)) {
-                return "epochs " + epochs + " are not those of the log at " + line;
+            if (header.baseOffset() >= logStart
+                    && (epochAt < 0 || epochs.get(epochAt).leaderEpoch() != header.leaderEpoch())) {
+                return "epochs " + epochs + " are not those of the log at " + header;
             }
         }
         return null;
     }
 
     /** From the end: the last batch that both hold of one epoch decides that all before are equal. */
-    private static @Nullable String mismatch(List<Line> a, List<Line> b) {
+    private static @Nullable String mismatch(List<BatchHeader> a, List<BatchHeader> b) {
         int i = a.size() - 1;
         int j = b.size() - 1;
         boolean shared = false;
         while (i >= 0 && j >= 0) {
-            Line left = a.get(i);
-            Line right = b.get(j);
-            if (left.base > right.base) {
+            BatchHeader left = a.get(i);
+            BatchHeader right = b.get(j);
+            if (left.baseOffset() > right.baseOffset()) {
                 i--;
-            } else if (right.base > left.base) {
+            } else if (right.baseOffset() > left.baseOffset()) {
                 j--;
             } else {
                 boolean same = left.equals(right);
-                if (!same && (shared || left.leaderEpoch == right.leaderEpoch)) {
+                if (!same && (shared || left.leaderEpoch() == right.leaderEpoch())) {
                     return left + " and " + right + " in logs that agree on a later batch or on this epoch";
                 }
                 shared |= same;

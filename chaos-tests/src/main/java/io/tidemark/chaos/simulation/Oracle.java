@@ -108,7 +108,9 @@ final class Oracle {
                 onReplica(broker, host, earlier, now);
             }
         }
-        forgetRemoved(broker, before, hosts);
+        if (before.size() > hosts.size()) {
+            forgetRemoved(broker, before, hosts);
+        }
         told.clear();
         if (beyondBudget) {
             acknowledged.clear();

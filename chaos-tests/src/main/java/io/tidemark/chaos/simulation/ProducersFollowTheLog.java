@@ -2,7 +2,6 @@
 package io.tidemark.chaos.simulation;
 
 import io.tidemark.engine.log.PartitionLog;
-import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ProducerStates.Batch;
 import io.tidemark.engine.replication.ProducerStates.Snapshot;
 import io.tidemark.engine.replication.ReplicaState;
@@ -30,7 +29,7 @@ final class ProducersFollowTheLog implements Invariant {
         return "I16 producer state is a function of the log";
     }
 
-    private record Held(int broker, long highWatermark, PartitionLog log) {}
+    private record Held(int broker, long highWatermark, ScannedLog log) {}
 
     private record Last(short producerEpoch, Batch batch) {}
 
@@ -51,7 +50,8 @@ final class ProducersFollowTheLog implements Invariant {
                 if (!isAsked || log == null) {
                     continue;
                 }
-                List<Snapshot> said = log.logStartOffset() == 0 ? scanned(log) : folded(log, Long.MAX_VALUE);
+                ScannedLog scanned = stage.oracle().truth(host.key()).scanned(log);
+                List<Snapshot> said = scanned.producers();
                 long compactedEnd = stage.oracle().truth(host.key()).originals().compactedEndOffset();
                 if (!areSame(said, host.producers(), compactedEnd > 0)) {
                     return "broker " + machine.node() + " " + host.label() + " knows " + host.producers()
@@ -60,7 +60,7 @@ final class ProducersFollowTheLog implements Invariant {
                 if (state.highWatermark() < compactedEnd || isYetToBeTold(stage, machine.node(), host.key(), log)) {
                     continue;
                 }
-                Held held = new Held(machine.node(), state.highWatermark(), log);
+                Held held = new Held(machine.node(), state.highWatermark(), scanned);
                 Held other = first.putIfAbsent(host.key(), held);
                 if (other != null && !mayHaveLost(stage, host.key()) && !agree(held, other)) {
                     return host.label() + ": broker " + held.broker + " knows " + committed(held) + ", broker "
@@ -80,7 +80,7 @@ final class ProducersFollowTheLog implements Invariant {
     private static boolean isYetToBeTold(Stage stage, int broker, PartitionKey key, PartitionLog log) {
         PartitionImage partition = partition(stage, key);
         boolean isInSync = partition != null && partition.isr().contains(broker);
-        return !isInSync && !fold(log, Long.MAX_VALUE, new ProducerFold());
+        return !isInSync && !knowsAllProducers(log);
     }
 
     private static @Nullable PartitionImage partition(Stage stage, PartitionKey key) {
@@ -97,7 +97,7 @@ final class ProducersFollowTheLog implements Invariant {
     }
 
     private static Map<Long, Last> committed(Held held) {
-        return lastBatches(folded(held.log, held.highWatermark));
+        return lastBatches(held.log.producersBelow(held.highWatermark));
     }
 
     private static boolean areSame(List<Snapshot> one, List<Snapshot> other, boolean compacted) {
@@ -121,25 +121,9 @@ final class ProducersFollowTheLog implements Invariant {
         return sorted;
     }
 
-    private static List<Snapshot> scanned(PartitionLog log) {
-        ProducerStates states = new ProducerStates();
+    private static boolean knowsAllProducers(PartitionLog log) {
         try {
-            log.scan(0, states::replay);
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
-        return states.snapshots();
-    }
-
-    private static List<Snapshot> folded(PartitionLog log, long upperOffset) {
-        ProducerFold fold = new ProducerFold();
-        fold(log, upperOffset, fold);
-        return fold.newest();
-    }
-
-    private static boolean fold(PartitionLog log, long upperOffset, ProducerFold fold) {
-        try {
-            return log.fold(fold, upperOffset);
+            return log.fold(new ProducerFold(), Long.MAX_VALUE);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

@@ -2,12 +2,14 @@
 package io.tidemark.chaos.simulation;
 
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.memory.MemoryLog;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,12 +20,13 @@ import org.jspecify.annotations.Nullable;
  * recorded unclean election takes something back.
  */
 final class Truth {
-    private final List<Committed> batches = new ArrayList<>();
+    private final List<BatchHeader> batches = new ArrayList<>();
     private final Map<Long, Integer> nextSequences = new HashMap<>();
     /** Batches that were committed until an unclean election lost them. */
-    private final Set<Committed> lost = new HashSet<>();
+    private final Set<BatchHeader> lost = new HashSet<>();
 
     private final OriginalBatches originals = new OriginalBatches();
+    private final IdentityHashMap<PartitionLog, ScannedLog> scannedLogs = new IdentityHashMap<>();
     private long highWatermark;
     private long unseenFrom;
     private long unseenTo;
@@ -31,8 +34,9 @@ final class Truth {
     private long losses;
     private long latestAnswered = -1;
 
-    /** One committed batch. */
-    record Committed(long baseOffset, long endOffset, int crc, int leaderEpoch) {}
+    ScannedLog scanned(PartitionLog log) {
+        return scannedLogs.computeIfAbsent(log, unused -> new ScannedLog((MemoryLog) log, originals));
+    }
 
     OriginalBatches originals() {
         return originals;
@@ -74,30 +78,24 @@ final class Truth {
         if (log.logEndOffset() < end) {
             return "log ends at " + log.logEndOffset() + " below " + end;
         }
-        int[] index = {indexOf(start)};
-        String[] found = {null};
-        scan(log, start, batch -> {
-            long base = RecordBatch.baseOffset(batch);
-            if (found[0] != null || base >= end || isUnseen(base, RecordBatch.endOffset(batch))) {
-                return;
+        List<BatchHeader> held = scanned(log).headers();
+        int index = indexOf(batches, start);
+        for (int i = indexOf(held, start); i < held.size(); i++) {
+            BatchHeader batch = held.get(i);
+            if (batch.baseOffset() >= end || isUnseen(batch.baseOffset(), batch.endOffset())) {
+                continue;
             }
-            if (index[0] >= batches.size() || !matches(batches.get(index[0]), batch)) {
-                found[0] = "at offset " + base + " epoch " + RecordBatch.leaderEpoch(batch) + " differs from committed "
-                        + (index[0] < batches.size() ? batches.get(index[0]) : "nothing");
+            if (index >= batches.size() || !batches.get(index).equals(batch)) {
+                return "at offset " + batch.baseOffset() + " epoch " + batch.leaderEpoch() + " differs from committed "
+                        + (index < batches.size() ? batches.get(index) : "nothing");
             }
-            index[0]++;
-        });
-        return found[0];
+            index++;
+        }
+        return null;
     }
 
     private boolean isUnseen(long baseOffset, long endOffset) {
         return baseOffset >= unseenFrom && endOffset <= unseenTo;
-    }
-
-    private static boolean matches(Committed committed, java.nio.ByteBuffer batch) {
-        return committed.baseOffset() == RecordBatch.baseOffset(batch)
-                && committed.crc() == RecordBatch.crc(batch)
-                && committed.leaderEpoch() == RecordBatch.leaderEpoch(batch);
     }
 
     /** Takes in what a leader committed; the fault found in it, or null. */
@@ -119,8 +117,7 @@ final class Truth {
             if (base != highWatermark && log.logStartOffset() < base) {
                 fault[0] = "I17 offsets are dense: " + base + " follows " + highWatermark;
             }
-            batches.add(new Committed(
-                    base, RecordBatch.endOffset(batch), RecordBatch.crc(batch), RecordBatch.leaderEpoch(batch)));
+            batches.add(BatchHeader.of(batch));
             highWatermark = RecordBatch.endOffset(batch);
             String sequence = sequenceFault(batch);
             if (sequence != null) {
@@ -149,12 +146,14 @@ final class Truth {
 
     /** An unclean election lost what the new leader's log does not hold. */
     void cutTo(PartitionLog log, int uncleanEpoch) {
-        List<Committed> kept = new ArrayList<>();
-        int[] index = {indexOf(log.logStartOffset())};
+        List<BatchHeader> kept = new ArrayList<>();
+        int[] index = {indexOf(batches, log.logStartOffset())};
         kept.addAll(batches.subList(0, Math.min(index[0], batches.size())));
         boolean[] same = {true};
         scan(log, log.logStartOffset(), batch -> {
-            same[0] = same[0] && index[0] < batches.size() && matches(batches.get(index[0]), batch);
+            same[0] = same[0]
+                    && index[0] < batches.size()
+                    && batches.get(index[0]).equals(BatchHeader.of(batch));
             if (same[0]) {
                 kept.add(batches.get(index[0]++));
             }
@@ -181,7 +180,7 @@ final class Truth {
     String adopt(PartitionLog log, long leaderHighWatermark) {
         long[] end = {leaderHighWatermark};
         scan(log, highWatermark, batch -> {
-            if (lost.stream().anyMatch(committed -> matches(committed, batch))) {
+            if (lost.contains(BatchHeader.of(batch))) {
                 end[0] = Math.max(end[0], RecordBatch.endOffset(batch));
             }
         });
@@ -198,16 +197,16 @@ final class Truth {
         if (isUnseen(baseOffset, endOffset)) {
             return true;
         }
-        int index = indexOf(baseOffset);
+        int index = indexOf(batches, baseOffset);
         if (index >= batches.size()) {
             return false;
         }
-        Committed committed = batches.get(index);
+        BatchHeader committed = batches.get(index);
         return committed.baseOffset() == baseOffset && committed.endOffset() == endOffset && committed.crc() == crc;
     }
 
     /** Index of the batch that holds the offset or is the first after it. */
-    private int indexOf(long offset) {
+    private static int indexOf(List<BatchHeader> batches, long offset) {
         int low = 0;
         int high = batches.size();
         while (low < high) {

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation;
 
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,7 +25,7 @@ final class World {
     private static final int LINES_KEPT = 400;
 
     private final PriorityQueue<Event> queue = new PriorityQueue<>();
-    private final SortedMap<String, Long> coverage = new TreeMap<>();
+    private final Map<String, Long> coverage = new HashMap<>();
     private final java.util.ArrayDeque<String> lines = new java.util.ArrayDeque<>();
     private final Prng prng;
     private final boolean verbose;
@@ -59,7 +61,7 @@ final class World {
     }
 
     SortedMap<String, Long> coverage() {
-        return coverage;
+        return new TreeMap<>(coverage);
     }
 
     /** Something worth reaching was reached. */

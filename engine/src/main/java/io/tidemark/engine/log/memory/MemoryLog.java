@@ -50,6 +50,7 @@ public final class MemoryLog implements PartitionLog {
     /** The log before restarts that were not flushed: what a power cut brings back. */
     private @Nullable Former former;
 
+    private long generation;
     private boolean rollNext;
     private boolean closed;
 
@@ -147,16 +148,18 @@ public final class MemoryLog implements PartitionLog {
         List<StampedBatch> found = new ArrayList<>();
         int sizeBytes = 0;
         long endOffset = offset;
-        for (StampedBatch stored : batchesFrom(offset)) {
-            ByteBuffer batch = stored.batch();
-            long batchEnd = RecordBatch.endOffset(batch);
-            boolean fits = found.isEmpty() || sizeBytes + batch.remaining() <= maxBytes;
-            if (offset >= upperOffset || batchEnd > upperOffset || !fits) {
-                break;
+        for (MemorySegment segment : segments) {
+            for (int i = segment.indexOf(offset); i < segment.batches().size(); i++) {
+                ByteBuffer batch = segment.batches().get(i);
+                long batchEnd = RecordBatch.endOffset(batch);
+                boolean fits = found.isEmpty() || sizeBytes + batch.remaining() <= maxBytes;
+                if (offset >= upperOffset || batchEnd > upperOffset || !fits) {
+                    return new HeapSlice(sizeBytes, endOffset, found);
+                }
+                found.add(new StampedBatch(batch.duplicate(), segment.stamp(i)));
+                sizeBytes += batch.remaining();
+                endOffset = batchEnd;
             }
-            found.add(new StampedBatch(batch.duplicate(), stored.stamp()));
-            sizeBytes += batch.remaining();
-            endOffset = batchEnd;
         }
         return new HeapSlice(sizeBytes, endOffset, found);
     }
@@ -178,16 +181,12 @@ public final class MemoryLog implements PartitionLog {
         return read(offset, maxBytes, Math.min(upperOffset, wholeEndOffset));
     }
 
-    private List<StampedBatch> batchesFrom(long offset) {
-        List<StampedBatch> from = new ArrayList<>();
+    private List<ByteBuffer> batchesFrom(long offset) {
+        List<ByteBuffer> from = new ArrayList<>();
         for (MemorySegment segment : segments) {
             if (segment.endOffset() > offset) {
-                for (int i = 0; i < segment.batches().size(); i++) {
-                    ByteBuffer batch = segment.batches().get(i);
-                    if (RecordBatch.endOffset(batch) > offset) {
-                        from.add(new StampedBatch(batch, segment.stamp(i)));
-                    }
-                }
+                List<ByteBuffer> batches = segment.batches();
+                from.addAll(batches.subList(segment.indexOf(offset), batches.size()));
             }
         }
         return from;
@@ -196,6 +195,7 @@ public final class MemoryLog implements PartitionLog {
     @Override
     public synchronized long truncateTo(long endOffset, int leaderEpoch) throws IOException {
         requireOpen();
+        generation++;
         boolean epochsCut = epochs.truncateFromEnd(endOffset);
         if (endOffset >= logEndOffset()) {
             long end = logEndOffset();
@@ -273,6 +273,7 @@ public final class MemoryLog implements PartitionLog {
             throw new IllegalArgumentException("log start " + newStartOffset + " above log end " + logEndOffset());
         }
         if (newStartOffset > logStartOffset) {
+            generation++;
             logStartOffset = newStartOffset;
             epochs.truncateFromStart(newStartOffset);
             dropBelowStart();
@@ -292,6 +293,7 @@ public final class MemoryLog implements PartitionLog {
     }
 
     private void beginAt(long offset, @Nullable ByteBuffer foldedBelow, boolean whole) {
+        generation++;
         baseOffset = offset;
         base = foldedBelow;
         baseIsWhole = whole || offset == 0;
@@ -324,8 +326,8 @@ public final class MemoryLog implements PartitionLog {
     @Override
     public synchronized @Nullable TimestampedOffset offsetForTime(long timestampMs, long upperOffset)
             throws IOException {
-        for (StampedBatch stored : batchesFrom(logStartOffset)) {
-            TimestampedOffset found = BatchTimes.firstAtOrAfter(stored.batch(), timestampMs, logStartOffset);
+        for (ByteBuffer batch : batchesFrom(logStartOffset)) {
+            TimestampedOffset found = BatchTimes.firstAtOrAfter(batch, timestampMs, logStartOffset);
             if (found != null) {
                 return found.offset() < upperOffset ? found : null;
             }
@@ -335,12 +337,12 @@ public final class MemoryLog implements PartitionLog {
 
     @Override
     public void scan(long fromOffset, BatchVisitor visitor) throws IOException {
-        List<StampedBatch> batches;
+        List<ByteBuffer> batches;
         synchronized (this) {
             batches = batchesFrom(Math.max(fromOffset, logStartOffset));
         }
-        for (StampedBatch stored : batches) {
-            visitor.onBatch(stored.batch().duplicate());
+        for (ByteBuffer batch : batches) {
+            visitor.onBatch(batch.duplicate());
         }
     }
 
@@ -370,6 +372,9 @@ public final class MemoryLog implements PartitionLog {
         requireOpen();
         CompactionReport report = MemoryCleaner.compact(segments, cleanedEndOffset, policy, nowMs, upperOffset);
         cleanedEndOffset = report.cleanedEndOffset();
+        if (report.bytesBefore() > 0) {
+            generation++;
+        }
         return report;
     }
 
@@ -399,6 +404,11 @@ public final class MemoryLog implements PartitionLog {
             former = null;
             closed = true;
         }
+    }
+
+    /** Increases whenever batches are removed or rewritten. While it stays the same, the log has only been appended to. */
+    public synchronized long generation() {
+        return generation;
     }
 
     synchronized boolean isClosed() {

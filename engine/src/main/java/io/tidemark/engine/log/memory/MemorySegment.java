@@ -14,6 +14,7 @@ final class MemorySegment {
     private final long baseOffset;
     private final List<ByteBuffer> batches = new ArrayList<>();
     private final List<Long> stamps = new ArrayList<>();
+    private long endOffset;
     private long sizeBytes;
     private long createdMs;
     private long lastAppendMs;
@@ -21,6 +22,7 @@ final class MemorySegment {
 
     MemorySegment(long baseOffset) {
         this.baseOffset = baseOffset;
+        this.endOffset = baseOffset;
     }
 
     /** Notes the time of the first record; later calls do nothing. */
@@ -57,7 +59,29 @@ final class MemorySegment {
     }
 
     long endOffset() {
-        return isEmpty() ? baseOffset : RecordBatch.endOffset(batches.get(batches.size() - 1));
+        return endOffset;
+    }
+
+    private void updateEndOffset() {
+        endOffset = isEmpty() ? baseOffset : RecordBatch.endOffset(batches.get(batches.size() - 1));
+    }
+
+    /** Index of the first batch that ends above the offset; the number of batches if none does. */
+    int indexOf(long offset) {
+        if (endOffset <= offset) {
+            return batches.size();
+        }
+        int low = 0;
+        int high = batches.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (RecordBatch.endOffset(batches.get(middle)) <= offset) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
     }
 
     long stamp(int index) {
@@ -69,11 +93,13 @@ final class MemorySegment {
         stamps.add(stamp);
         sizeBytes += batch.remaining();
         lastAppendMs = ArrivalStamp.timeMs(stamp);
+        updateEndOffset();
     }
 
     void removeLast() {
         stamps.remove(stamps.size() - 1);
         sizeBytes -= batches.remove(batches.size() - 1).remaining();
+        updateEndOffset();
     }
 
     /** Puts other batches in the place of all there are. */
@@ -85,6 +111,7 @@ final class MemorySegment {
             stamps.add(other.stamp());
         }
         sizeBytes = batches.stream().mapToLong(ByteBuffer::remaining).sum();
+        updateEndOffset();
     }
 
     RetainedSegment retained() {
