@@ -10,18 +10,21 @@ import java.util.Arrays;
  */
 final class ScanBuffer {
     private static final int CHUNK_BYTES = 256 << 10;
+    /** Covers a segment with a few records. Each further read doubles, up to {@link #CHUNK_BYTES}. */
+    private static final int FIRST_CHUNK_BYTES = 32 << 10;
+
+    private static final byte[] ZEROS = new byte[4096];
 
     private final SegmentFile file;
     private final Pace pace;
     private final long fileBytes;
-    private ByteBuffer bytes = ByteBuffer.allocate(CHUNK_BYTES);
+    private ByteBuffer bytes = ByteBuffer.allocate(0);
     private long start;
 
     ScanBuffer(SegmentFile file, Pace pace) throws IOException {
         this.file = file;
         this.pace = pace;
         this.fileBytes = file.sizeBytes();
-        bytes.limit(0);
     }
 
     long fileBytes() {
@@ -36,8 +39,10 @@ final class ScanBuffer {
     /** Makes the bytes at a position available and tells where in {@link #bytes} they begin. */
     int load(long position, int lengthBytes) throws IOException {
         if (position < start || position + lengthBytes > start + bytes.limit()) {
-            if (lengthBytes > bytes.capacity()) {
-                bytes = ByteBuffer.allocate(lengthBytes);
+            int chunkBytes = (int) Math.min(CHUNK_BYTES, Math.max(FIRST_CHUNK_BYTES, 2L * bytes.capacity()));
+            int wantedBytes = Math.max(lengthBytes, chunkBytes);
+            if (wantedBytes > bytes.capacity()) {
+                bytes = ByteBuffer.allocate(wantedBytes);
             }
             start = position;
             bytes.clear();
@@ -51,6 +56,21 @@ final class ScanBuffer {
             }
         }
         return (int) (position - start);
+    }
+
+    /** Steps from a position by whole document headers to the first that is not zero; returns at least {@code end} if none is. */
+    long skipZeros(long position, long end) throws IOException {
+        long next = position;
+        while (next < end) {
+            int at = load(next, DocumentHeader.BYTES);
+            int count = Math.min(bytes.limit() - at, ZEROS.length) & -DocumentHeader.BYTES;
+            int found = Arrays.mismatch(bytes.array(), at, at + count, ZEROS, 0, count);
+            if (found >= 0) {
+                return next + (found & -DocumentHeader.BYTES);
+            }
+            next += count;
+        }
+        return next;
     }
 
     /** What was loaded; big endian. */

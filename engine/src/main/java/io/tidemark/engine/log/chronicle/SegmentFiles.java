@@ -140,7 +140,8 @@ record SegmentFiles(Path directory) {
 
     private List<Path> withSuffix(String suffix) throws IOException {
         List<Path> paths = new ArrayList<>();
-        try (var stream = Files.newDirectoryStream(directory, "*" + suffix)) {
+        try (var stream =
+                Files.newDirectoryStream(directory, path -> path.toString().endsWith(suffix))) {
             stream.forEach(paths::add);
         }
         return paths;

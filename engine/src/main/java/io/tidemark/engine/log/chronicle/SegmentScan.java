@@ -171,7 +171,10 @@ final class SegmentScan {
 
     /** Whether a whole record lies anywhere above where the scan ended: then the end is damage, not an end. */
     boolean hasRecordsBeyond() throws IOException {
-        for (long at = position + INT_BYTES; in.holds(at, Envelope.BYTES); at += INT_BYTES) {
+        long end = searchEnd();
+        for (long at = in.skipZeros(position + INT_BYTES, end);
+                at < end && in.holds(at, Envelope.BYTES);
+                at = in.skipZeros(at + INT_BYTES, end)) {
             int header = in.header(at);
             if (header != 0
                     && DocumentHeader.isCommitted(header)
@@ -181,5 +184,14 @@ final class SegmentScan {
             }
         }
         return false;
+    }
+
+    /**
+     * Most of a small segment is a hole, in which no record can start. The file system is trusted on that only if the queue's
+     * header knows of no further record either.
+     */
+    private long searchEnd() throws IOException {
+        boolean expectsNone = QueueHeader.lastRecord(file) < position;
+        return expectsNone ? SparseTail.start(file.path(), position, in.fileBytes()) : in.fileBytes();
     }
 }
