@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import net.openhft.chronicle.bytes.Bytes;
 import net.openhft.chronicle.bytes.BytesStore;
+import net.openhft.chronicle.core.OS;
 import net.openhft.chronicle.queue.ExcerptAppender;
 import net.openhft.chronicle.queue.impl.ExcerptContext;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
@@ -17,6 +18,9 @@ import net.openhft.chronicle.wire.DocumentContext;
 /** Appends records through Chronicle Queue. Owner thread only, which may be handed over. */
 final class SegmentWriter implements Closeable {
     private static final int METADATA_BYTES = 64 << 10;
+    /** The queue's metadata is a header and a fixed set of keys, which take less than half of this. */
+    private static final int METADATA_KEPT_BYTES = 8 << 10;
+
     private static final long TIMEOUT_MS = 1000;
 
     /** One for each owner thread, since a log has no memory of its own to spare. */
@@ -69,6 +73,11 @@ final class SegmentWriter implements Closeable {
                 queue.close();
             }
         }
+    }
+
+    /** Frees the unused blocks of a closed queue's metadata file. {@link #open} replaces the file, so it is not written again. */
+    static void shrinkMetadata(SegmentFiles files, SpaceSource space) throws IOException {
+        space.release(files.queueMetadata(), Math.max(METADATA_KEPT_BYTES, OS.pageSize()));
     }
 
     /** Whether the queue would append right behind the records that we found in a segment. */

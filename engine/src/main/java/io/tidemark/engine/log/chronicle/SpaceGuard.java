@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
+import net.openhft.chronicle.core.OS;
 
 /**
  * Keeps real blocks ahead of the appends of one log, most of them from another thread, and files as long as the queue is
@@ -21,6 +22,9 @@ final class SpaceGuard {
     private static final long NEW_FILE_BYTES = 4096 + 16L * SegmentCycle.INDEX_COUNT;
     /** Index pages that the queue may add beside any record, and its end-of-file mark. */
     private static final long SLACK_BYTES = 64 + 2 * (8L * SegmentCycle.INDEX_COUNT + 256);
+
+    /** All that a new file gets until its records need more: the header, the slack and a few KiB of records. */
+    private static final long SMALL_FILE_BYTES = 40 << 10;
 
     private static final Path NO_FILE = Path.of("");
 
@@ -99,6 +103,11 @@ final class SpaceGuard {
 
     private void extend(long need, boolean isNew) throws IOException {
         allocatedTo = Math.max(allocatedTo, ahead.take(file));
+        if (startsSmall(need, isNew) && source.allocate(file, 0, SMALL_FILE_BYTES)) {
+            allocatedTo = SMALL_FILE_BYTES;
+            askAt = allocatedTo;
+            return;
+        }
         if (need > allocatedTo) {
             grow(roundUp(need), isNew);
         }
@@ -111,8 +120,15 @@ final class SpaceGuard {
         }
     }
 
+    /** A mapped write needs blocks for its whole page, so the allocation must end where a page does. */
+    private boolean startsSmall(long need, boolean isNew) {
+        return isNew && allocatedTo == 0 && need <= SMALL_FILE_BYTES && SMALL_FILE_BYTES % OS.pageSize() == 0;
+    }
+
     private void grow(long need, boolean isNew) throws IOException {
-        long wanted = Math.max(need, allocatedTo + chunkBytes);
+        // A small file completes its first chunk, which keeps the later chunks aligned.
+        long chunkStart = allocatedTo == SMALL_FILE_BYTES ? 0 : allocatedTo;
+        long wanted = Math.max(need, chunkStart + chunkBytes);
         if (source.allocate(file, allocatedTo, wanted - allocatedTo)) {
             allocatedTo = wanted;
             chunkBytes = Math.min(chunkBytes * 2, LAST_CHUNK_BYTES);
