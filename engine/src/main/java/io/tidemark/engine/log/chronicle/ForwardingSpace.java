@@ -33,6 +33,11 @@ class ForwardingSpace implements SpaceSource {
     }
 
     @Override
+    public void depopulate(long address, long lengthBytes) {
+        disk.depopulate(address, lengthBytes);
+    }
+
+    @Override
     public void touchAlone(long address, long lengthBytes) {
         disk.touchAlone(address, lengthBytes);
     }

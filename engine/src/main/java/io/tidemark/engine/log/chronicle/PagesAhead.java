@@ -3,6 +3,7 @@ package io.tidemark.engine.log.chronicle;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.LongSupplier;
 import net.openhft.chronicle.bytes.BytesStore;
 
 /**
@@ -24,18 +25,32 @@ final class PagesAhead {
     /** At most a quarter of what the file holds is made ahead. */
     private static final int FILE_PARTS = 4;
 
+    /** A log that fills its prepared pages faster than this soon unmaps the whole block, and is spared the extra call. */
+    private static final long BUSY_NANOS = 100_000_000;
+
     private static final long PAGE_BYTES = 4096;
     private static final ByteBuffer ZEROS =
             ByteBuffer.allocateDirect(AHEAD_MAX_BYTES).asReadOnlyBuffer();
 
     private final SpaceSource source;
+    private final LongSupplier clockNanos;
     private final ByteBuffer zeros = ZEROS.duplicate();
     private BytesStore<?, ?> mapping = BytesStore.empty();
 
     /** Pages up to here were made. */
     private long madeTo;
 
+    private long madeNanos;
+    /** Pages up to here were released, except for the queue's header, which every append writes to. */
+    private long releasedTo;
+
     PagesAhead(SpaceSource source) {
+        this(source, System::nanoTime);
+    }
+
+    PagesAhead(SpaceSource source, LongSupplier clockNanos) {
+        this.clockNanos = clockNanos;
+        this.madeNanos = clockNanos.getAsLong();
         this.source = source;
     }
 
@@ -52,6 +67,7 @@ final class PagesAhead {
         if (current != mapping) {
             mapping = current;
             madeTo = 0;
+            releasedTo = Math.max(current.start(), HEADER_BYTES);
             // It counts from the begin of the file.
             long lengthBytes = current.realCapacity() - current.start();
             source.touchAlone(current.addressForWrite(current.start()), lengthBytes);
@@ -76,8 +92,19 @@ final class PagesAhead {
                 file.write(zeros.limit((int) (to - from)), from);
                 source.populate(mapping.addressForWrite(from), to - from);
                 madeTo = to;
+                releaseBelow(roundDown(start - DocumentHeader.BYTES));
             }
         }
+    }
+
+    /** Otherwise each of thousands of slow logs keeps up to a whole block of written pages resident. */
+    private void releaseBelow(long position) {
+        long nowNanos = clockNanos.getAsLong();
+        if (nowNanos - madeNanos >= BUSY_NANOS && position > releasedTo) {
+            source.depopulate(mapping.addressForWrite(releasedTo), position - releasedTo);
+            releasedTo = position;
+        }
+        madeNanos = nowNanos;
     }
 
     private static long roundDown(long position) {

@@ -26,6 +26,9 @@ final class PosixSpace implements SpaceSource {
     /** MADV_POPULATE_WRITE; Linux 5.14 and newer. */
     private static final int POPULATE_WRITE = 23;
 
+    /** MADV_DONTNEED. */
+    private static final int DONT_NEED = 4;
+
     /** MADV_RANDOM. */
     private static final int NO_READ_AROUND = 1;
 
@@ -121,6 +124,15 @@ final class PosixSpace implements SpaceSource {
             posix.madvise(address, lengthBytes, POPULATE_WRITE);
         } catch (RuntimeException refused) {
             LOGGER.debug("Failed to prefault {} bytes", lengthBytes, refused);
+        }
+    }
+
+    @Override
+    public void depopulate(long address, long lengthBytes) {
+        try {
+            posix.madvise(address, lengthBytes, DONT_NEED);
+        } catch (RuntimeException refused) {
+            LOGGER.debug("Failed to release {} mapped bytes", lengthBytes, refused);
         }
     }
 

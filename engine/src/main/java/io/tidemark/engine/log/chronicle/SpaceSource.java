@@ -30,6 +30,14 @@ interface SpaceSource {
     }
 
     /**
+     * Takes pages of a shared file mapping out of the process's resident set. They stay in the page cache, dirty ones stay
+     * dirty, and the addresses stay valid. Does nothing where that cannot be done.
+     */
+    default void depopulate(long address, long lengthBytes) {
+        // The pages stay resident until the file is unmapped.
+    }
+
+    /**
      * Lets a page of a mapping that is touched for the first time bring no neighbours with it. Does nothing where that cannot be
      * said.
      *

@@ -25,7 +25,8 @@ class PagesAheadTest {
     private static final byte USED = 7;
 
     private final Kernel kernel = new Kernel();
-    private final PagesAhead pages = new PagesAhead(kernel);
+    private long nowNanos;
+    private final PagesAhead pages = new PagesAhead(kernel, () -> nowNanos);
     private final List<MappedBytes> mappings = new ArrayList<>();
 
     @TempDir
@@ -117,6 +118,36 @@ class PagesAheadTest {
         assertThat(content[(int) (32 * KIB)]).isEqualTo(USED);
     }
 
+    @Test
+    void onlyASlowLogReleasesThePagesBetweenTheHeaderAndItsRecord() throws IOException {
+        make(MIB + 100);
+        assertThat(kernel.released).isEmpty();
+        makeAfterASecond(2 * MIB + 100);
+        makeAfterASecond(3 * MIB + 100);
+        assertThat(kernel.released).containsExactly(pages(32 * KIB, 2 * MIB - 32 * KIB), pages(2 * MIB, MIB));
+    }
+
+    @Test
+    void nothingOutsideTheCurrentMappingIsReleased() throws IOException {
+        pages.enter(mappingOf(CHUNK_BYTES));
+        makeAfterASecond(CHUNK_BYTES);
+        makeAfterASecond(CHUNK_BYTES + MIB + 100);
+        assertThat(kernel.released).containsExactly(pages(CHUNK_BYTES, MIB));
+    }
+
+    @Test
+    void releasedPagesKeepWhatWasNotFsynced() throws IOException {
+        mapping.writeByte(MIB, (byte) 42);
+        PortableSpace.bestFor(dir).depopulate(mapping.addressForWrite(MIB), MIB);
+        assertThat(Files.readAllBytes(path)[(int) MIB]).isEqualTo((byte) 42);
+        assertThat(mapping.readByte(MIB)).isEqualTo((byte) 42);
+    }
+
+    private void makeAfterASecond(long start) throws IOException {
+        nowNanos += 1_000_000_000;
+        make(start);
+    }
+
     private void make(long start) throws IOException {
         make(start, Long.MAX_VALUE);
     }
@@ -141,6 +172,7 @@ class PagesAheadTest {
 
     private static final class Kernel extends NoSpace {
         private final List<String> populated = new ArrayList<>();
+        private final List<String> released = new ArrayList<>();
         private final List<String> alone = new ArrayList<>();
         /** Where the file's first byte would lie. */
         private long begin;
@@ -148,6 +180,11 @@ class PagesAheadTest {
         @Override
         public void populate(long address, long lengthBytes) {
             populated.add(pages(address - begin, lengthBytes));
+        }
+
+        @Override
+        public void depopulate(long address, long lengthBytes) {
+            released.add(pages(address - begin, lengthBytes));
         }
 
         @Override
