@@ -2,7 +2,7 @@
 package io.tidemark.engine.memory;
 
 /**
- * The default thread counts of a node. Each kind gets half of the processors, as far as the heap allows.
+ * The default thread counts of a node. Most kinds get half of the processors, as far as the heap allows.
  *
  * @param processors the processors that the JVM may use
  * @param heapBytes the value of {@code -Xmx}
@@ -11,6 +11,8 @@ public record ThreadCounts(int processors, long heapBytes) {
     private static final long HEAP_PER_SHARD = 512L << 20;
     private static final long HEAP_PER_NETWORK_THREAD = 128L << 20;
     private static final int SHARDS_MAX = 32;
+    private static final long HEAP_PER_LOG_THREAD = 256L << 20;
+    private static final int LOG_THREADS_MAX = 16;
 
     // Runtime.maxMemory varies with the collector, which differs between `server` and `config print`.
     private static final ThreadCounts JVM = new ThreadCounts(
@@ -30,6 +32,11 @@ public record ThreadCounts(int processors, long heapBytes) {
     /** Threads that serve connections. Each caches buffers and holds one request outside the budgets. */
     public int network() {
         return (int) Math.min(Math.max(1, processors / 2), Math.max(2, heapBytes / HEAP_PER_NETWORK_THREAD));
+    }
+
+    /** Threads that recover, open and close logs: one per processor. Each holds whole batches while it verifies them. */
+    public int logs() {
+        return (int) Math.max(2, Math.min(Math.min(processors, LOG_THREADS_MAX), heapBytes / HEAP_PER_LOG_THREAD));
     }
 
     /** The size of the fsync pool and of the decoding pool. Configuring more shards than the default does not raise it. */

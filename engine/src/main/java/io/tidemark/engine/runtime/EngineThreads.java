@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.engine.memory.ThreadCounts;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -24,8 +25,6 @@ public record EngineThreads(
         @Nullable Helpers helpers,
         ExecutorService cleaner) {
 
-    private static final int LOG_THREADS = 2;
-
     /** With a dedicated thread for compaction. */
     public EngineThreads(
             ExecutorService logs,
@@ -43,7 +42,7 @@ public record EngineThreads(
     /** Threads of this node's own. */
     static EngineThreads own(@Nullable Helpers helpers, int flushThreads) {
         return new EngineThreads(
-                Executors.newFixedThreadPool(LOG_THREADS, new NamedThreads("tidemark-log")),
+                Executors.newFixedThreadPool(ThreadCounts.ofJvm().logs(), new NamedThreads("tidemark-log")),
                 Executors.newFixedThreadPool(flushThreads, new NamedThreads("tidemark-flush")),
                 Executors.newSingleThreadScheduledExecutor(new NamedThreads("tidemark-housekeeping")),
                 helpers);

@@ -26,4 +26,10 @@ class ThreadCountsTest {
         assertThat(counts.workers(256)).isEqualTo(shards);
         assertThat(counts.workers(1)).isEqualTo(2);
     }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1024, 2", "8, 4096, 8", "64, 96, 2", "64, 1024, 4", "128, 65536, 16"})
+    void recoveryUsesEveryProcessorWithinItsBounds(int processors, long heapMib, int threads) {
+        assertThat(new ThreadCounts(processors, heapMib << 20).logs()).isEqualTo(threads);
+    }
 }

@@ -45,8 +45,7 @@ final class ScanBuffer {
                 bytes = ByteBuffer.allocate(wantedBytes);
             }
             start = position;
-            bytes.clear();
-            file.read(bytes, position);
+            fill();
             pace.used(bytes.position());
             bytes.flip();
             if (bytes.limit() < lengthBytes) {
@@ -56,6 +55,15 @@ final class ScanBuffer {
             }
         }
         return (int) (position - start);
+    }
+
+    /** In chunks, because the JDK keeps a direct buffer as large as a thread's largest read into the heap. */
+    private void fill() throws IOException {
+        bytes.clear();
+        do {
+            bytes.limit(Math.min(bytes.capacity(), bytes.position() + CHUNK_BYTES));
+            file.read(bytes, start + bytes.position());
+        } while (!bytes.hasRemaining() && bytes.limit() < bytes.capacity());
     }
 
     /** Steps from a position by whole document headers to the first that is not zero; returns at least {@code end} if none is. */
