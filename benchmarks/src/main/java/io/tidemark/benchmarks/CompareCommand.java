@@ -4,33 +4,55 @@ package io.tidemark.benchmarks;
 import io.tidemark.benchmarks.load.PhysicalLimits;
 import io.tidemark.benchmarks.load.Scenario;
 import io.tidemark.benchmarks.load.Scenarios;
-import io.tidemark.benchmarks.peer.SystemOptions;
+import io.tidemark.benchmarks.peer.Systems;
 import io.tidemark.benchmarks.report.RunResult;
+import io.tidemark.benchmarks.turns.LiveClusters;
+import io.tidemark.benchmarks.turns.Schedule;
+import io.tidemark.benchmarks.turns.Suite;
+import io.tidemark.benchmarks.turns.Turns;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /**
- * {@code benchmarks compare}: visits to each system in turn, each in a process of its own, so that no system's load is
- * compiled for another's. The pages are written anew after each pair.
+ * {@code benchmarks compare}: runs the systems in alternating order. Each has its own load generator process, so that no
+ * system's load is compiled for another's. A suite keeps the clusters running; otherwise every pair starts new ones.
  */
 @Command(name = "compare", description = "Run scenarios on each system in turn and make the pages.")
 final class CompareCommand implements Callable<Integer> {
-    private static final String TUNED = "kafka-tuned";
+    /** The part of a suite's time limit that is kept for removing data and writing the pages. */
+    private static final Duration CLEANUP = Duration.ofSeconds(15);
+
     private static final String HOME = "tidemark.home";
 
     @Mixin
     private RunOptions options = new RunOptions();
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Option(
+            names = "--suite",
+            description = "Alternate short turns on running clusters: full (45 minutes), quick or release (10 minutes)."
+                    + " Other options override the suite's choices.")
+    private @Nullable Suite suite;
 
     @Option(names = "--pairs", description = "Visits to each system.", defaultValue = "3")
     private int pairs;
@@ -48,7 +70,7 @@ final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--systems",
             split = ",",
-            description = "Systems in the order in which they run; kafka-tuned runs fail-over only.",
+            description = "Systems in the order of the first pair; kafka-tuned runs failover only.",
             defaultValue = "tidemark,kafka,kafka-tuned")
     private List<String> systems = new ArrayList<>();
 
@@ -65,12 +87,82 @@ final class CompareCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        List<String> usual = usual();
-        List<String> all = new ArrayList<>(usual);
-        all.addAll(names(Scenarios.named(seldom)));
+        if (suite == null) {
+            return runPairs();
+        }
+        // Parses the arguments again, now that the defaults are known.
+        Map<String, String> defaults = suite.defaults();
+        CompareCommand configured = new CompareCommand();
+        new CommandLine(configured)
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setDefaultValueProvider(
+                        argument -> argument instanceof OptionSpec option ? defaults.get(option.longestName()) : null)
+                .parseArgs(typedArguments().toArray(String[]::new));
+        return configured.runSuite();
+    }
+
+    private CommandLine commandLine() {
+        return Objects.requireNonNull(spec).commandLine();
+    }
+
+    private List<String> typedArguments() {
+        return commandLine().getParseResult().originalArgs().stream()
+                .dropWhile("compare"::equals)
+                .toList();
+    }
+
+    /** Checks the names and downloads Kafka before anything is measured. */
+    private void prepare() throws IOException, InterruptedException {
+        try {
+            options.scenarios();
+            for (String system : systems) {
+                Systems.clientJvmOptions(system, options.setup());
+            }
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(commandLine(), e.getMessage(), e);
+        }
         Files.createDirectories(options.work());
-        Runtime.getRuntime().addShutdownHook(new Thread(this::endVisit, "end-visit"));
-        // Pairs of earlier comparisons in the same file stay: these come on top.
+    }
+
+    private int runSuite() throws IOException, InterruptedException {
+        if (!seldom.isEmpty()) {
+            throw new ParameterException(
+                    commandLine(),
+                    "--seldom does not apply to a suite, which divides its time itself: use --scenarios");
+        }
+        prepare();
+        long startNanos = System.nanoTime();
+        options.addSuiteDefaults();
+        int firstPair = recordSetup("alternating turns of "
+                        + options.times().measured().toSeconds() + " s on clusters that stay running")
+                + 1;
+        FullPageCache.of(options.work()).fill();
+        Path data = Files.createTempDirectory(options.work(), "clusters-");
+        Map<String, List<String>> commands = new TreeMap<>();
+        for (String system : systems) {
+            List<String> command = runCommand(system, firstPair, usual());
+            command.add("--worker-data=" + data);
+            commands.put(system, command);
+        }
+        Duration limit = Duration.ofMinutes(timeLimitMinutes).minus(CLEANUP).minusNanos(System.nanoTime() - startNanos);
+        try (LiveClusters clusters = new LiveClusters(commands, data, options.resultFile(), limit)) {
+            boolean isComplete = clusters.run(new Turns.Plan(systems, usual(), firstPair, pairs, (int)
+                    options.times().visitWarmUp().toSeconds()));
+            if (options.profile() != null) {
+                clusters.stopGracefully();
+            }
+            return isComplete ? 0 : 1;
+        } finally {
+            writePages();
+        }
+    }
+
+    /** Records the method and the machine's limits, and returns the last pair that the result file already had. */
+    private int recordSetup(String order) throws IOException, InterruptedException {
+        Map<String, String> facts = options.facts();
+        facts.put("order", order);
+        options.resultFile().append(RunResult.method(facts));
+
         int earlier = options.resultFile().read().stream()
                 .mapToInt(RunResult::pair)
                 .max()
@@ -83,6 +175,16 @@ final class CompareCommand implements Callable<Integer> {
                         new PhysicalLimits(options.work()).measure(),
                         new TreeMap<>(),
                         new TreeMap<>()));
+        return earlier;
+    }
+
+    private int runPairs() throws IOException, InterruptedException {
+        prepare();
+        List<String> usual = usual();
+        List<String> all = new ArrayList<>(usual);
+        all.addAll(names(Scenarios.named(seldom)));
+        Runtime.getRuntime().addShutdownHook(new Thread(this::endVisit, "end-visit"));
+        int earlier = recordSetup("alternating, on new clusters with a fixed warm-up");
         int failures = 0;
         long startNanos = System.nanoTime();
         long pairNanos = startNanos;
@@ -93,7 +195,7 @@ final class CompareCommand implements Callable<Integer> {
             }
             pairNanos = System.nanoTime();
             List<String> scenarios = pair <= seldomPairs ? all : usual;
-            for (String system : systems) {
+            for (String system : Schedule.order(systems, earlier + pair)) {
                 failures += visit(system, earlier + pair, scenarios) ? 0 : 1;
             }
             writePages();
@@ -120,31 +222,13 @@ final class CompareCommand implements Callable<Integer> {
 
     /** A visit that fails is told and the comparison goes on: its pair then has no partner. */
     private boolean visit(String system, int pair, List<String> scenarios) throws IOException, InterruptedException {
-        List<String> chosen = scenarios.stream()
-                .filter(name -> !system.equals(TUNED) || name.equals("failover"))
-                .toList();
+        List<String> chosen =
+                scenarios.stream().filter(name -> Schedule.runs(system, name)).toList();
         if (chosen.isEmpty()) {
             return true;
         }
-        List<String> words = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xms1g",
-                "-Xmx1g",
-                "-cp",
-                System.getProperty("java.class.path"),
-                BenchmarksMain.class.getName(),
-                "run",
-                "--system",
-                system,
-                "--pair",
-                String.valueOf(pair)));
-        words.addAll(options.arguments(chosen));
-        words.addAll(1, SystemOptions.serverOptions());
-        String home = System.getProperty(HOME);
-        if (home != null) {
-            words.add(1, "-D" + HOME + "=" + home);
-        }
-        Process process = new ProcessBuilder(words).inheritIO().start();
+        Process process =
+                new ProcessBuilder(runCommand(system, pair, chosen)).inheritIO().start();
         visit.set(process);
         int exit = process.waitFor();
         visit.set(null);
@@ -152,6 +236,20 @@ final class CompareCommand implements Callable<Integer> {
             System.out.println("the run of " + system + " failed with " + exit);
         }
         return exit == 0;
+    }
+
+    private List<String> runCommand(String system, int pair, List<String> scenarios)
+            throws IOException, InterruptedException {
+        List<String> words = new ArrayList<>();
+        words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        words.addAll(Systems.clientJvmOptions(system, options.setup()));
+        String home = System.getProperty(HOME);
+        if (home != null) {
+            words.add("-D" + HOME + "=" + home);
+        }
+        words.addAll(List.of(BenchmarksMain.class.getName(), "run", "--system=" + system, "--pair=" + pair));
+        words.addAll(options.arguments(scenarios));
+        return words;
     }
 
     private void endVisit() {
@@ -164,7 +262,8 @@ final class CompareCommand implements Callable<Integer> {
     private void writePages() throws IOException {
         ReportCommand.write(
                 options.resultFile().read(),
-                "java -jar benchmarks/target/benchmarks.jar compare --pairs " + pairs + " " + String.join(" ", words()),
+                "java -jar benchmarks/target/benchmarks.jar compare "
+                        + String.join(" ", suite == null ? words() : typedArguments()),
                 markdown == null ? options.work().resolve("report.md") : markdown,
                 options.work().resolve("report.html"),
                 options.profile());
@@ -172,7 +271,7 @@ final class CompareCommand implements Callable<Integer> {
 
     private List<String> words() {
         List<String> words = new ArrayList<>(options.arguments(usual()));
-        words.addAll(List.of("--systems", String.join(",", systems)));
+        words.addAll(List.of("--pairs", String.valueOf(pairs), "--systems", String.join(",", systems)));
         if (!seldom.isEmpty()) {
             words.addAll(List.of("--seldom", String.join(",", seldom), "--seldom-pairs", String.valueOf(seldomPairs)));
         }

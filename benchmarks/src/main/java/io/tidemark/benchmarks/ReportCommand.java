@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +52,10 @@ final class ReportCommand implements Callable<Integer> {
     /** @param profile where flame graphs lie; null for none */
     static void write(List<RunResult> results, String command, Path markdown, Path html, @Nullable Path profile)
             throws IOException {
-        PageFacts facts = new PageFacts(command, MachineFacts.collect(), flameGraphs(profile, html));
         Comparison comparison = new Comparison(results);
+        Map<String, String> setup = MachineFacts.collect();
+        setup.putAll(comparison.method());
+        PageFacts facts = new PageFacts(command, setup, flameGraphs(profile, html));
         Files.writeString(markdown, new MarkdownPage(comparison, facts).text());
         Files.writeString(html, new HtmlPage(comparison, facts).text());
         System.out.println("wrote " + markdown + " and " + html);

@@ -4,8 +4,11 @@ package io.tidemark.benchmarks;
 import io.tidemark.benchmarks.load.LogSystem;
 import io.tidemark.benchmarks.load.Visit;
 import io.tidemark.benchmarks.peer.Systems;
+import io.tidemark.benchmarks.turns.Worker;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,18 +22,32 @@ final class RunCommand implements Callable<Integer> {
     @Option(
             names = "--system",
             required = true,
-            description = "tidemark, tidemark-kafka, kafka or kafka-tuned; the first three also with -tls.")
+            description =
+                    "tidemark, tidemark-kafka, kafka, kafka-tuned or tidemark-release; the first three also with -tls.")
     private String system = "";
 
     @Option(names = "--pair", description = "Which repetition this is.", defaultValue = "1")
     private int pair;
 
+    @Option(
+            names = "--worker-data",
+            hidden = true,
+            description = "Take turns for a suite, with the cluster in this directory.")
+    private @Nullable Path workerData;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
-        FullPageCache.of(options.work()).fill();
-        try (LogSystem opened = Systems.open(system, options.system())) {
-            new Visit(opened, pair, options.times(), options.resultFile(), System.out::println)
-                    .run(options.scenarios());
+        if (workerData == null) {
+            FullPageCache.of(options.work()).fill();
+        }
+        try (LogSystem opened =
+                Systems.open(system, options.system(workerData == null ? options.work() : workerData))) {
+            Visit visit = new Visit(opened, pair, options.times(), options.resultFile(), System.out::println);
+            if (workerData == null) {
+                visit.run(options.scenarios());
+            } else {
+                new Worker(opened, visit, options.times()).serve();
+            }
         }
         return 0;
     }

@@ -4,14 +4,20 @@ package io.tidemark.benchmarks;
 import io.tidemark.benchmarks.load.RunTimes;
 import io.tidemark.benchmarks.load.Scenario;
 import io.tidemark.benchmarks.load.Scenarios;
+import io.tidemark.benchmarks.peer.Setup;
 import io.tidemark.benchmarks.peer.SystemOptions;
 import io.tidemark.benchmarks.report.ResultFile;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What all commands that run loads are told. */
@@ -38,7 +44,7 @@ final class RunOptions {
 
     @Option(
             names = "--visit-warm-up-s",
-            description = "Seconds of load on a fresh cluster before the first scenario.",
+            description = "Seconds of load on a fresh cluster before the first scenario; in a suite, the cap.",
             defaultValue = "30")
     private int visitWarmUpSeconds;
 
@@ -56,6 +62,28 @@ final class RunOptions {
 
     @Option(names = "--profile", paramLabel = "DIR", description = "Leave a flame graph of each node here.")
     private @Nullable Path profile;
+
+    @Mixin
+    private SetupOptions setup = new SetupOptions();
+
+    /** A suite starts a new result file unless one is named, so that its page never mixes builds. */
+    void addSuiteDefaults() throws IOException {
+        setup.addSuiteDefaults();
+        if (results == null) {
+            results = Files.createTempFile(work, "suite-", ".jsonl");
+        }
+        System.out.println("Raw results: " + results);
+    }
+
+    Map<String, String> facts() throws IOException {
+        Map<String, String> facts = new TreeMap<>(setup.facts());
+        facts.put("heap of every node", heap);
+        return facts;
+    }
+
+    Setup setup() {
+        return setup.setup(work);
+    }
 
     List<Scenario> scenarios() {
         return Scenarios.named(scenarios);
@@ -75,8 +103,8 @@ final class RunOptions {
         return profile;
     }
 
-    SystemOptions system() {
-        return new SystemOptions(work.toAbsolutePath(), heap, profile);
+    SystemOptions system(Path data) {
+        return new SystemOptions(data.toAbsolutePath(), heap, profile, setup());
     }
 
     RunTimes times() {
@@ -108,6 +136,7 @@ final class RunOptions {
                 String.valueOf(growthMb),
                 "--catch-up-mb",
                 String.valueOf(catchUpMb)));
+        words.addAll(setup.arguments());
         if (results != null) {
             words.addAll(List.of("--results", results.toString()));
         }

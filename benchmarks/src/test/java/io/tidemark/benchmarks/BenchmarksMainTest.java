@@ -11,6 +11,7 @@ import io.tidemark.benchmarks.peer.Systems;
 import io.tidemark.benchmarks.report.Goal;
 import io.tidemark.benchmarks.report.ResultFile;
 import io.tidemark.benchmarks.report.RunResult;
+import io.tidemark.benchmarks.turns.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,6 +69,22 @@ class BenchmarksMainTest {
         assertThat(exit).isEqualTo(CommandLine.ExitCode.OK);
         assertThat(directory.resolve("report.md")).content().contains("failover");
         assertThat(directory.resolve("report.html")).content().contains("failover");
+    }
+
+    @Test
+    void suitesNameScenariosAndSystemsThatExist() {
+        for (Suite suite : Suite.values()) {
+            assertThat(suite.defaults().getOrDefault("--scenarios", "").split(",", -1))
+                    .isSubsetOf(Scenarios.names());
+            assertThat(suite.defaults().getOrDefault("--systems", "").split(",", -1))
+                    .isSubsetOf(Systems.NAMES);
+        }
+    }
+
+    @Test
+    void aMissingReleaseIsAUsageError() {
+        assertThat(BenchmarksMain.commandLine().execute("compare", "--suite=release", "--release-home=" + directory))
+                .isEqualTo(CommandLine.ExitCode.USAGE);
     }
 
     private static List<String> withVisits(List<String> names) {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.benchmarks.backup;
 
+import io.tidemark.benchmarks.load.JsonValues;
 import io.tidemark.benchmarks.load.ProducerSettings;
 import io.tidemark.benchmarks.load.TopicSpec;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -14,10 +14,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** Writes JSON records of about 1 KiB. They repeat only every 16 MB, far beyond the reach of a chunk's compression. */
 final class Orders implements AutoCloseable {
@@ -32,7 +29,7 @@ final class Orders implements AutoCloseable {
 
     Orders(String bootstrap) {
         Random random = new Random(1);
-        Arrays.setAll(values, id -> order(id, random));
+        Arrays.setAll(values, id -> JsonValues.order(id, random));
         Map<String, String> settings = new TreeMap<>(new ProducerSettings(BATCH_BYTES, 5).values());
         settings.put("bootstrap.servers", bootstrap);
         producer = Producer.create(new ClientConfig(settings));
@@ -76,16 +73,5 @@ final class Orders implements AutoCloseable {
                     return null;
                 });
         return value.length;
-    }
-
-    private static byte[] order(int id, Random random) {
-        String items = IntStream.range(0, 10)
-                .mapToObj(line -> "{\"sku\":\"SKU-" + random.nextInt(100_000) + "\",\"quantity\":"
-                        + random.nextInt(1, 9) + ",\"priceCents\":" + random.nextInt(50_000)
-                        + ",\"currency\":\"EUR\",\"warehouse\":\"north-" + random.nextInt(40) + "\"}")
-                .collect(Collectors.joining(","));
-        return ("{\"order\":" + id + ",\"customer\":\"" + new UUID(random.nextLong(), random.nextLong())
-                        + "\",\"items\":[" + items + "]}")
-                .getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -16,6 +16,7 @@ final class CatchUpScenario implements Scenario {
     /** Times that warm data is read, so that a small topic tells as much as a large one. */
     private static final int WARM_PASSES = 3;
 
+    private static final String WARM_UP_TOPIC = "restarted";
     private static final Duration POLL = Duration.ofMillis(200);
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final Path DROP_CACHES = Path.of("/proc/sys/vm/drop_caches");
@@ -66,12 +67,17 @@ final class CatchUpScenario implements Scenario {
             return outcome;
         } finally {
             system.deleteTopic(name);
+            if (isCold) {
+                system.deleteTopic(WARM_UP_TOPIC);
+            }
         }
     }
 
     private static void preload(LogSystem system, TopicSpec topic, long count) {
         try (LoadProducer producer = system.producer(PRELOAD)) {
             ClosedLoop loop = new ClosedLoop(producer, topic, new Values(VALUE_BYTES).shared(), false);
+            // Kafka can reject a batch indefinitely if a later one overtakes it while the new leader starts.
+            ClosedLoop.writeToEachPartition(producer, topic, new Values(VALUE_BYTES).shared());
             AtomicLong left = new AtomicLong(count);
             loop.run(() -> left.getAndDecrement() > 0);
             producer.flush();
@@ -89,7 +95,7 @@ final class CatchUpScenario implements Scenario {
     private static void dropCaches(LogSystem system, long count, Duration warmUp)
             throws IOException, InterruptedException {
         system.restart();
-        TopicSpec other = new TopicSpec("restarted", PARTITION_COUNT, false);
+        TopicSpec other = new TopicSpec(WARM_UP_TOPIC, PARTITION_COUNT, false);
         system.createTopic(other, RunTimes.LIMIT);
         preload(system, other, count);
         warmUp(system, other, count, warmUp);
@@ -105,7 +111,7 @@ final class CatchUpScenario implements Scenario {
         } while (System.nanoTime() - startNanos < time.toNanos());
     }
 
-    private static void read(LogSystem system, TopicSpec topic, long count) {
+    static void read(LogSystem system, TopicSpec topic, long count) {
         try (LoadConsumer consumer = system.consumer(topic, LogSystem.StartAt.BEGINNING)) {
             AtomicLong seen = new AtomicLong();
             long progress = 0;

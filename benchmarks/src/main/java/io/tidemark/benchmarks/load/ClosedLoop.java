@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.benchmarks.load;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 
@@ -23,6 +24,18 @@ final class ClosedLoop {
         this.topic = topic;
         this.value = value;
         this.isRoundRobin = isRoundRobin;
+    }
+
+    /** Writes one record to each partition, so that connections and files exist before a measurement. */
+    static void writeToEachPartition(LoadProducer producer, TopicSpec topic, byte[] value) {
+        ClosedLoop loop = new ClosedLoop(producer, topic, value, true);
+        AtomicInteger left = new AtomicInteger(topic.partitionCount());
+        loop.run(() -> left.getAndDecrement() > 0);
+        producer.flush();
+        if (loop.failedCount() > 0) {
+            throw new IllegalStateException(
+                    "the first write failed on " + loop.failedCount() + " partitions of " + topic.name());
+        }
     }
 
     /** Sends while a condition holds. */

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/** Kills the leader of the only partition under a steady load; how long until a record due after that is acknowledged. */
+/** Kills or freezes the leader of the only partition under a steady load; how long until a record due after that is acknowledged. */
 final class FailoverScenario implements Scenario {
     private static final double PER_SECOND = 200;
     private static final int VALUE_BYTES = 1024;
@@ -17,14 +17,34 @@ final class FailoverScenario implements Scenario {
     private static final long AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long POLL_NANOS = 1_000_000;
 
+    private final boolean isFrozen;
+
+    /** @param isFrozen whether the leader gets SIGSTOP, which leaves its connections open, instead of SIGKILL */
+    FailoverScenario(boolean isFrozen) {
+        this.isFrozen = isFrozen;
+    }
+
     @Override
     public String name() {
-        return "failover";
+        return isFrozen ? "failover-frozen" : "failover";
     }
 
     @Override
     public boolean breaksCluster() {
-        return true;
+        return !isFrozen;
+    }
+
+    @Override
+    public void repair(LogSystem system) throws IOException, InterruptedException {
+        if (breaksCluster()) {
+            system.start();
+            awaitReplicasAndDelete(system);
+        }
+    }
+
+    private void awaitReplicasAndDelete(LogSystem system) throws InterruptedException {
+        system.createTopic(new TopicSpec(name(), 1, false), RunTimes.LIMIT);
+        system.deleteTopic(name());
     }
 
     @Override
@@ -32,6 +52,7 @@ final class FailoverScenario implements Scenario {
         TopicSpec topic = new TopicSpec(name(), 1, false);
         system.createTopic(topic, RunTimes.LIMIT);
         try (LoadProducer producer = system.producer(AT_ONCE)) {
+            ClosedLoop.writeToEachPartition(producer, topic, new Values(VALUE_BYTES).shared());
             OpenLoop loop = new OpenLoop(producer, topic.name(), new Values(VALUE_BYTES));
             KillClock clock = new KillClock();
             IntendedTimes due = new IntendedTimes(System.nanoTime(), PER_SECOND);
@@ -42,22 +63,52 @@ final class FailoverScenario implements Scenario {
             thread.start();
             TimeUnit.NANOSECONDS.sleep(STEADY_NANOS);
             ProcessHandle leader = system.leaderOf(topic.name(), 0);
-            clock.onKill(System.nanoTime());
-            leader.destroyForcibly();
-            while (leader.isAlive()) {
-                LockSupport.parkNanos(POLL_NANOS);
-            }
-            clock.onGone(System.nanoTime());
-            boolean isBack = clock.awaitAck(LIMIT_NANOS);
+            boolean isBack = isFrozen ? freeze(leader, clock) : kill(leader, clock);
             LockSupport.parkNanos(AFTER_NANOS);
             loop.stop();
             ThroughputScenario.await(sending);
+            if (isFrozen) {
+                producer.flush();
+                awaitReplicasAndDelete(system);
+            }
             Outcome outcome = Outcome.empty();
             outcome.describe(AT_ONCE, VALUE_BYTES);
             outcome.settings().put("perSecond", String.valueOf(PER_SECOND));
             outcome.metrics().put("firstAckMs", isBack ? clock.firstAckMs() : LIMIT_NANOS / 1e6);
             outcome.metrics().put("failedCount", (double) loop.failedCount());
             return outcome;
+        }
+    }
+
+    private static boolean kill(ProcessHandle leader, KillClock clock) {
+        clock.onKill(System.nanoTime());
+        leader.destroyForcibly();
+        while (leader.isAlive()) {
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        clock.onGone(System.nanoTime());
+        return clock.awaitAck(LIMIT_NANOS);
+    }
+
+    private static boolean freeze(ProcessHandle leader, KillClock clock) throws IOException, InterruptedException {
+        clock.onKill(System.nanoTime());
+        signal("STOP", leader);
+        try {
+            // The signal stops the threads asynchronously.
+            TimeUnit.MILLISECONDS.sleep(50);
+            clock.onGone(System.nanoTime());
+            return clock.awaitAck(LIMIT_NANOS);
+        } finally {
+            signal("CONT", leader);
+        }
+    }
+
+    private static void signal(String name, ProcessHandle node) throws IOException, InterruptedException {
+        if (new ProcessBuilder("bash", "-c", "kill -" + name + " " + node.pid())
+                        .start()
+                        .waitFor()
+                != 0) {
+            throw new IOException("failed to send SIG" + name + " to process " + node.pid());
         }
     }
 

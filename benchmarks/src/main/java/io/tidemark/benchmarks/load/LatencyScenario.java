@@ -35,6 +35,7 @@ final class LatencyScenario implements Scenario {
         TopicSpec topic = new TopicSpec(name, PARTITION_COUNT, false);
         system.createTopic(topic, RunTimes.LIMIT);
         try (LoadProducer producer = system.producer(AT_ONCE)) {
+            ClosedLoop.writeToEachPartition(producer, topic, new Values(VALUE_BYTES).due(System.nanoTime()));
             return hasConsumer ? withConsumer(system, topic, producer, times) : alone(system, producer, times);
         } finally {
             system.deleteTopic(name);

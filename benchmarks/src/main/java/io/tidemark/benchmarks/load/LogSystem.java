@@ -2,6 +2,7 @@
 package io.tidemark.benchmarks.load;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalDouble;
@@ -14,7 +15,7 @@ public interface LogSystem extends AutoCloseable {
     /** Name in results. */
     String name();
 
-    /** Starts the processes of an empty cluster and returns without waiting for them. */
+    /** Starts the nodes that are not running and returns without waiting for them. */
     void start() throws IOException, InterruptedException;
 
     /**
@@ -46,6 +47,12 @@ public interface LogSystem extends AutoCloseable {
 
     /** The process that leads a partition. */
     ProcessHandle leaderOf(String topic, int partition) throws InterruptedException;
+
+    /** A separate cluster of the same kind with one node and one replica per partition; the caller starts and closes it. */
+    LogSystem singleNode() throws IOException, InterruptedException;
+
+    /** The directory that holds the files of all nodes. */
+    Path directory();
 
     /** Processes of the nodes that run. */
     List<ProcessHandle> nodes();

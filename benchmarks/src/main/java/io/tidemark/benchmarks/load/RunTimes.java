@@ -17,4 +17,9 @@ public record RunTimes(
         Duration idle, Duration visitWarmUp, Duration warmUp, Duration measured, long growthMb, long catchUpMb) {
     /** Time within which the cluster must do what it is told. */
     public static final Duration LIMIT = Duration.ofMinutes(2);
+
+    /** A copy with other times for one scenario. */
+    public RunTimes with(Duration newWarmUp, Duration newMeasured) {
+        return new RunTimes(idle, visitWarmUp, newWarmUp, newMeasured, growthMb, catchUpMb);
+    }
 }

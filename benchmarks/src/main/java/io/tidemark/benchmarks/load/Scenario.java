@@ -15,10 +15,13 @@ public interface Scenario {
     /** Runs it on topics of its own, which it deletes. */
     Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException;
 
-    /** Whether the cluster is of no further use afterwards. */
+    /** Whether the cluster is unusable afterwards, until {@link #repair}. */
     default boolean breaksCluster() {
         return false;
     }
+
+    /** Makes the cluster usable again after a run that broke it. */
+    default void repair(LogSystem system) throws IOException, InterruptedException {}
 
     /**
      * What it measured.

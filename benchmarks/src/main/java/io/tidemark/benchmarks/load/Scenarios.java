@@ -2,6 +2,8 @@
 package io.tidemark.benchmarks.load;
 
 import io.tidemark.benchmarks.load.ThroughputScenario.Variant;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,12 +46,17 @@ public final class Scenarios {
         ProducerSettings usual = ProducerSettings.KAFKA_DEFAULT;
         for (Scenario scenario : List.of(
                 ThroughputScenario.of("throughput-1k", 6, KIB, usual, Variant.PLAIN),
+                new Sustained(ThroughputScenario.of("throughput-1k-sustained", 6, KIB, usual, Variant.PLAIN)),
                 new OwnToolScenario(),
                 ThroughputScenario.of(
                         "throughput-1k-batch-64k", 6, KIB, new ProducerSettings(64 * KIB, 5), Variant.PLAIN),
                 ThroughputScenario.of("throughput-100b", 6, 100, usual, Variant.PLAIN),
                 ThroughputScenario.of("throughput-16k", 6, 16 * KIB, new ProducerSettings(128 * KIB, 5), Variant.PLAIN),
                 ThroughputScenario.of("throughput-1m", 6, KIB * KIB, new ProducerSettings(KIB * KIB, 5), Variant.PLAIN),
+                new MultiClientScenario("keyed", 4, 0, 48, ProducerSettings.tuned(256 * KIB, "none"), true),
+                BestScenario.of("best-1k", "none"),
+                BestScenario.of("best-1k-lz4", "lz4"),
+                new MultiClientScenario("read-write", 2, 2, 12, ProducerSettings.tuned(256 * KIB, "none"), false),
                 new LatencyScenario("latency-1k", 1_000, false),
                 new LatencyScenario("latency-10k", 10_000, false),
                 new LatencyScenario("end-to-end", 1_000, true),
@@ -60,10 +67,27 @@ public final class Scenarios {
                 ThroughputScenario.of("partitions-100", 100, KIB, usual, Variant.ROUND_ROBIN),
                 ThroughputScenario.of("partitions-1000", 1000, KIB, usual, Variant.ROUND_ROBIN),
                 new GrowthScenario(),
+                new RecoveryScenario(100),
+                new RecoveryScenario(1_000),
+                new RecoveryScenario(10_000),
+                new FailoverScenario(true),
                 new CatchUpScenario("catch-up-cold", true),
-                new FailoverScenario())) {
+                new FailoverScenario(false))) {
             all.put(scenario.name(), scenario);
         }
         return all;
+    }
+
+    /** Measures long enough to include the periodic fsync and the kernel's writeback, which a short turn can miss. */
+    private record Sustained(Scenario load) implements Scenario {
+        @Override
+        public String name() {
+            return load.name();
+        }
+
+        @Override
+        public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
+            return load.run(system, times.with(times.warmUp(), times.measured().plus(Duration.ofSeconds(10))));
+        }
     }
 }

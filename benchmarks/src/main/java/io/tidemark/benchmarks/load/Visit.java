@@ -71,7 +71,8 @@ public final class Visit {
         }
     }
 
-    private void start() throws IOException, InterruptedException {
+    /** Starts the system and records its startup time and idle memory. */
+    public void start() throws IOException, InterruptedException {
         Scenario.Outcome outcome = Scenario.Outcome.empty();
         long startNanos = System.nanoTime();
         system.start();

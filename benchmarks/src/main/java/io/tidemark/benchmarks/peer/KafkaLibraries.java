@@ -24,15 +24,24 @@ final class KafkaLibraries {
         this.directory = directory;
     }
 
-    /** Brokers of the same version as the client on the class path. */
+    /** Brokers and MirrorMaker of the same version as the client on the class path. */
     static KafkaLibraries fetch(Path workDirectory) throws IOException, InterruptedException {
-        String version = AppInfoParser.getVersion();
+        return fetch(workDirectory, AppInfoParser.getVersion(), true);
+    }
+
+    /** Brokers and tools of any version, without the connectors. */
+    static KafkaLibraries fetchBroker(Setup.Kafka kafka) throws IOException, InterruptedException {
+        return fetch(kafka.downloads(), kafka.version(), false);
+    }
+
+    private static KafkaLibraries fetch(Path workDirectory, String version, boolean hasConnectors)
+            throws IOException, InterruptedException {
         Path directory = Files.createDirectories(workDirectory.toAbsolutePath().resolve("kafka-" + version));
         KafkaLibraries libraries = new KafkaLibraries(directory);
         copyResource(LOGGING, libraries.loggingFile());
         Path complete = directory.resolve("complete");
         // A directory from an earlier build may lack MirrorMaker.
-        if (!Files.exists(complete) || !Files.exists(directory.resolve("lib/connect-mirror-" + version + ".jar"))) {
+        if (!Files.exists(complete) || (hasConnectors && !Files.exists(libraries.jar("connect-mirror-" + version)))) {
             Path pom = directory.resolve("pom.xml");
             copyResource(POM, pom);
             NodeProcesses.run(
@@ -43,6 +52,7 @@ final class KafkaLibraries {
                             "-f",
                             pom.toString(),
                             "-Dkafka.version=" + version,
+                            hasConnectors ? "-Pconnectors" : "-DskipConnectors",
                             "-DoutputDirectory=" + directory.resolve("lib"),
                             "dependency:copy-dependencies"),
                     directory.resolve("fetch.log"));
@@ -60,6 +70,10 @@ final class KafkaLibraries {
         words.add("-cp");
         words.add(classPath());
         return words;
+    }
+
+    Path jar(String name) {
+        return directory.resolve("lib").resolve(name + ".jar");
     }
 
     String classPath() {

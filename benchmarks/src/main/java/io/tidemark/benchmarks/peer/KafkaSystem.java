@@ -27,19 +27,20 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.jspecify.annotations.Nullable;
 
-/** Apache Kafka: three combined brokers and controllers with the defaults of its own start script. */
+/** Apache Kafka: combined brokers and controllers with the defaults of its own start script. */
 final class KafkaSystem implements LogSystem {
-    private static final int NODE_COUNT = 3;
+
     private static final String ADMIN_TIMEOUT_MS = "5000";
     private static final String SERVER_PROPERTIES = "server.properties";
 
     private final String name;
+    private final int nodeCount;
     private final SystemOptions options;
     private final KafkaTimeouts timeouts;
     private final KafkaLibraries libraries;
     private final NodeProcesses processes;
     private final Encryption encryption;
-    private final List<Integer> ports = FreePorts.take(NODE_COUNT * 2);
+    private final List<Integer> ports;
     private @Nullable Admin admin;
 
     private KafkaSystem(
@@ -47,23 +48,27 @@ final class KafkaSystem implements LogSystem {
             SystemOptions options,
             KafkaTimeouts timeouts,
             KafkaLibraries libraries,
-            NodeProcesses processes)
+            NodeProcesses processes,
+            int nodeCount)
             throws IOException {
         this.name = name;
+        this.nodeCount = nodeCount;
+        this.ports = FreePorts.take(nodeCount * 2);
         this.options = options;
         this.timeouts = timeouts;
         this.libraries = libraries;
         this.processes = processes;
-        this.encryption = Encryption.of(name.endsWith("-tls"), processes.directory(), NODE_COUNT);
+        this.encryption = Encryption.of(name.endsWith("-tls"), processes.directory(), nodeCount);
     }
 
-    static KafkaSystem open(String name, SystemOptions options, KafkaTimeouts timeouts)
+    static KafkaSystem open(String name, SystemOptions options, KafkaTimeouts timeouts, int nodeCount)
             throws IOException, InterruptedException {
-        KafkaLibraries libraries = KafkaLibraries.fetch(options.workDirectory());
+        KafkaLibraries libraries = KafkaLibraries.fetchBroker(options.setup().kafka());
         Path directory = Files.createTempDirectory(options.workDirectory(), name + "-");
-        KafkaSystem system = new KafkaSystem(name, options, timeouts, libraries, new NodeProcesses(directory));
+        KafkaSystem system =
+                new KafkaSystem(name, options, timeouts, libraries, new NodeProcesses(directory), nodeCount);
         String clusterId = Uuid.randomUuid().toString();
-        for (int nodeId = 1; nodeId <= NODE_COUNT; nodeId++) {
+        for (int nodeId = 1; nodeId <= nodeCount; nodeId++) {
             Path file = system.processes.directory(nodeId).resolve(SERVER_PROPERTIES);
             Files.writeString(file, system.properties(nodeId));
             List<String> format = new ArrayList<>(libraries.java(List.of("-XX:TieredStopAtLevel=1")));
@@ -80,8 +85,11 @@ final class KafkaSystem implements LogSystem {
 
     @Override
     public void start() throws IOException {
-        for (int nodeId = 1; nodeId <= NODE_COUNT; nodeId++) {
-            List<String> words = new ArrayList<>(libraries.java(options.jvmOptions()));
+        for (int nodeId = 1; nodeId <= nodeCount; nodeId++) {
+            if (processes.isRunning(nodeId)) {
+                continue;
+            }
+            List<String> words = new ArrayList<>(libraries.java(options.kafkaJvmOptions()));
             words.add("kafka.Kafka");
             words.add(processes.directory(nodeId).resolve(SERVER_PROPERTIES).toString());
             processes.start(nodeId, words, Map.of());
@@ -91,13 +99,12 @@ final class KafkaSystem implements LogSystem {
     @Override
     public void createTopic(TopicSpec topic, Duration limit) throws InterruptedException {
         Map<String, String> configs = new TreeMap<>();
-        configs.put("min.insync.replicas", TopicSpec.MIN_IN_SYNC);
+        configs.put("min.insync.replicas", nodeCount == 1 ? "1" : TopicSpec.MIN_IN_SYNC);
         configs.put("max.message.bytes", String.valueOf(TopicSpec.MAX_BATCH_BYTES));
         if (topic.isFlushed()) {
             configs.put("flush.messages", "1");
         }
-        NewTopic wanted =
-                new NewTopic(topic.name(), topic.partitionCount(), TopicSpec.REPLICATION_FACTOR).configs(configs);
+        NewTopic wanted = new NewTopic(topic.name(), topic.partitionCount(), (short) nodeCount).configs(configs);
         Waiting.until("topic " + topic.name(), limit, () -> {
             processes.requireAlive();
             return isCreated(wanted);
@@ -149,7 +156,7 @@ final class KafkaSystem implements LogSystem {
 
     @Override
     public LoadProducer producer(ProducerSettings settings) {
-        return new KafkaLoadProducer(clientConfig(settings.values()));
+        return new KafkaLoadProducer(clientConfig(settings.kafkaValues()));
     }
 
     @Override
@@ -190,6 +197,16 @@ final class KafkaSystem implements LogSystem {
     }
 
     @Override
+    public LogSystem singleNode() throws IOException, InterruptedException {
+        return open(name, options, timeouts, 1);
+    }
+
+    @Override
+    public Path directory() {
+        return processes.directory();
+    }
+
+    @Override
     public List<ProcessHandle> nodes() {
         return processes.alive();
     }
@@ -227,7 +244,7 @@ final class KafkaSystem implements LogSystem {
     }
 
     private String bootstrap() {
-        return IntStream.rangeClosed(1, NODE_COUNT)
+        return IntStream.rangeClosed(1, nodeCount)
                 .mapToObj(nodeId -> "127.0.0.1:" + clientPort(nodeId))
                 .collect(Collectors.joining(","));
     }
@@ -247,7 +264,7 @@ final class KafkaSystem implements LogSystem {
         values.put("node.id", String.valueOf(nodeId));
         values.put(
                 "controller.quorum.voters",
-                IntStream.rangeClosed(1, NODE_COUNT)
+                IntStream.rangeClosed(1, nodeCount)
                         .mapToObj(each -> each + "@127.0.0.1:" + controllerPort(each))
                         .collect(Collectors.joining(",")));
         values.put("listeners", listener + ",CONTROLLER://127.0.0.1:" + controllerPort(nodeId));
@@ -255,10 +272,11 @@ final class KafkaSystem implements LogSystem {
         values.put("controller.listener.names", "CONTROLLER");
         values.put("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT");
         values.put("log.dirs", processes.directory(nodeId).resolve("data").toString());
-        values.put("offsets.topic.replication.factor", String.valueOf(NODE_COUNT));
-        values.put("transaction.state.log.replication.factor", String.valueOf(NODE_COUNT));
+        values.put("offsets.topic.replication.factor", String.valueOf(nodeCount));
+        values.put("transaction.state.log.replication.factor", String.valueOf(nodeCount));
         values.put("auto.create.topics.enable", "false");
         values.putAll(encryption.kafkaBroker(nodeId));
+        values.putAll(options.setup().kafka().settings());
         StringBuilder text = new StringBuilder();
         values.forEach(
                 (key, value) -> text.append(key).append('=').append(value).append('\n'));

@@ -48,6 +48,12 @@ final class NodeProcesses implements AutoCloseable {
         running.put(nodeId, builder.start());
     }
 
+    synchronized boolean isRunning(int nodeId) {
+        Process process = running.get(nodeId);
+        // The handle notices an exit before the Process does.
+        return process != null && process.toHandle().isAlive();
+    }
+
     /** Runs a command to its end. */
     static void run(List<String> command, Path log) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command)

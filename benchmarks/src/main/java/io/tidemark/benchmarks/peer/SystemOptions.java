@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param workDirectory where data, logs and fetched libraries go
  * @param heap heap of each node as the JVM's options write it, such as {@code 1g}
  * @param profileDirectory where each node leaves a flame graph when it ends; null for none
+ * @param setup what differs between the systems
  */
 public record SystemOptions(
-        Path workDirectory, String heap, @Nullable Path profileDirectory) {
+        Path workDirectory, String heap, @Nullable Path profileDirectory, Setup setup) {
     /**
      * Those of Tidemark's servers, for every process of a comparison: on so few processors Kafka, and the load itself, gain from
      * them as well.
@@ -25,6 +26,11 @@ public record SystemOptions(
             List.of("-XX:MaxInlineLevel=9", "-XX:FreqInlineSize=60", "-XX:InlineSmallCode=500");
 
     private static final Path LARGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
+
+    /** With each system as its documentation installs it. */
+    public SystemOptions(Path workDirectory, String heap, @Nullable Path profileDirectory) {
+        this(workDirectory, heap, profileDirectory, Setup.installed(workDirectory));
+    }
 
     /** Compiler and, where the system has them, large pages: as Tidemark's servers are started. */
     public static List<String> serverOptions() throws IOException {
@@ -46,6 +52,26 @@ public record SystemOptions(
                 "-XX:+ExplicitGCInvokesConcurrent",
                 "-Djava.awt.headless=true"));
         options.addAll(serverOptions());
+        return options;
+    }
+
+    List<String> kafkaJvmOptions() throws IOException {
+        List<String> options = jvmOptions();
+        if (setup.kafka().hasStockJvm()) {
+            options.removeAll(serverOptions());
+        }
+        return options;
+    }
+
+    /** These follow the launcher's own options, and so override the memory sizes and the class archive that it chooses. */
+    List<String> tidemarkJvmOptions() throws IOException {
+        List<String> options = jvmOptions();
+        options.add("-XX:MaxDirectMemorySize=512m");
+        if (!setup.hasClassArchive()) {
+            // The JDK's own archive, which Kafka uses too.
+            options.add("-XX:SharedArchiveFile="
+                    + Path.of(System.getProperty("java.home"), "lib", "server", "classes.jsa"));
+        }
         return options;
     }
 }

@@ -2,14 +2,26 @@
 package io.tidemark.benchmarks.peer;
 
 import io.tidemark.benchmarks.load.LogSystem;
+import io.tidemark.benchmarks.load.TopicSpec;
+import io.tidemark.benchmarks.report.Comparison;
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The systems by name. */
 public final class Systems {
     /** Names that {@link #open} knows. */
     public static final List<String> NAMES = List.of(
-            "tidemark", "tidemark-kafka", "kafka", "kafka-tuned", "tidemark-tls", "tidemark-kafka-tls", "kafka-tls");
+            "tidemark",
+            "tidemark-kafka",
+            "kafka",
+            "kafka-tuned",
+            "tidemark-tls",
+            "tidemark-kafka-tls",
+            "kafka-tls",
+            Comparison.RELEASE);
 
     private Systems() {}
 
@@ -19,14 +31,39 @@ public final class Systems {
      * @throws IllegalArgumentException when the name is not known
      */
     public static LogSystem open(String name, SystemOptions options) throws IOException, InterruptedException {
-        return switch (name) {
-            case "tidemark" -> TidemarkSystem.open(options, false);
-            case "tidemark-kafka" -> TidemarkSystem.open(options, true);
-            case "tidemark-tls" -> TidemarkSystem.open(options, false, true);
-            case "tidemark-kafka-tls" -> TidemarkSystem.open(options, true, true);
-            case "kafka", "kafka-tls" -> KafkaSystem.open(name, options, KafkaTimeouts.DEFAULT);
-            case "kafka-tuned" -> KafkaSystem.open(name, options, KafkaTimeouts.LOWEST);
-            default -> throw new IllegalArgumentException("there is no system " + name + ", only " + NAMES);
-        };
+        requireKnown(name);
+        if (name.startsWith("tidemark")) {
+            return TidemarkSystem.open(name, options, TopicSpec.REPLICATION_FACTOR);
+        }
+        KafkaTimeouts timeouts = name.equals("kafka-tuned") ? KafkaTimeouts.LOWEST : KafkaTimeouts.DEFAULT;
+        return KafkaSystem.open(name, options, timeouts, TopicSpec.REPLICATION_FACTOR);
+    }
+
+    /** The JVM options of a system's load generator. Its class path starts with the client that belongs to the system. */
+    public static List<String> clientJvmOptions(String name, Setup setup) throws IOException, InterruptedException {
+        requireKnown(name);
+        List<String> options = new ArrayList<>(List.of("-Xms1g", "-Xmx1g"));
+        Setup.Kafka kafka = setup.kafka();
+        if (!name.contains("kafka") || !kafka.hasStockJvm()) {
+            options.addAll(SystemOptions.serverOptions());
+        }
+        String client = "";
+        if (name.contains("kafka")) {
+            client = KafkaLibraries.fetchBroker(kafka).jar("kafka-clients-" + kafka.version()) + File.pathSeparator;
+        } else if (name.equals(Comparison.RELEASE)) {
+            if (!Files.isDirectory(setup.releaseHome().resolve("lib"))) {
+                throw new IllegalArgumentException("there is no distribution in " + setup.releaseHome()
+                        + ": run build/install-release, or set --release-home");
+            }
+            client = setup.releaseHome() + "/lib/*" + File.pathSeparator;
+        }
+        options.addAll(List.of("-cp", client + System.getProperty("java.class.path")));
+        return options;
+    }
+
+    private static void requireKnown(String name) {
+        if (!NAMES.contains(name)) {
+            throw new IllegalArgumentException("there is no system " + name + ", only " + NAMES);
+        }
     }
 }

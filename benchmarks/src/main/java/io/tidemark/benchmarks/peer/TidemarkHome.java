@@ -21,7 +21,10 @@ final class TidemarkHome {
 
     /** The distribution after every step of its installation, of which class archives are the last. */
     static Path installed() throws IOException {
-        Path home = find();
+        return installed(find());
+    }
+
+    static Path installed(Path home) throws IOException {
         if (hasArchives(home.resolve("cds"))) {
             return home;
         }
@@ -52,7 +55,7 @@ final class TidemarkHome {
         }
     }
 
-    private static Path find() {
+    static Path find() {
         String told = System.getProperty("tidemark.home");
         if (told != null) {
             return Path.of(told).toAbsolutePath();

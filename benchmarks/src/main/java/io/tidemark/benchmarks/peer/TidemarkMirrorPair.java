@@ -89,7 +89,7 @@ public final class TidemarkMirrorPair implements MirrorPair {
                         "JAVA_HOME",
                         System.getProperty("java.home"),
                         "TIDEMARK_JVM_OPTIONS",
-                        String.join(" ", options.jvmOptions())));
+                        String.join(" ", options.tidemarkJvmOptions())));
     }
 
     private void mirror(String topic, int partitions) throws InterruptedException {

@@ -7,6 +7,7 @@ import io.tidemark.benchmarks.load.LogSystem;
 import io.tidemark.benchmarks.load.ProducerSettings;
 import io.tidemark.benchmarks.load.RunTimes;
 import io.tidemark.benchmarks.load.TopicSpec;
+import io.tidemark.benchmarks.report.Comparison;
 import io.tidemark.cli.terminal.PropertiesText;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
@@ -31,24 +32,29 @@ import org.jspecify.annotations.Nullable;
 
 /** Tidemark as its distribution runs it: {@code tidemark server} with the options of a server. */
 public final class TidemarkSystem implements LogSystem {
-    private static final int NODE_COUNT = 3;
+
     private static final int PORTS_PER_NODE = 4;
     private static final int KAFKA_PORT = 3;
     private static final String ADMIN_TIMEOUT_MS = "2000";
 
+    private final String name;
     private final Path home;
+    private final int nodeCount;
     private final SystemOptions options;
     private final NodeProcesses processes;
     private final boolean kafkaClients;
     private final Encryption encryption;
-    private final List<Integer> ports = FreePorts.take(NODE_COUNT * PORTS_PER_NODE);
+    private final List<Integer> ports;
     private final String clusterId = UUID.randomUUID().toString();
     private @Nullable Admin admin;
 
-    private TidemarkSystem(
-            Path home, SystemOptions options, NodeProcesses processes, boolean kafkaClients, Encryption encryption) {
-        this.encryption = encryption;
-        this.kafkaClients = kafkaClients;
+    private TidemarkSystem(String name, Path home, SystemOptions options, NodeProcesses processes, int nodeCount)
+            throws IOException {
+        this.name = name;
+        this.nodeCount = nodeCount;
+        this.ports = FreePorts.take(nodeCount * PORTS_PER_NODE);
+        this.encryption = Encryption.of(name.endsWith("-tls"), processes.directory(), nodeCount);
+        this.kafkaClients = name.startsWith("tidemark-kafka");
         this.home = home;
         this.options = options;
         this.processes = processes;
@@ -60,18 +66,19 @@ public final class TidemarkSystem implements LogSystem {
      * @param kafkaClients whether the load comes from the same clients as Kafka's, through the Kafka listener
      */
     public static TidemarkSystem open(SystemOptions options, boolean kafkaClients) throws IOException {
-        return open(options, kafkaClients, false);
+        return open(kafkaClients ? "tidemark-kafka" : "tidemark", options, TopicSpec.REPLICATION_FACTOR);
     }
 
-    static TidemarkSystem open(SystemOptions options, boolean kafkaClients, boolean isSecure) throws IOException {
-        Path directory = Files.createTempDirectory(Files.createDirectories(options.workDirectory()), "tidemark-");
+    static TidemarkSystem open(String name, SystemOptions options, int nodeCount) throws IOException {
+        Path home = name.equals(Comparison.RELEASE) ? options.setup().releaseHome() : TidemarkHome.find();
+        Path directory = Files.createTempDirectory(Files.createDirectories(options.workDirectory()), name + "-");
         TidemarkSystem system = new TidemarkSystem(
-                TidemarkHome.installed(),
+                name,
+                options.setup().hasClassArchive() ? TidemarkHome.installed(home) : home,
                 options,
                 new NodeProcesses(directory),
-                kafkaClients,
-                Encryption.of(isSecure, directory, NODE_COUNT));
-        for (int nodeId = 1; nodeId <= NODE_COUNT; nodeId++) {
+                nodeCount);
+        for (int nodeId = 1; nodeId <= nodeCount; nodeId++) {
             Files.writeString(system.configFile(nodeId), system.properties(nodeId));
             DirectoryFormat.format(system.processes.directory(nodeId).resolve("data"), system.clusterId, nodeId);
         }
@@ -80,12 +87,15 @@ public final class TidemarkSystem implements LogSystem {
 
     @Override
     public String name() {
-        return (kafkaClients ? "tidemark-kafka" : "tidemark") + (encryption.isEnabled() ? "-tls" : "");
+        return name;
     }
 
     @Override
     public void start() throws IOException {
-        for (int nodeId = 1; nodeId <= NODE_COUNT; nodeId++) {
+        for (int nodeId = 1; nodeId <= nodeCount; nodeId++) {
+            if (processes.isRunning(nodeId)) {
+                continue;
+            }
             processes.start(
                     nodeId,
                     List.of(
@@ -97,14 +107,14 @@ public final class TidemarkSystem implements LogSystem {
                             "--until-input-ends"),
                     Map.of(
                             "JAVA_HOME", System.getProperty("java.home"),
-                            "TIDEMARK_JVM_OPTIONS", String.join(" ", options.jvmOptions())));
+                            "TIDEMARK_JVM_OPTIONS", String.join(" ", options.tidemarkJvmOptions())));
         }
     }
 
     @Override
     public void createTopic(TopicSpec topic, Duration limit) throws InterruptedException {
         Map<String, String> configs = new TreeMap<>();
-        configs.put("min.insync.replicas", TopicSpec.MIN_IN_SYNC);
+        configs.put("min.insync.replicas", nodeCount == 1 ? "1" : TopicSpec.MIN_IN_SYNC);
         configs.put("max.message.bytes", String.valueOf(TopicSpec.MAX_BATCH_BYTES));
         configs.put("durability", topic.isFlushed() ? "flushed" : "replicated");
         Waiting.until("topic " + topic.name(), limit, () -> {
@@ -116,7 +126,7 @@ public final class TidemarkSystem implements LogSystem {
 
     private boolean isCreated(TopicSpec topic, Map<String, String> configs) {
         try {
-            admin().createTopic(topic.name(), topic.partitionCount(), TopicSpec.REPLICATION_FACTOR, configs);
+            admin().createTopic(topic.name(), topic.partitionCount(), (short) nodeCount, configs);
             return true;
         } catch (TidemarkException e) {
             // An answer that was lost on the way may have been a success.
@@ -150,7 +160,7 @@ public final class TidemarkSystem implements LogSystem {
     @Override
     public LoadProducer producer(ProducerSettings settings) {
         if (kafkaClients) {
-            return new KafkaLoadProducer(kafkaConfig(settings.values()));
+            return new KafkaLoadProducer(kafkaConfig(settings.kafkaValues()));
         }
         ClientConfig config = clientConfig();
         for (Map.Entry<String, String> each : settings.values().entrySet()) {
@@ -176,6 +186,16 @@ public final class TidemarkSystem implements LogSystem {
             }
         }
         throw new IllegalStateException("topic " + topic + " has no partition " + partition);
+    }
+
+    @Override
+    public LogSystem singleNode() throws IOException {
+        return open(name, options, 1);
+    }
+
+    @Override
+    public Path directory() {
+        return processes.directory();
     }
 
     @Override
@@ -233,7 +253,7 @@ public final class TidemarkSystem implements LogSystem {
     }
 
     private String addresses(int kind) {
-        return IntStream.rangeClosed(1, NODE_COUNT)
+        return IntStream.rangeClosed(1, nodeCount)
                 .mapToObj(nodeId -> address(nodeId, kind))
                 .collect(Collectors.joining(","));
     }
@@ -251,7 +271,7 @@ public final class TidemarkSystem implements LogSystem {
     }
 
     private String properties(int nodeId) throws IOException {
-        String voters = IntStream.rangeClosed(1, NODE_COUNT)
+        String voters = IntStream.rangeClosed(1, nodeCount)
                 .mapToObj(each -> each + "@" + address(each, 1) + ":" + port(each, 0))
                 .collect(Collectors.joining(","));
         return String.join(
@@ -264,6 +284,9 @@ public final class TidemarkSystem implements LogSystem {
                 "metrics.listener=" + address(nodeId, 2),
                 "log.dirs=" + processes.directory(nodeId).resolve("data"),
                 kafkaClients ? "kafka.listener=" + address(nodeId, KAFKA_PORT) : "",
-                PropertiesText.of(encryption.tidemarkNode(nodeId)));
+                PropertiesText.of(encryption.tidemarkNode(nodeId)),
+                name.equals(Comparison.RELEASE)
+                        ? ""
+                        : PropertiesText.of(options.setup().tidemarkSettings()));
     }
 }

@@ -8,12 +8,16 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Results set side by side: for each scenario and metric both medians and the ratio within pairs. */
 public final class Comparison {
     /** The system whose numbers are compared with the others'. */
     public static final String OWN = "tidemark";
+
+    /** Another distribution of Tidemark, usually the last release. */
+    public static final String RELEASE = "tidemark-release";
 
     /** Tidemark under Kafka's clients. It takes the place of {@link #OWN} in results without that, and has no goals. */
     private static final String OWN_KAFKA = "tidemark-kafka";
@@ -53,7 +57,35 @@ public final class Comparison {
 
     /** Scenarios in the order in which they first ran. */
     public List<String> scenarios() {
-        return results.stream().map(RunResult::scenario).distinct().toList();
+        return results.stream()
+                .map(RunResult::scenario)
+                .filter(name -> !name.equals(RunResult.METHOD) && !name.equals(RunResult.WARNING))
+                .distinct()
+                .toList();
+    }
+
+    /** The recorded facts about the setup. Where appended runs differ, all values are listed. */
+    public SortedMap<String, String> method() {
+        SortedMap<String, String> facts = new TreeMap<>();
+        of(RunResult.METHOD).stream()
+                .flatMap(run -> run.settings().entrySet().stream())
+                .distinct()
+                .forEach(fact -> facts.merge(
+                        fact.getKey(), fact.getValue(), (first, next) -> first + "; in another run " + next));
+        return facts;
+    }
+
+    /** A scenario's settings: one line if all runs agree, otherwise a line for each system and choice. */
+    List<String> settings(String scenario) {
+        boolean isShared =
+                of(scenario).stream().map(RunResult::settings).distinct().count() == 1;
+        return of(scenario).stream()
+                .filter(run -> !run.settings().isEmpty())
+                .map(run -> run.settings().entrySet().stream()
+                        .map(each -> each.getKey() + "=" + each.getValue())
+                        .collect(Collectors.joining("; ", isShared ? "" : run.system() + ": ", "")))
+                .distinct()
+                .toList();
     }
 
     /** Peers in order of name. */

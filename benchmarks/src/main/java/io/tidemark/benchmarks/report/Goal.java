@@ -40,6 +40,18 @@ public record Goal(String scenario, String metric, String peer, boolean isMoreBe
             atLeast("partitions-1000", "mbPerSecond", 1.0),
             atMost("failover", "firstAckMs", 0.1),
             new Goal("failover", "firstAckMs", "kafka-tuned", false, 0.5),
+            atMost("failover-frozen", "firstAckMs", 1.0),
+            atLeast("best-1k", "mbPerSecond", 1.6),
+            atLeast("best-1k-lz4", "mbPerSecond", 1.6),
+            atLeast("throughput-1k-sustained", "mbPerSecond", 2.0),
+            atLeast("keyed", "mbPerSecond", 1.0),
+            atLeast("read-write", "mbPerSecond", 1.0),
+            atMost("catch-up-warm", "nodeCpuSecondsPerGb", 1.0),
+            atMost("catch-up-cold", "nodeCpuSecondsPerGb", 1.5),
+            atMost("recovery-1000", "allReadableMs", 1.0),
+            new Goal("recovery-1000", "allReadableMs", Comparison.RELEASE, false, 0.25),
+            atMost("partitions-1000", "residentMb", 1.0),
+            atMost("latency-10k", "clientCpuMicrosPerRecord", 1.0),
             atMost("cold-start", "firstTopicMs", 0.4),
             atMost("idle-memory", "residentMb", 0.8));
 

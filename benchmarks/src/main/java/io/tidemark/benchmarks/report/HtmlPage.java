@@ -49,13 +49,27 @@ public final class HtmlPage {
                     .append("</a>"));
             page.append("</p>");
         }
-        page.append("<h2>Ratios with goals</h2><p>Orange ticks are the goals.</p>")
-                .append(RatioPlot.picture(goals));
+        appendPlot(page, "Ratios with goals (orange ticks)", goals);
+        appendPlot(page, "Ratios where Kafka is ahead", Findings.losses(rows));
+        appendPlot(page, "Ratios to the release", Findings.againstRelease(rows));
+        for (Findings findings : Findings.of(comparison)) {
+            page.append("<h2>").append(findings.title()).append("</h2><ul>");
+            findings.lines()
+                    .forEach(line ->
+                            page.append("<li>").append(Markup.escaped(line)).append("</li>"));
+            page.append("</ul>");
+        }
         appendShortfalls(page);
         for (String scenario : comparison.scenarios()) {
             appendScenario(page, scenario, rows);
         }
         return page.append("</html>\n").toString();
+    }
+
+    private static void appendPlot(StringBuilder page, String title, List<Comparison.Row> rows) {
+        if (!rows.isEmpty()) {
+            page.append("<h2>").append(title).append("</h2>").append(RatioPlot.picture(rows));
+        }
     }
 
     private void appendShortfalls(StringBuilder page) {
@@ -77,9 +91,9 @@ public final class HtmlPage {
     private void appendScenario(StringBuilder page, String scenario, List<Comparison.Row> rows) {
         page.append("<h2>").append(Markup.escaped(scenario)).append("</h2>");
         List<RunResult> runs = comparison.of(scenario);
-        page.append("<p>")
-                .append(Markup.escaped(runs.get(0).settings().toString()))
-                .append("</p>");
+        comparison
+                .settings(scenario)
+                .forEach(line -> page.append("<p>").append(Markup.escaped(line)).append("</p>"));
         TreeSet<String> curves = new TreeSet<>();
         runs.forEach(run -> curves.addAll(run.curves().keySet()));
         for (String curve : curves) {

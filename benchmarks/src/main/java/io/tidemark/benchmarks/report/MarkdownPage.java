@@ -2,7 +2,6 @@
 package io.tidemark.benchmarks.report;
 
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** A comparison as Markdown. */
 public final class MarkdownPage {
@@ -27,6 +26,11 @@ public final class MarkdownPage {
                 .append('\n'));
         page.append('\n').append(PageFacts.HOW_TO_READ).append("\n\n");
         appendSummary(page);
+        for (Findings findings : Findings.of(comparison)) {
+            page.append("## ").append(findings.title()).append("\n\n");
+            findings.lines().forEach(line -> page.append("- ").append(line).append('\n'));
+            page.append('\n');
+        }
         for (String scenario : comparison.scenarios()) {
             appendScenario(page, scenario);
         }
@@ -67,12 +71,7 @@ public final class MarkdownPage {
     private void appendScenario(StringBuilder page, String scenario) {
         page.append("## ").append(scenario).append("\n\n");
         List<RunResult> runs = comparison.of(scenario);
-        if (!runs.get(0).settings().isEmpty()) {
-            page.append(runs.get(0).settings().entrySet().stream()
-                            .map(each -> each.getKey() + "=" + each.getValue())
-                            .collect(Collectors.joining("; ")))
-                    .append("\n\n");
-        }
+        comparison.settings(scenario).forEach(line -> page.append(line).append("\n\n"));
         List<Comparison.Row> rows = comparison.rows().stream()
                 .filter(row -> row.scenario().equals(scenario))
                 .toList();

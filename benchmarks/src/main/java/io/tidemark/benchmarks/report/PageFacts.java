@@ -15,8 +15,8 @@ import java.util.Map;
  */
 public record PageFacts(String command, Map<String, String> machine, List<String> flameGraphs) {
     static final String HOW_TO_READ =
-            "Each pair is one run of each system after another on the same machine, with the same load, heap,"
-                    + " collector and compiler options. Values are medians over the runs;"
+            "Each pair is one run of each system after another on the same machine, with the same heap"
+                    + " and collector. Values are medians over the runs;"
                     + " the ratio is Tidemark's value to its peer's within each pair, its median with the sign-test"
                     + " interval in brackets. Latency counts from the moment a record was due, not from when it could be"
                     + " sent. CPU and memory are those of the three nodes together unless the name says client.";

@@ -7,7 +7,7 @@ import java.util.List;
 
 /** Ratios with their intervals on one logarithmic axis, the line of equality, and each goal. */
 final class RatioPlot {
-    private static final int LEFT = 330;
+    private static final int LEFT = 430;
     private static final int RIGHT = 860;
     private static final int ROW = 22;
     private static final int TOP = 30;
@@ -36,7 +36,7 @@ final class RatioPlot {
         row.goal().ifPresent(goal -> canvas.line(X.at(goal.ratio()), y - 8, X.at(goal.ratio()), y + 8, "goal"));
         canvas.line(X.at(ratio.low()), y, X.at(ratio.high()), y, "interval");
         boolean isReached =
-                row.goal().map(goal -> goal.isReachedBy(ratio.median())).orElse(true);
+                row.goal().map(goal -> goal.isReachedBy(ratio.median())).orElseGet(() -> !Findings.isBehind(row));
         canvas.dot(X.at(ratio.median()), y, isReached ? "reached" : "missed");
         canvas.text(RIGHT + 12, y + 4, "start", Numbers.text(ratio.median()) + " ×");
     }

@@ -29,8 +29,7 @@ public final class ResultFile {
         if (parent != null) {
             Files.createDirectories(parent);
         }
-        Files.writeString(
-                file, GSON.toJson(Line.of(result)) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Files.writeString(file, toJson(result) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
     /** All results in the order written. */
@@ -49,9 +48,19 @@ public final class ResultFile {
         return results;
     }
 
+    /** A result as one line. */
+    public static String toJson(RunResult result) {
+        return GSON.toJson(Line.of(result));
+    }
+
+    /** The inverse of {@link #toJson}. */
+    public static RunResult fromJson(String line) {
+        return GSON.fromJson(line, Line.class).toResult();
+    }
+
     private RunResult parse(String line, int number) throws IOException {
         try {
-            return GSON.fromJson(line, Line.class).toResult();
+            return fromJson(line);
         } catch (JsonSyntaxException | NullPointerException e) {
             throw new IOException(file + " line " + number + " is not a result: " + e.getMessage(), e);
         }

@@ -3,6 +3,7 @@ package io.tidemark.benchmarks.report;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -24,11 +25,28 @@ public record RunResult(
         SortedMap<String, String> settings,
         SortedMap<String, List<CurvePoint>> curves) {
 
+    static final String METHOD = "method";
+    static final String WARNING = "warning";
+
     /** Copies the maps. */
     public RunResult {
         metrics = Collections.unmodifiableSortedMap(new TreeMap<>(metrics));
         settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
         curves = Collections.unmodifiableSortedMap(new TreeMap<>(curves));
+    }
+
+    /** Facts about the setup, which the pages list at the top. */
+    public static RunResult method(Map<String, String> facts) {
+        return note(METHOD, facts);
+    }
+
+    /** A reason to distrust some results. */
+    public static RunResult warning(String text) {
+        return note(WARNING, Map.of("text", text));
+    }
+
+    private static RunResult note(String kind, Map<String, String> text) {
+        return new RunResult("machine", kind, 0, new TreeMap<>(), new TreeMap<>(text), new TreeMap<>());
     }
 
     /**

@@ -104,6 +104,11 @@ class LoopsTest {
         }
 
         @Override
+        public void sendKeyed(String topic, byte[] key, byte[] value, Completion completion) {
+            send(topic, ANY_PARTITION, value, completion);
+        }
+
+        @Override
         public void flush() {}
 
         @Override

@@ -52,6 +52,35 @@ class VisitTest {
                 .doesNotContain("after");
     }
 
+    @Test
+    void theFastestCandidateIsSearchedOnceAndThenMeasuredAgain() throws Exception {
+        List<String> runs = new ArrayList<>();
+        Scenario best = new BestScenario(
+                "best", List.of(new Rated("a", 1, runs), new Rated("b", 3, runs), new Rated("c", 2, runs)));
+
+        best.run(new IdleSystem(), AT_ONCE);
+        best.run(new IdleSystem(), AT_ONCE);
+
+        assertThat(runs).containsExactly("a", "b", "c", "c", "b", "a", "b", "b");
+    }
+
+    @Test
+    void aFailedClientFailsItsScenario() {
+        Scenario withConsumer = new MultiClientScenario("t", 2, 1, 3, ProducerSettings.KAFKA_DEFAULT, true);
+
+        assertThatThrownBy(() -> withConsumer.run(new IdleSystem(), AT_ONCE)).hasRootCauseMessage("nobody reads here");
+    }
+
+    private record Rated(String name, double rate, List<String> runs) implements Scenario {
+        @Override
+        public Outcome run(LogSystem system, RunTimes times) {
+            runs.add(name);
+            Outcome outcome = Outcome.empty();
+            outcome.metrics().put("mbPerSecond", rate);
+            return outcome;
+        }
+    }
+
     private record Counting(String name, boolean breaksCluster) implements Scenario {
         @Override
         public Outcome run(LogSystem system, RunTimes times) {
@@ -96,6 +125,11 @@ class VisitTest {
                 }
 
                 @Override
+                public void sendKeyed(String topic, byte[] key, byte[] value, Completion completion) {
+                    send(topic, ANY_PARTITION, value, completion);
+                }
+
+                @Override
                 public void flush() {}
 
                 @Override
@@ -123,6 +157,16 @@ class VisitTest {
 
         @Override
         public void restart() {}
+
+        @Override
+        public LogSystem singleNode() {
+            return this;
+        }
+
+        @Override
+        public Path directory() {
+            throw new IllegalStateException("nothing is stored here");
+        }
 
         @Override
         public void close() {}

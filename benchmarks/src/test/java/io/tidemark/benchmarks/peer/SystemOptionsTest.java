@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class SystemOptionsTest {
@@ -23,5 +24,17 @@ class SystemOptionsTest {
         assertThat(SystemOptions.COMPILER_OPTIONS).containsExactlyElementsOf(shipped);
         assertThat(new SystemOptions(Path.of("unused"), "1g", null).jvmOptions())
                 .containsAll(shipped);
+    }
+
+    @Test
+    void heapsStayEqualWhenKafkaRunsOnItsStockJvm() throws IOException {
+        Path unused = Path.of("unused");
+        SystemOptions options = new SystemOptions(
+                unused, "2g", null, new Setup(unused, false, Map.of(), new Setup.Kafka("4", unused, true, Map.of())));
+
+        assertThat(options.kafkaJvmOptions()).contains("-Xms2g", "-Xmx2g").noneMatch(each -> each.contains("Inline"));
+        assertThat(options.tidemarkJvmOptions())
+                .contains("-Xms2g", "-Xmx2g")
+                .anyMatch(each -> each.endsWith("classes.jsa"));
     }
 }

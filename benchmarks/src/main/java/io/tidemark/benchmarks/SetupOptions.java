@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.benchmarks;
+
+import io.tidemark.benchmarks.peer.Setup;
+import io.tidemark.benchmarks.peer.SystemOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import picocli.CommandLine.Option;
+
+/** The options that apply to one kind of system only. */
+final class SetupOptions {
+    @Option(names = "--kafka-version", description = "Version of Kafka. Default: ${DEFAULT-VALUE}.")
+    private String kafkaVersion = Setup.KAFKA_VERSION;
+
+    @Option(names = "--kafka-stock-jvm", description = "Run Kafka without Tidemark's inlining limits and huge pages.")
+    private boolean hasStockJvm;
+
+    @Option(names = "--kafka-setting", paramLabel = "KEY=VALUE", description = "A setting of Kafka's brokers.")
+    private Map<String, String> kafkaSettings = new TreeMap<>();
+
+    @Option(names = "--tidemark-setting", paramLabel = "KEY=VALUE", description = "A setting of this build's nodes.")
+    private Map<String, String> tidemarkSettings = new TreeMap<>();
+
+    @Option(
+            names = "--tidemark-class-archive",
+            description = "Start Tidemark from its class archive, although Kafka has none.")
+    private boolean hasClassArchive;
+
+    @Option(
+            names = "--release-home",
+            paramLabel = "DIR",
+            description = "The distribution that tidemark-release runs. Default: ${DEFAULT-VALUE}.")
+    private Path releaseHome = Setup.RELEASE_HOME;
+
+    Setup setup(Path work) {
+        return new Setup(
+                releaseHome.toAbsolutePath(),
+                hasClassArchive,
+                tidemarkSettings,
+                new Setup.Kafka(kafkaVersion, work, hasStockJvm, kafkaSettings));
+    }
+
+    void addSuiteDefaults() {
+        // By default Kafka removes a deleted topic a minute later, during another system's turn.
+        kafkaSettings.putIfAbsent("log.segment.delete.delay.ms", "100");
+        kafkaSettings.putIfAbsent("log.initial.task.delay.ms", "100");
+        // The fixed default buffers are smaller than a tuned batch, and a running broker cannot change them.
+        for (String buffer : List.of("socket.send", "socket.receive", "replica.socket.receive")) {
+            kafkaSettings.putIfAbsent(buffer + ".buffer.bytes", "-1");
+        }
+    }
+
+    List<String> arguments() {
+        List<String> words =
+                new ArrayList<>(List.of("--kafka-version=" + kafkaVersion, "--release-home=" + releaseHome));
+        kafkaSettings.forEach((key, value) -> words.add("--kafka-setting=" + key + "=" + value));
+        tidemarkSettings.forEach((key, value) -> words.add("--tidemark-setting=" + key + "=" + value));
+        if (hasStockJvm) {
+            words.add("--kafka-stock-jvm");
+        }
+        if (hasClassArchive) {
+            words.add("--tidemark-class-archive");
+        }
+        return words;
+    }
+
+    /** What the page discloses about these options. */
+    Map<String, String> facts() throws IOException {
+        return Map.of(
+                "Apache Kafka", kafkaVersion,
+                "Kafka's JVM",
+                        "the collector options of its start script"
+                                + (hasStockJvm
+                                        ? ""
+                                        : ", plus Tidemark's " + String.join(" ", SystemOptions.serverOptions())),
+                "Kafka's broker settings", kafkaSettings.isEmpty() ? "defaults" : kafkaSettings.toString(),
+                "Tidemark's node settings", tidemarkSettings.isEmpty() ? "defaults" : tidemarkSettings.toString(),
+                "application class archive", hasClassArchive ? "Tidemark only" : "none for any system");
+    }
+}

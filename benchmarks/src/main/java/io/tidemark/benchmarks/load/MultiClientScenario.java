@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.benchmarks.load;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Throughput of 1 KiB JSON records from several producers, each with its own thread and connections.
+ *
+ * @param consumers how many consumers each read the whole topic during the writes
+ */
+record MultiClientScenario(
+        String name, int producers, int consumers, int partitions, ProducerSettings settings, boolean isKeyed)
+        implements Scenario {
+    private static final int VALUE_BYTES = 1024;
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    @Override
+    public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
+        TopicSpec topic = new TopicSpec(name, partitions, false);
+        system.createTopic(topic, RunTimes.LIMIT);
+        try {
+            Outcome outcome = new Clients(system, topic).run(times);
+            outcome.describe(settings, VALUE_BYTES);
+            outcome.settings().put("compression.type", settings.compression());
+            outcome.settings().put("producers", String.valueOf(producers));
+            outcome.settings().put("consumers", String.valueOf(consumers));
+            outcome.settings().put("partitions", String.valueOf(partitions));
+            outcome.settings().put("keyed", String.valueOf(isKeyed));
+            return outcome;
+        } finally {
+            system.deleteTopic(name);
+        }
+    }
+
+    private final class Clients {
+        private static final List<byte[]> VALUES = JsonValues.ofSize(VALUE_BYTES);
+
+        private final LogSystem system;
+        private final TopicSpec topic;
+        private final LongAdder acknowledged = new LongAdder();
+        private final LongAdder failed = new LongAdder();
+        private final LongAdder consumed = new LongAdder();
+        private final CountDownLatch connected = new CountDownLatch(producers);
+        private volatile boolean isStopped;
+
+        Clients(LogSystem system, TopicSpec topic) {
+            this.system = system;
+            this.topic = topic;
+        }
+
+        Outcome run(RunTimes times) throws IOException, InterruptedException {
+            List<FutureTask<Boolean>> tasks = new ArrayList<>();
+            Outcome outcome;
+            try {
+                for (int i = 0; i < producers + consumers; i++) {
+                    Runnable client = i < producers ? this::produce : this::consume;
+                    FutureTask<Boolean> task = new FutureTask<>(client, true);
+                    Thread thread = new Thread(task, "load-" + i);
+                    thread.setDaemon(true);
+                    thread.start();
+                    tasks.add(task);
+                }
+                connected.await();
+                outcome = measure(times);
+            } finally {
+                isStopped = true;
+            }
+            for (FutureTask<Boolean> task : tasks) {
+                ThroughputScenario.await(task);
+            }
+            outcome.metrics().put("failedCount", failed.doubleValue());
+            return outcome;
+        }
+
+        private Outcome measure(RunTimes times) throws IOException, InterruptedException {
+            TimeUnit.NANOSECONDS.sleep(times.warmUp().toNanos());
+            ThroughputSample before = ThroughputSample.now(system, acknowledged::sum);
+            long consumedBefore = consumed.sum();
+            TimeUnit.NANOSECONDS.sleep(times.measured().toNanos());
+            ThroughputSample after = ThroughputSample.now(system, acknowledged::sum);
+            double readMb = (consumed.sum() - consumedBefore) * VALUE_BYTES / 1e6;
+            Outcome outcome = after.since(before, VALUE_BYTES);
+            if (consumers > 0) {
+                outcome.metrics().put("readMbPerSecond", readMb / after.secondsSince(before));
+            }
+            return outcome;
+        }
+
+        private void produce() {
+            LoadProducer.Completion count = failure -> (failure == null ? acknowledged : failed).increment();
+            try (LoadProducer producer = system.producer(settings)) {
+                ClosedLoop.writeToEachPartition(producer, topic, VALUES.get(0));
+                connected.countDown();
+                for (long index = 0; !isStopped; index++) {
+                    byte[] value = VALUES.get((int) (index % VALUES.size()));
+                    if (isKeyed) {
+                        producer.sendKeyed(
+                                name,
+                                ByteBuffer.allocate(Long.BYTES).putLong(index).array(),
+                                value,
+                                count);
+                    } else {
+                        producer.send(name, LoadProducer.ANY_PARTITION, value, count);
+                    }
+                }
+                producer.flush();
+            } finally {
+                // A producer that failed to connect must not block the run, which reports the failure.
+                connected.countDown();
+            }
+        }
+
+        private void consume() {
+            try (LoadConsumer consumer = system.consumer(topic, LogSystem.StartAt.BEGINNING)) {
+                while (!isStopped) {
+                    consumer.poll(POLL, value -> consumed.increment());
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.benchmarks.peer;
+
+import java.nio.file.Path;
+import java.util.Map;
+
+/**
+ * The choices that apply to one kind of system only.
+ *
+ * @param releaseHome the distribution that {@code tidemark-release} runs
+ * @param hasClassArchive whether Tidemark starts from its class archive, which Kafka lacks
+ * @param tidemarkSettings node settings of this build, not of the release
+ */
+public record Setup(Path releaseHome, boolean hasClassArchive, Map<String, String> tidemarkSettings, Kafka kafka) {
+    /** The version of Kafka that {@code compare} runs by default. */
+    public static final String KAFKA_VERSION = "4.4.0";
+
+    /** Where {@code build/install-release} puts the last release. */
+    public static final Path RELEASE_HOME = Path.of("target", "release", "cli", "target", "tidemark");
+
+    /** Both systems as their documentation installs them. */
+    static Setup installed(Path workDirectory) {
+        return new Setup(RELEASE_HOME, true, Map.of(), new Kafka(KAFKA_VERSION, workDirectory, false, Map.of()));
+    }
+
+    /**
+     * How Kafka runs.
+     *
+     * @param downloads where its libraries are kept
+     * @param hasStockJvm whether it runs without Tidemark's inlining limits and huge pages
+     * @param settings broker settings
+     */
+    public record Kafka(String version, Path downloads, boolean hasStockJvm, Map<String, String> settings) {}
+}

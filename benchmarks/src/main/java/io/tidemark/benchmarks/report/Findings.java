@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.benchmarks.report;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A titled list that both pages show above their tables. */
+record Findings(String title, List<String> lines) {
+    private static final double RELEASE_BOUND = 0.9;
+    private static final double CONFIDENCE = 0.95;
+
+    /** The lists that are not empty. */
+    static List<Findings> of(Comparison comparison) {
+        List<Comparison.Row> rows =
+                comparison.rows().stream().filter(Findings::isRanked).toList();
+        return Stream.of(
+                        new Findings("Warnings", warnings(comparison)),
+                        new Findings(
+                                "Where Kafka is ahead",
+                                losses(rows).stream().map(Findings::describe).toList()),
+                        new Findings(
+                                "Compared with the release",
+                                againstRelease(rows).stream()
+                                        .map(row -> describe(row) + ": " + verdict(row))
+                                        .toList()))
+                .filter(findings -> !findings.lines.isEmpty())
+                .toList();
+    }
+
+    static List<Comparison.Row> losses(List<Comparison.Row> rows) {
+        return rows.stream()
+                .filter(row -> row.peer().startsWith("kafka") && isRanked(row) && isBehind(row))
+                .toList();
+    }
+
+    static List<Comparison.Row> againstRelease(List<Comparison.Row> rows) {
+        return rows.stream()
+                .filter(row -> row.peer().equals(Comparison.RELEASE) && isRanked(row))
+                .toList();
+    }
+
+    static boolean isBehind(Comparison.Row row) {
+        return advantage(row, row.ratio().median()) < 1;
+    }
+
+    /** Leaves out counts, single extremes, duplicates and the metrics that describe the measurement itself. */
+    private static boolean isRanked(Comparison.Row row) {
+        return !row.metric().matches("turn.*|.*Count|.*(Max|P90)Micros|recordsPerSecond");
+    }
+
+    /** Above 1 if Tidemark is better. Rates are better when higher, and everything else is a cost. */
+    private static double advantage(Comparison.Row row, double ratio) {
+        return row.metric().endsWith("PerSecond") ? ratio : 1 / ratio;
+    }
+
+    private static String verdict(Comparison.Row row) {
+        MedianInterval ratio = row.ratio();
+        boolean isCertain = ratio.confidence() >= CONFIDENCE && holds(row, ratio.low()) == holds(row, ratio.high());
+        return (holds(row, ratio.median()) ? "at most 10 % worse" : "MORE THAN 10 % WORSE")
+                + (isCertain ? "" : " (inconclusive)");
+    }
+
+    private static boolean holds(Comparison.Row row, double ratio) {
+        return advantage(row, ratio) >= RELEASE_BOUND;
+    }
+
+    private static String describe(Comparison.Row row) {
+        return row.scenario() + " " + row.metric() + " is " + Numbers.ratio(row.ratio()) + " times that of "
+                + row.peer();
+    }
+
+    private static List<String> warnings(Comparison comparison) {
+        Stream<String> recorded =
+                comparison.of(RunResult.WARNING).stream().flatMap(run -> run.settings().values().stream());
+        Stream<String> failedWrites = comparison.scenarios().stream()
+                .flatMap(scenario -> comparison.of(scenario).stream())
+                .filter(run -> run.metrics().getOrDefault("failedCount", 0.0) > 0)
+                .map(run -> run.scenario() + ": writes failed on " + run.system());
+        return Stream.concat(recorded, failedWrites).distinct().toList();
+    }
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.benchmarks.turns;
+
+import java.util.Map;
+
+/** The predefined comparisons. */
+public enum Suite {
+    /** Everything that is published. */
+    FULL(45, 150, 3),
+    /** The loads that tuning most often changes. */
+    QUICK(10, 90, 2),
+    /** Default throughput against the release, with as many pairs as possible. */
+    RELEASE(10, 130, 2);
+
+    private final int minutes;
+    private final int warmUpCapSeconds;
+    private final int measureSeconds;
+
+    Suite(int minutes, int warmUpCapSeconds, int measureSeconds) {
+        this.minutes = minutes;
+        this.warmUpCapSeconds = warmUpCapSeconds;
+        this.measureSeconds = measureSeconds;
+    }
+
+    /** Values for the options of {@code compare} that the user leaves out. */
+    public Map<String, String> defaults() {
+        return Map.of(
+                "--systems", systems(),
+                "--scenarios", scenarios(),
+                "--pairs", "200",
+                "--time-limit-min", String.valueOf(minutes),
+                "--visit-warm-up-s", String.valueOf(warmUpCapSeconds),
+                "--warm-up-s", "1",
+                "--measure-s", String.valueOf(measureSeconds));
+    }
+
+    /** This build runs between its peers, so that its turn is next to each of theirs. */
+    private String systems() {
+        return switch (this) {
+            case FULL -> "kafka,tidemark,tidemark-release,kafka-tuned";
+            case QUICK -> "kafka,tidemark";
+            case RELEASE -> "tidemark,tidemark-release";
+        };
+    }
+
+    private String scenarios() {
+        return switch (this) {
+            case FULL ->
+                QUICK.scenarios() + ",throughput-1k-sustained,throughput-100b,throughput-16k,throughput-1m,keyed,"
+                        + "read-write,latency-1k,end-to-end,flushed,partitions-1,partitions-100,partitions-1000,"
+                        + "recovery-1000,failover-frozen,catch-up-cold,failover";
+            case QUICK -> "throughput-1k,best-1k,best-1k-lz4,latency-10k,catch-up-warm";
+            case RELEASE -> "throughput-1k";
+        };
+    }
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.benchmarks.turns;
+
+import io.tidemark.benchmarks.load.LogSystem;
+import io.tidemark.benchmarks.load.RunTimes;
+import io.tidemark.benchmarks.load.Scenario;
+import io.tidemark.benchmarks.load.Scenarios;
+import io.tidemark.benchmarks.load.TopicSpec;
+import io.tidemark.benchmarks.load.Visit;
+import io.tidemark.benchmarks.report.ResultFile;
+import io.tidemark.benchmarks.report.RunResult;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** Runs inside a system's load generator: reads one request per line from standard input and replies on standard output. */
+public final class Worker {
+    static final String START = "start";
+    static final String PROFILE = "profile";
+    static final String DONE = "done ";
+    static final String FAILED = "failed ";
+
+    /** A cold read follows a restart, which discards the compiled code. */
+    private static final int RESTART_WARM_UP_FACTOR = 15;
+
+    private final LogSystem system;
+    private final Visit visit;
+    private final RunTimes times;
+
+    /** A worker for a system that {@code visit} will start. */
+    public Worker(LogSystem system, Visit visit, RunTimes times) {
+        this.system = system;
+        this.visit = visit;
+        this.times = times;
+    }
+
+    /** Serves requests until the input ends. */
+    public void serve() throws IOException, InterruptedException {
+        BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String request = input.readLine(); request != null; request = input.readLine()) {
+            try {
+                System.out.println(DONE + handle(request));
+            } catch (IOException | RuntimeException e) {
+                String cause = e.getCause() == null ? "" : ", caused by " + e.getCause();
+                System.out.println(FAILED + (e + cause).replace('\n', ' '));
+            }
+        }
+    }
+
+    private String handle(String request) throws IOException, InterruptedException {
+        switch (request) {
+            case START -> visit.start();
+            case PROFILE -> system.startProfile();
+            default -> {
+                return ResultFile.toJson(turn(Scenarios.named(List.of(request)).get(0)));
+            }
+        }
+        return "";
+    }
+
+    private RunResult turn(Scenario scenario) throws IOException, InterruptedException {
+        int factor = scenario.name().equals("catch-up-cold") ? RESTART_WARM_UP_FACTOR : 1;
+        Scenario.Outcome outcome =
+                scenario.run(system, times.with(times.warmUp().multipliedBy(factor), times.measured()));
+        scenario.repair(system);
+        if (system.nodes().size() < TopicSpec.REPLICATION_FACTOR) {
+            throw new IllegalStateException("a node exited during the turn");
+        }
+        return new RunResult(
+                system.name(), scenario.name(), 0, outcome.metrics(), outcome.settings(), outcome.curves());
+    }
+}
