@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
 @Command(name = "compare", description = "Run scenarios on each system in turn and make the pages.")
 final class CompareCommand implements Callable<Integer> {
     /** The part of a suite's time limit that is kept for removing data and writing the pages. */
-    private static final Duration CLEANUP = Duration.ofSeconds(15);
+    private static final Duration CLEANUP = Duration.ofSeconds(20);
 
     private static final String HOME = "tidemark.home";
 
@@ -136,7 +136,7 @@ final class CompareCommand implements Callable<Integer> {
         int firstPair = recordSetup("alternating turns of "
                         + options.times().measured().toSeconds() + " s on clusters that stay running")
                 + 1;
-        FullPageCache.of(options.work()).fill();
+        options.fillPageCache();
         Path data = Files.createTempDirectory(options.work(), "clusters-");
         Map<String, List<String>> commands = new TreeMap<>();
         for (String system : systems) {

@@ -38,7 +38,7 @@ final class RunCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (workerData == null) {
-            FullPageCache.of(options.work()).fill();
+            options.fillPageCache();
         }
         try (LogSystem opened =
                 Systems.open(system, options.system(workerData == null ? options.work() : workerData))) {

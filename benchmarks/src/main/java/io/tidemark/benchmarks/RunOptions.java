@@ -63,6 +63,9 @@ final class RunOptions {
     @Option(names = "--profile", paramLabel = "DIR", description = "Leave a flame graph of each node here.")
     private @Nullable Path profile;
 
+    @Option(names = "--no-cache-fill", description = "Do not fill the page cache first. For trial runs.")
+    private boolean skipsCacheFill;
+
     @Mixin
     private SetupOptions setup = new SetupOptions();
 
@@ -79,6 +82,12 @@ final class RunOptions {
         Map<String, String> facts = new TreeMap<>(setup.facts());
         facts.put("heap of every node", heap);
         return facts;
+    }
+
+    void fillPageCache() throws IOException {
+        if (!skipsCacheFill) {
+            FullPageCache.of(work).fill();
+        }
     }
 
     Setup setup() {
@@ -137,6 +146,9 @@ final class RunOptions {
                 "--catch-up-mb",
                 String.valueOf(catchUpMb)));
         words.addAll(setup.arguments());
+        if (skipsCacheFill) {
+            words.add("--no-cache-fill");
+        }
         if (results != null) {
             words.addAll(List.of("--results", results.toString()));
         }
