@@ -61,9 +61,9 @@ public record MemoryLimits(long heapBytes, long directBytes) {
         return heapBytes / 16;
     }
 
-    /** The objects that one request may be parsed into, or one response built from. */
+    /** The objects that one request may be parsed into, or one response built from. Capped, since a larger heap has more threads that parse. */
     public long messageObjectBytes() {
-        return heapBytes / 16;
+        return Math.min(64L << 20, heapBytes / 16);
     }
 
     /** The size to which one batch may decompress. */

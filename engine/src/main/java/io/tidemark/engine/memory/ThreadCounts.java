@@ -9,7 +9,7 @@ package io.tidemark.engine.memory;
  */
 public record ThreadCounts(int processors, long heapBytes) {
     private static final long HEAP_PER_SHARD = 512L << 20;
-    private static final long HEAP_PER_NETWORK_THREAD = 128L << 20;
+    private static final long HEAP_PER_NETWORK_THREAD = 256L << 20;
     private static final int SHARDS_MAX = 32;
     private static final long HEAP_PER_LOG_THREAD = 256L << 20;
     private static final int LOG_THREADS_MAX = 16;
