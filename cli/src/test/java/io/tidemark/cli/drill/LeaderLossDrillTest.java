@@ -56,9 +56,26 @@ class LeaderLossDrillTest {
         await(() -> new Diagnostics(admin).health().isEmpty());
     }
 
-    private static CommandRun run(int exitCode, String command) {
-        CommandRun run = CommandRun.of(
+    private static CommandRun execute(String command) {
+        return CommandRun.of(
                 new NetworkClients(), (command + " --bootstrap-server " + cluster.bootstrapServers()).split(" "));
+    }
+
+    /** The doctor reports errors until every node has seen the end of the outage. */
+    private static void awaitDoctor(String text) {
+        await(() -> {
+            CommandRun run = execute("doctor orders");
+            return run.exitCode() == 0 && run.out().contains(text);
+        });
+    }
+
+    private CommandRun run(int exitCode, String command) {
+        CommandRun run = execute(command);
+        // On a busy machine, a broker can miss a heartbeat between the test's health check and the drill's own.
+        for (int retry = 0; retry < 3 && run.err().contains("wait until 'tidemark cluster health' passes"); retry++) {
+            awaitHealth();
+            run = execute(command);
+        }
         assertThat(run.exitCode()).as(run.out() + run.err()).isEqualTo(exitCode);
         return run;
     }
@@ -75,7 +92,7 @@ class LeaderLossDrillTest {
         assertThat(List.of("lost", "duplicated", "reordered", "errors"))
                 .allMatch(key -> report.get(key).getAsInt() == 0);
         assertThat(report.get("fullIsrMs").isJsonNull()).isFalse();
-        await(() -> run(0, "doctor orders").out().contains("failed a leader-loss drill"));
+        awaitDoctor("failed a leader-loss drill");
         await(() -> admin.listTopics().size() == 1);
         assertThat(admin.listDeletedTopics()).isEmpty();
     }
@@ -84,7 +101,7 @@ class LeaderLossDrillTest {
     @Tag("full")
     void aPassIsRecordedForTheDoctor() {
         assertThat(run(0, "drill leader-loss --broker 1 --yes").out()).contains("passed", " 0 lost");
-        await(() -> run(0, "doctor orders").out().contains("'tidemark drill leader-loss' passed"));
+        awaitDoctor("'tidemark drill leader-loss' passed");
     }
 
     @Test
