@@ -43,6 +43,7 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +63,8 @@ public final class ChaosRun implements ObservedRun {
     private static final Duration REST = Duration.ofSeconds(10);
 
     private static final Duration WHOLE = Duration.ofSeconds(90);
+
+    private static final Pattern KEEPS_LEADERS = Pattern.compile(".*half-lease|slow-.*|full-disk.*|clock-.*");
 
     private final RunPlan plan;
     private final Consumer<PlannedFaults> onPlanned;
@@ -310,11 +313,10 @@ public final class ChaosRun implements ObservedRun {
         return wholeNanos >= 0;
     }
 
+    /** A short run may inject only those faults of its row that a leader should survive. */
     private boolean areElectionsExpected() {
-        return plan.nemeses().stream()
-                .anyMatch(nemesis -> !nemesis.name().endsWith("half-lease")
-                        && !nemesis.name().equals("slow-links")
-                        && !nemesis.name().startsWith("full-disk"));
+        return faults.stream()
+                .anyMatch(fault -> !KEEPS_LEADERS.matcher(fault.fault()).matches());
     }
 
     private void noteOpenEnds(ProcessCluster cluster) {
