@@ -7,8 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes records into one batch. Records are gathered uncompressed and compressed when the batch is built; one builder
- * makes many batches, see {@link #clear}, and keeps its memory in between. Not thread-safe.
+ * Encodes records into one batch. LZ4 compresses each block when it is full, while it is still in the processor's cache; the other
+ * codecs compress when the batch is built. One builder makes many batches, see {@link #clear}, and keeps its memory in between.
+ * Not thread-safe.
  */
 public final class BatchBuilder {
     private static final int FIRST_CAPACITY_BYTES = 1024;
@@ -17,11 +18,16 @@ public final class BatchBuilder {
 
     private final Compression compression;
     private final CompressionRatio ratio;
-    /** Room for the header, then the records as they are when uncompressed. */
-    private final GrowingBytes plain = new GrowingBytes(FIRST_CAPACITY_BYTES);
+    /** Room for the header, then the records that are not compressed yet. */
+    private final GrowingBytes plain;
+    /** The batch as it is built; {@link #plain} itself without compression. */
+    private final GrowingBytes output;
 
-    private @Nullable GrowingBytes compressed;
     private @Nullable GrowingBytes headerBytes;
+    /** Bytes of records that have moved from {@link #plain} to {@link #output}, before and after compression. */
+    private int movedPlainBytes;
+
+    private int movedCompressedBytes;
 
     private int count;
     private long baseTimestampMs;
@@ -37,20 +43,41 @@ public final class BatchBuilder {
 
     /** A builder that shares what is known of how well records compress. */
     public BatchBuilder(Compression compression, CompressionRatio ratio) {
+        this(compression, ratio, new byte[FIRST_CAPACITY_BYTES]);
+    }
+
+    /** A builder that overwrites {@code memory} with the batch, and moves to a larger array only if that is too small. */
+    public BatchBuilder(Compression compression, CompressionRatio ratio, byte[] memory) {
         this.compression = compression;
         this.ratio = ratio;
+        this.output = new GrowingBytes(memory);
+        this.plain = compression == Compression.NONE ? output : new GrowingBytes(FIRST_CAPACITY_BYTES);
         clear();
+    }
+
+    /** The memory in which a batch of up to {@code batchBytes} can usually be built without growing. */
+    public static long capacityFor(Compression compression, int batchBytes) {
+        // A codec needs room for a block that does not shrink.
+        long spareBytes = compression == Compression.NONE ? 0 : Compressor.LZ4_BLOCK_BYTES + FIRST_CAPACITY_BYTES;
+        return batchBytes + spareBytes + RECORD_OVERHEAD_MAX_BYTES;
     }
 
     /** Forgets records and producer, keeps the memory. Batches built before are not touched. */
     public void clear() {
-        plain.truncate(0);
-        plain.reserve(RecordBatch.HEADER_BYTES);
-        plain.advance(RecordBatch.HEADER_BYTES);
+        resetToHeader(plain);
+        resetToHeader(output);
+        movedPlainBytes = 0;
+        movedCompressedBytes = 0;
         count = 0;
         baseTimestampMs = BatchValidator.TIMESTAMP_MIN_MS;
         maxTimestampMs = BatchValidator.TIMESTAMP_MIN_MS;
         producer(RecordBatch.NO_PRODUCER_ID, (short) -1, -1);
+    }
+
+    private static void resetToHeader(GrowingBytes bytes) {
+        bytes.truncate(0);
+        bytes.reserve(RecordBatch.HEADER_BYTES);
+        bytes.advance(RecordBatch.HEADER_BYTES);
     }
 
     /** Marks the batch with its producer and the sequence of its first record. */
@@ -127,6 +154,28 @@ public final class BatchBuilder {
         }
         maxTimestampMs = Math.max(maxTimestampMs, timestampMs);
         count++;
+        if (compression == Compression.LZ4 && pendingBytes() >= Compressor.LZ4_BLOCK_BYTES) {
+            compressFullBlocks();
+        }
+    }
+
+    private int pendingBytes() {
+        return plain.size() - RecordBatch.HEADER_BYTES;
+    }
+
+    private void compressFullBlocks() {
+        int restBytes = pendingBytes() % Compressor.LZ4_BLOCK_BYTES;
+        int fullBytes = pendingBytes() - restBytes;
+        output.truncate(RecordBatch.HEADER_BYTES + movedCompressedBytes);
+        if (movedPlainBytes == 0) {
+            Compressor.beginLz4(output);
+        }
+        byte[] records = plain.array();
+        Compressor.continueLz4(records, RecordBatch.HEADER_BYTES, fullBytes, output);
+        movedPlainBytes = Math.addExact(movedPlainBytes, fullBytes);
+        movedCompressedBytes = output.size() - RecordBatch.HEADER_BYTES;
+        System.arraycopy(records, RecordBatch.HEADER_BYTES + fullBytes, records, RecordBatch.HEADER_BYTES, restBytes);
+        plain.truncate(RecordBatch.HEADER_BYTES + restBytes);
     }
 
     /** Encodes count and headers aside, because their size comes before them; returns the size. */
@@ -190,14 +239,14 @@ public final class BatchBuilder {
 
     /** Size of the batch if it were built now, header included: exact without compression, an estimate with it. */
     public int sizeBytes() {
-        int recordsBytes = plain.size() - RecordBatch.HEADER_BYTES;
         return RecordBatch.HEADER_BYTES
-                + (compression == Compression.NONE ? recordsBytes : ratio.estimateBytes(recordsBytes));
+                + movedCompressedBytes
+                + (compression == Compression.NONE ? pendingBytes() : ratio.estimateBytes(pendingBytes()));
     }
 
     /** Size of the batch if it were built now without compression, header included. */
     public int plainSizeBytes() {
-        return plain.size();
+        return movedPlainBytes + plain.size();
     }
 
     /** Estimate of {@link #sizeBytes} with one more record of at most so many uncompressed bytes. */
@@ -238,6 +287,16 @@ public final class BatchBuilder {
         return complete(encoded().take(), baseOffset, leaderEpoch);
     }
 
+    /**
+     * As {@link #buildLast}, but never copies: the batch lies in the memory that the builder was given, unless it outgrew that.
+     *
+     * @throws IllegalStateException if there is no record
+     */
+    public ByteBuffer buildInPlace(long baseOffset, int leaderEpoch) {
+        requireRecords();
+        return complete(encoded().view(), baseOffset, leaderEpoch);
+    }
+
     private void requireRecords() {
         if (count == 0) {
             throw new IllegalStateException("a batch has at least one record");
@@ -267,16 +326,13 @@ public final class BatchBuilder {
         if (compression == Compression.NONE) {
             return plain;
         }
-        if (compressed == null) {
-            compressed = new GrowingBytes(FIRST_CAPACITY_BYTES);
+        output.truncate(RecordBatch.HEADER_BYTES + movedCompressedBytes);
+        if (movedPlainBytes == 0) {
+            Compressor.compress(compression, plain.array(), RecordBatch.HEADER_BYTES, pendingBytes(), output);
+        } else {
+            Compressor.endLz4(plain.array(), RecordBatch.HEADER_BYTES, pendingBytes(), output);
         }
-        GrowingBytes target = compressed;
-        target.truncate(0);
-        target.reserve(RecordBatch.HEADER_BYTES);
-        target.advance(RecordBatch.HEADER_BYTES);
-        int recordsBytes = plain.size() - RecordBatch.HEADER_BYTES;
-        Compressor.compress(compression, plain.array(), RecordBatch.HEADER_BYTES, recordsBytes, target);
-        ratio.observe(recordsBytes, target.size() - RecordBatch.HEADER_BYTES);
-        return target;
+        ratio.observe(movedPlainBytes + pendingBytes(), output.size() - RecordBatch.HEADER_BYTES);
+        return output;
     }
 }

@@ -20,7 +20,7 @@ final class Compressor {
     /** Version 1, independent blocks, no checksums; then block size code 4, which is 64 KiB. */
     private static final byte[] LZ4_DESCRIPTOR = {0x60, 0x40};
 
-    private static final int LZ4_BLOCK_BYTES = 64 * 1024;
+    static final int LZ4_BLOCK_BYTES = 64 * 1024;
     private static final int LZ4_STORED_FLAG = 0x80000000;
     private static final int LZ4_DESCRIPTOR_CHECKSUM =
             XXHashFactory.fastestInstance().hash32().hash(LZ4_DESCRIPTOR, 0, LZ4_DESCRIPTOR.length, 0) >>> 8 & 0xFF;
@@ -42,7 +42,10 @@ final class Compressor {
                         snappy.write(source, from, count);
                     }
                 }
-                case LZ4 -> lz4(source, from, count, target);
+                case LZ4 -> {
+                    beginLz4(target);
+                    endLz4(source, from, count, target);
+                }
                 case ZSTD -> zstd(source, from, count, target);
             }
         } catch (IOException e) {
@@ -50,14 +53,24 @@ final class Compressor {
         }
     }
 
-    private static void lz4(byte[] source, int from, int count, GrowingBytes target) {
-        LZ4Compressor compressor = LZ4Factory.fastestInstance().fastCompressor();
+    /** Appends the header of an LZ4 frame. */
+    static void beginLz4(GrowingBytes target) {
         target.writeLittleEndianInt(LZ4_FRAME_MAGIC);
         target.write(LZ4_DESCRIPTOR, 0, LZ4_DESCRIPTOR.length);
         target.write(LZ4_DESCRIPTOR_CHECKSUM);
+    }
+
+    /** Appends blocks to an open LZ4 frame. */
+    static void continueLz4(byte[] source, int from, int count, GrowingBytes target) {
+        LZ4Compressor compressor = LZ4Factory.fastestInstance().fastCompressor();
         for (int done = 0; done < count; done += LZ4_BLOCK_BYTES) {
             lz4Block(compressor, source, from + done, Math.min(LZ4_BLOCK_BYTES, count - done), target);
         }
+    }
+
+    /** Appends the last blocks and the end mark of an LZ4 frame. */
+    static void endLz4(byte[] source, int from, int count, GrowingBytes target) {
+        continueLz4(source, from, count, target);
         target.writeLittleEndianInt(0);
     }
 

@@ -17,7 +17,12 @@ final class GrowingBytes extends OutputStream {
     private int size;
 
     GrowingBytes(int capacity) {
-        array = new byte[capacity];
+        this(new byte[capacity]);
+    }
+
+    /** Starts empty, and writes into this array for as long as it has room. */
+    GrowingBytes(byte[] array) {
+        this.array = array;
     }
 
     byte[] array() {
@@ -100,6 +105,11 @@ final class GrowingBytes extends OutputStream {
     /** What was written, in this array if little of it is left over; nothing is to be written any more. */
     ByteBuffer take() {
         boolean isNearlyFull = array.length - size <= size / SPARE_PARTS;
-        return isNearlyFull ? ByteBuffer.wrap(array, 0, size).slice() : copy();
+        return isNearlyFull ? view() : copy();
+    }
+
+    /** The content, without a copy. */
+    ByteBuffer view() {
+        return ByteBuffer.wrap(array, 0, size).slice();
     }
 }

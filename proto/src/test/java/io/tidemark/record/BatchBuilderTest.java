@@ -7,11 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.domains.Domain;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class BatchBuilderTest {
     private static final byte[] VALUE = "a value of some length".getBytes(StandardCharsets.UTF_8);
@@ -78,6 +81,30 @@ class BatchBuilderTest {
         sample.appendTo(builder);
 
         assertThat(builder.buildLast(sample.baseOffset(), sample.leaderEpoch())).isEqualTo(sample.build());
+    }
+
+    @ParameterizedTest
+    @EnumSource(Compression.class)
+    void aBatchOfManyBlocksCanBeBuiltAtAnyPointInUsedMemory(Compression codec) {
+        Random random = new Random(1);
+        byte[] memory = new byte[200_000];
+        random.nextBytes(memory);
+        BatchBuilder builder = new BatchBuilder(codec, new CompressionRatio(), memory);
+        BatchBuilder uncompressed = new BatchBuilder(Compression.NONE);
+        for (int i = 0; i < 30; i++) {
+            byte[] value = new byte[random.nextInt(i % 10 == 9 ? 200_000 : 20_000)];
+            if (random.nextBoolean()) {
+                random.nextBytes(value);
+            }
+            builder.append(i, null, value, List.of());
+            uncompressed.append(i, null, value, List.of());
+            ByteBuffer batch = i < 29 ? builder.build(0, 0) : builder.buildInPlace(0, 0);
+
+            assertThat(BatchValidator.validate(batch, Integer.MAX_VALUE, true)).isNull();
+            assertThat(Decompressor.decompress(codec, BatchRecords.encodedRecords(batch), 1 << 24))
+                    .isEqualTo(BatchRecords.encodedRecords(uncompressed.build(0, 0)));
+            assertThat(builder.plainSizeBytes()).isEqualTo(uncompressed.sizeBytes());
+        }
     }
 
     @Test
