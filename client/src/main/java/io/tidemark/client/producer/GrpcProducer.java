@@ -35,6 +35,7 @@ final class GrpcProducer implements Producer {
     private final ClusterMetadata metadata;
     private final Partitioner partitioner;
     private final BufferMemory memory;
+    private final BatchArrays arrays;
     private final IncompleteBatches incomplete = new IncompleteBatches();
     private final ProducerMetrics metrics = new ProducerMetrics();
     private final ThreadInbox inbox = new ThreadInbox();
@@ -58,6 +59,8 @@ final class GrpcProducer implements Producer {
         this.partitioner = new Partitioner(batchSizeBytes);
         this.bufferMemoryBytes = config.get(ClientKeys.BUFFER_MEMORY);
         this.memory = new BufferMemory(bufferMemoryBytes, inbox::wake);
+        this.arrays = new BatchArrays(
+                config.get(ClientKeys.COMPRESSION_TYPE), Math.min(batchSizeBytes, maxRequestBytes), bufferMemoryBytes);
         this.sender = new Sender(inbox, laneContext(), ProducerLimits.of(config), connections);
         this.senderThread = new Thread(sender, threadName(config));
         metadata.onChange(inbox::wake);
@@ -76,6 +79,7 @@ final class GrpcProducer implements Producer {
         return new LaneContext(
                 metadata,
                 memory,
+                arrays,
                 incomplete,
                 metrics,
                 new ProduceStream.AckTerms(config.get(ClientKeys.ACKS), requestTimeoutMs),
@@ -124,7 +128,7 @@ final class GrpcProducer implements Producer {
         PartitionQueue queue = queues.computeIfAbsent(partition, this::newQueue);
         Appended appended = queue.append(entry, limits, MonotonicClock.nowMs());
         if (appended.isNews()) {
-            sender.onRecords(queue);
+            sender.onRecords(queue, appended.hasClosedBatch());
         }
         if (sender.isStopped()) {
             sender.failUnsent(queue.shut());
@@ -134,7 +138,7 @@ final class GrpcProducer implements Producer {
 
     private PartitionQueue newQueue(TopicPartition partition) {
         return new PartitionQueue(
-                partition, config.get(ClientKeys.COMPRESSION_TYPE), batchIds::incrementAndGet, incomplete::add);
+                partition, config.get(ClientKeys.COMPRESSION_TYPE), arrays, batchIds::incrementAndGet, incomplete::add);
     }
 
     private static List<RecordHeader> headersOf(ProducerRecord record) {

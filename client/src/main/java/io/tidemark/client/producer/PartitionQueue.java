@@ -24,20 +24,24 @@ final class PartitionQueue {
 
     private final Compression compression;
     private final CompressionRatio ratio = new CompressionRatio();
+    private final BatchArrays arrays;
     private final LongSupplier batchIds;
     private final Consumer<ProducerBatch> onOpened;
     private final Deque<ProducerBatch> closed = new ArrayDeque<>();
     private @Nullable ProducerBatch growing;
+    private int lastBatchBytes;
     private boolean isShut;
 
     /** An empty queue; {@code onOpened} hears of each new batch before it can be done. */
     PartitionQueue(
             TopicPartition partition,
             Compression compression,
+            BatchArrays arrays,
             LongSupplier batchIds,
             Consumer<ProducerBatch> onOpened) {
         this.partition = partition;
         this.compression = compression;
+        this.arrays = arrays;
         this.batchIds = batchIds;
         this.onOpened = onOpened;
     }
@@ -52,8 +56,8 @@ final class PartitionQueue {
      */
     record Entry(ProducerRecord record, List<RecordHeader> headers, long timestampMs, int reservedBytes) {}
 
-    /** What became of an append: the record's future, and whether there is news for the sender. */
-    record Appended(CompletableFuture<RecordMetadata> future, boolean isNews) {}
+    /** The record's future, whether the append opened or closed a batch, and whether a closed batch is waiting. */
+    record Appended(CompletableFuture<RecordMetadata> future, boolean isNews, boolean hasClosedBatch) {}
 
     synchronized Appended append(Entry entry, BatchLimits limits, long nowMs) {
         if (isShut) {
@@ -66,10 +70,17 @@ final class PartitionQueue {
         }
         boolean isNews = batch == null;
         if (batch == null) {
-            batch = new ProducerBatch(batchIds.getAsLong(), partition, nowMs, new BatchBuilder(compression, ratio));
+            batch = open(nowMs);
         }
-        CompletableFuture<RecordMetadata> future =
-                batch.append(entry.record(), entry.headers(), entry.timestampMs(), entry.reservedBytes());
+        CompletableFuture<RecordMetadata> future;
+        try {
+            future = batch.append(entry.record(), entry.headers(), entry.timestampMs(), entry.reservedBytes());
+        } catch (RuntimeException invalid) {
+            if (isNews) {
+                batch.releaseArray(true);
+            }
+            throw invalid;
+        }
         growing = batch;
         if (isNews) {
             onOpened.accept(batch);
@@ -78,7 +89,15 @@ final class PartitionQueue {
             closeGrowing(batch);
             isNews = true;
         }
-        return new Appended(future, isNews);
+        return new Appended(future, isNews, !closed.isEmpty());
+    }
+
+    /** The previous batch predicts the size of this one. */
+    private ProducerBatch open(long nowMs) {
+        byte[] array = arrays.isWorthwhile(lastBatchBytes) ? arrays.borrow() : null;
+        BatchBuilder builder =
+                array == null ? new BatchBuilder(compression, ratio) : new BatchBuilder(compression, ratio, array);
+        return new ProducerBatch(batchIds.getAsLong(), partition, nowMs, builder, arrays, array);
     }
 
     /** The next closed batch; closes the growing one for it when it was opened at {@code openedUntilMs} or before. */
@@ -112,7 +131,7 @@ final class PartitionQueue {
     }
 
     private void closeGrowing(ProducerBatch batch) {
-        batch.close();
+        lastBatchBytes = batch.close();
         closed.add(batch);
         growing = null;
     }

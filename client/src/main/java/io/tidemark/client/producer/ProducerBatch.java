@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A batch with the futures of its records. It grows under its queue's lock; once closed, the sender thread owns it. Its
- * bytes are never changed after they were handed out, since the transport may still hold them: another identity gets
- * another copy.
+ * bytes do not change while the transport may still hold them: another identity gets another copy, and a borrowed array is
+ * reused only after the batch's only attempt was acknowledged.
  */
 final class ProducerBatch {
     final long batchId;
@@ -26,18 +26,23 @@ final class ProducerBatch {
 
     private final List<QueuedRecord> records = new ArrayList<>();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
+    private final BatchArrays arrays;
+    private byte @Nullable [] borrowed;
     private @Nullable BatchBuilder builder;
     private @Nullable ByteBuffer bytes;
     private @Nullable BatchIdentity stamped;
     private int reservedBytes;
+    private int attempts;
 
     private record QueuedRecord(long timestampMs, CompletableFuture<RecordMetadata> future) {}
 
-    ProducerBatch(long batchId, TopicPartition partition, long openedMs, BatchBuilder builder) {
+    ProducerBatch(long batchId, TopicPartition partition, long openedMs, BatchBuilder builder, BatchArrays arrays, byte @Nullable [] borrowed) {
         this.batchId = batchId;
         this.partition = partition;
         this.openedMs = openedMs;
         this.builder = builder;
+        this.arrays = arrays;
+        this.borrowed = borrowed;
     }
 
     BatchBuilder builder() {
@@ -56,9 +61,29 @@ final class ProducerBatch {
         return future;
     }
 
-    void close() {
-        bytes = builder().buildLast(0, -1);
+    /** Returns the batch's size. A batch that would waste most of a borrowed array is copied out of it. */
+    int close() {
+        BatchBuilder full = builder();
+        ByteBuffer built;
+        if (borrowed == null) {
+            built = full.buildLast(0, -1);
+        } else if (arrays.isWorthwhile(full.sizeBytes())) {
+            built = full.buildInPlace(0, -1);
+        } else {
+            built = full.build(0, -1);
+            releaseArray(true);
+        }
+        bytes = built;
         builder = null;
+        return built.remaining();
+    }
+
+    /** Ends the loan of the batch's array, if it has one. */
+    void releaseArray(boolean isReusable) {
+        if (borrowed != null) {
+            arrays.release(borrowed, isReusable);
+            borrowed = null;
+        }
     }
 
     /** The batch with this identity. */
@@ -77,6 +102,7 @@ final class ProducerBatch {
             bytes = current;
         }
         stamped = identity;
+        attempts++;
         return UnsafeByteOperations.unsafeWrap(current.duplicate());
     }
 
@@ -98,6 +124,7 @@ final class ProducerBatch {
     }
 
     void complete(WrittenAt writtenAt) {
+        releaseArray(attempts == 1);
         for (int i = 0; i < records.size(); i++) {
             QueuedRecord record = records.get(i);
             long offset = writtenAt.baseOffset() < 0 ? -1 : writtenAt.baseOffset() + i;
@@ -114,6 +141,7 @@ final class ProducerBatch {
     }
 
     void fail(TidemarkException failure) {
+        releaseArray(false);
         records.forEach(record -> record.future().completeExceptionally(failure));
         done.complete(null);
     }

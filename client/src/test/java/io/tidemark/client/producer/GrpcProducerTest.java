@@ -14,6 +14,7 @@ import io.tidemark.client.fake.ProduceFault;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.record.RecordView;
 import io.tidemark.v1.ErrorCode;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,6 +90,25 @@ class GrpcProducerTest {
             assertThat(sent.get(i).get().replicaCount()).isEqualTo(3);
         }
         assertThat(cluster.withLog(ORDERS, FakeLog::values)).isEqualTo(numbers(100));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "lz4", "zstd"})
+    void reusedArraysKeepEveryRecordIntact(String codec) {
+        cluster.createTopic("orders", 1);
+        Random random = new Random(1);
+        List<String> values = Stream.generate(() -> new BigInteger(random.nextInt(8_000), random).toString(16))
+                .limit(4_000)
+                .toList();
+        ClientConfig config = config().with("compression.type", codec)
+                .with("linger.ms", "1000")
+                .with("batch.size", "100000")
+                .with("buffer.memory", "800000");
+        try (Producer producer = Producer.create(config)) {
+            values.forEach(value -> producer.send(record(0, value)));
+        }
+
+        assertThat(cluster.withLog(ORDERS, FakeLog::values)).isEqualTo(values);
     }
 
     @Test

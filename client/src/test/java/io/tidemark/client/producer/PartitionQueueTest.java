@@ -4,25 +4,97 @@ package io.tidemark.client.producer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.tidemark.client.Outcome;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.producer.PartitionQueue.Entry;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.wire.FieldBytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionQueueTest {
     private static final BatchLimits ROOMY = new BatchLimits(16_384, 1 << 20);
     private static final byte[] VALUE = new byte[100];
     private static final int RECORD_BYTES = BatchBuilder.recordMaxBytes(null, VALUE, List.of());
     private static final long ILLEGAL_TIMESTAMP_MS = Long.MAX_VALUE;
+    private static final BatchIdentity IDENTITY = new BatchIdentity(1, (short) 0, 0);
+    private static final WrittenAt WRITTEN = new WrittenAt(0, 3, false);
 
     private final AtomicLong batchIds = new AtomicLong();
     private final List<ProducerBatch> opened = new ArrayList<>();
-    private final PartitionQueue queue =
-            new PartitionQueue(new TopicPartition("t", 0), Compression.NONE, batchIds::incrementAndGet, opened::add);
+    /** Has room for one array. */
+    private final BatchArrays arrays = new BatchArrays(Compression.NONE, ROOMY.targetBytes(), 20_000);
+
+    private final PartitionQueue queue = new PartitionQueue(
+            new TopicPartition("t", 0), Compression.NONE, arrays, batchIds::incrementAndGet, opened::add);
+
+    @Test
+    void aFullBatchKeepsItsArrayUntilItIsAcknowledged() {
+        closedBatch(100, 1);
+        ProducerBatch batch = closedBatch(100, 2);
+        ByteString sent = batch.stamp(IDENTITY);
+        byte[] expected = sent.toByteArray();
+
+        closedBatch(100, 3);
+        assertThat(sent.toByteArray()).isEqualTo(expected);
+
+        batch.complete(WRITTEN);
+        assertThat(arrays.borrow()).isSameAs(FieldBytes.inPlace(sent).array());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theArrayOfARetriedOrFailedBatchIsReplaced(boolean fails) {
+        closedBatch(100, 1);
+        ProducerBatch batch = closedBatch(100, 2);
+        ByteString sent = batch.stamp(IDENTITY);
+        if (fails) {
+            batch.fail(new TidemarkException(ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT, "late", Outcome.UNKNOWN));
+        } else {
+            batch.stamp(IDENTITY);
+            batch.complete(WRITTEN);
+        }
+
+        assertThat(arrays.borrow())
+                .isNotNull()
+                .isNotSameAs(FieldBytes.inPlace(sent).array());
+    }
+
+    @Test
+    void aSmallBatchIsCopiedOutOfItsArray() {
+        closedBatch(100, 1);
+        ByteString sent = closedBatch(1, 2).stamp(IDENTITY);
+
+        assertThat(arrays.borrow())
+                .isNotNull()
+                .isNotSameAs(FieldBytes.inPlace(sent).array());
+    }
+
+    @Test
+    void aRefusedFirstRecordReturnsItsArray() {
+        closedBatch(100, 1);
+        assertThatThrownBy(() -> queue.append(entry(ILLEGAL_TIMESTAMP_MS), ROOMY, 0))
+                .isInstanceOf(IllegalArgumentException.class);
+
+        assertThat(arrays.borrow()).isNotNull();
+        assertThat(arrays.borrow()).isNull();
+    }
+
+    private ProducerBatch closedBatch(int records, long timestampMs) {
+        for (int i = 0; i < records; i++) {
+            queue.append(entry(timestampMs), ROOMY, 0);
+        }
+        return Objects.requireNonNull(queue.poll(0));
+    }
 
     @Test
     void tellsOfEachBatchOnceHoweverManyRecordsItTakes() {
