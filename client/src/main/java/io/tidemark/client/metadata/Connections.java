@@ -8,9 +8,11 @@ import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -18,6 +20,7 @@ import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tidemark.client.security.RejectionFilter;
+import io.tidemark.wire.SocketSizes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -206,6 +209,7 @@ public final class Connections implements AutoCloseable {
         }
     }
 
+    @SuppressWarnings("deprecation") // Netty 4.1 has only this name for the receive option.
     private ManagedChannel dial(Destination destination) {
         return builders.apply(destination.address())
                 .intercept(rejections.computeIfAbsent(destination, unused -> new RejectionFilter(wasAccepted, nowMs)))
@@ -215,6 +219,12 @@ public final class Connections implements AutoCloseable {
                 .disableRetry()
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
                 .withOption(ChannelOption.ALLOCATOR, BUFFERS)
+                .withOption(
+                        ChannelOption.WRITE_BUFFER_WATER_MARK,
+                        new WriteBufferWaterMark(SocketSizes.WRITE_BYTES / 2, SocketSizes.WRITE_BYTES))
+                .withOption(
+                        ChannelOption.RCVBUF_ALLOCATOR,
+                        new AdaptiveRecvByteBufAllocator(64, 2048, SocketSizes.READ_BYTES).maxMessagesPerRead(16))
                 .keepAliveTime(KEEP_ALIVE_MS, TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .flowControlWindow(windowBytes)
