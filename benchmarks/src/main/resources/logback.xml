@@ -8,6 +8,8 @@
   </appender>
   <!-- It tells of every refused connection while a cluster starts. -->
   <logger name="org.apache.kafka.clients.NetworkClient" level="ERROR"/>
+  <!-- It logs every retry while a new topic's leaders start. Failed writes are counted in the results. -->
+  <logger name="org.apache.kafka.clients.producer.internals.Sender" level="ERROR"/>
   <!-- It tells of each millisecond that a file took to grow. -->
   <logger name="net.openhft" level="ERROR"/>
   <root level="WARN"><appender-ref ref="STDERR"/></root>

@@ -41,6 +41,11 @@ final class BestScenario implements Scenario {
     }
 
     @Override
+    public Timing timing() {
+        return Timing.shortTurns(75);
+    }
+
+    @Override
     public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
         Scenario best = bestBySystem.get(system.name());
         if (best == null) {

@@ -34,6 +34,12 @@ final class CatchUpScenario implements Scenario {
         return name;
     }
 
+    /** A cold read follows a restart, which discards the compiled code. */
+    @Override
+    public Timing timing() {
+        return isCold ? new Timing(55, false, 15) : Timing.shortTurns(45);
+    }
+
     @Override
     public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
         TopicSpec topic = new TopicSpec(name, PARTITION_COUNT, false);
@@ -54,16 +60,21 @@ final class CatchUpScenario implements Scenario {
                 warmUp(system, topic, count, times.warmUp());
             }
             int passes = isCold ? 1 : WARM_PASSES;
-            ResourceUse before = ResourceUse.of(system.nodes());
-            long startNanos = System.nanoTime();
+            double seconds = 0;
+            double cpuSeconds = 0;
             for (int pass = 0; pass < passes; pass++) {
-                read(system, topic, count);
+                // Closing is not measured: Kafka's consumer waits for its last long poll.
+                try (LoadConsumer consumer = system.consumer(topic, LogSystem.StartAt.BEGINNING)) {
+                    ResourceUse before = ResourceUse.of(system.nodes());
+                    long startNanos = System.nanoTime();
+                    read(consumer, count);
+                    seconds += (System.nanoTime() - startNanos) / 1e9;
+                    cpuSeconds += ResourceUse.of(system.nodes()).cpuSeconds() - before.cpuSeconds();
+                }
             }
-            double seconds = (System.nanoTime() - startNanos) / 1e9;
-            ResourceUse after = ResourceUse.of(system.nodes());
             double bytes = (double) count * VALUE_BYTES * passes;
             outcome.metrics().put("mbPerSecond", bytes / 1e6 / seconds);
-            outcome.metrics().put("nodeCpuSecondsPerGb", (after.cpuSeconds() - before.cpuSeconds()) / (bytes / 1e9));
+            outcome.metrics().put("nodeCpuSecondsPerGb", cpuSeconds / (bytes / 1e9));
             return outcome;
         } finally {
             system.deleteTopic(name);
@@ -113,18 +124,22 @@ final class CatchUpScenario implements Scenario {
 
     static void read(LogSystem system, TopicSpec topic, long count) {
         try (LoadConsumer consumer = system.consumer(topic, LogSystem.StartAt.BEGINNING)) {
-            AtomicLong seen = new AtomicLong();
-            long progress = 0;
-            long progressNanos = System.nanoTime();
-            while (seen.get() < count) {
-                consumer.poll(POLL, value -> seen.incrementAndGet());
-                long nowNanos = System.nanoTime();
-                if (seen.get() > progress) {
-                    progress = seen.get();
-                    progressNanos = nowNanos;
-                } else if (nowNanos - progressNanos > STALL_NANOS) {
-                    throw new IllegalStateException("only " + progress + " of " + count + " records can be read");
-                }
+            read(consumer, count);
+        }
+    }
+
+    private static void read(LoadConsumer consumer, long count) {
+        AtomicLong seen = new AtomicLong();
+        long progress = 0;
+        long progressNanos = System.nanoTime();
+        while (seen.get() < count) {
+            consumer.poll(POLL, value -> seen.incrementAndGet());
+            long nowNanos = System.nanoTime();
+            if (seen.get() > progress) {
+                progress = seen.get();
+                progressNanos = nowNanos;
+            } else if (nowNanos - progressNanos > STALL_NANOS) {
+                throw new IllegalStateException("only " + progress + " of " + count + " records can be read");
             }
         }
     }

@@ -48,6 +48,11 @@ final class FailoverScenario implements Scenario {
     }
 
     @Override
+    public Timing timing() {
+        return Timing.longTurns(30);
+    }
+
+    @Override
     public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
         TopicSpec topic = new TopicSpec(name(), 1, false);
         system.createTopic(topic, RunTimes.LIMIT);

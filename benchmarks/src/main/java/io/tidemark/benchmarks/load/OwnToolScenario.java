@@ -16,6 +16,11 @@ final class OwnToolScenario implements Scenario {
     }
 
     @Override
+    public Timing timing() {
+        return Timing.longTurns(30);
+    }
+
+    @Override
     public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
         TopicSpec topic = new TopicSpec(name(), PARTITION_COUNT, false);
         system.createTopic(topic, RunTimes.LIMIT);

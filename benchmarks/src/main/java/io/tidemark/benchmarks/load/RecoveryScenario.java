@@ -22,6 +22,11 @@ record RecoveryScenario(int partitions) implements Scenario {
     }
 
     @Override
+    public Timing timing() {
+        return Timing.longTurns(10 + partitions / 30);
+    }
+
+    @Override
     public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
         try (LogSystem node = system.singleNode()) {
             node.start();

@@ -15,6 +15,11 @@ public interface Scenario {
     /** Runs it on topics of its own, which it deletes. */
     Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException;
 
+    /** How a suite schedules it. */
+    default Timing timing() {
+        return Timing.SHORT;
+    }
+
     /** Whether the cluster is unusable afterwards, until {@link #repair}. */
     default boolean breaksCluster() {
         return false;
@@ -22,6 +27,26 @@ public interface Scenario {
 
     /** Makes the cluster usable again after a run that broke it. */
     default void repair(LogSystem system) throws IOException, InterruptedException {}
+
+    /**
+     * A scenario's needs in a suite.
+     *
+     * @param weight its share of the time, roughly the seconds that it needs for each system
+     * @param hasShortTurns whether turns can be discarded as warm-up, and at least two are measured
+     * @param warmUpFactor multiplies the unmeasured time at the start of a turn
+     */
+    record Timing(int weight, boolean hasShortTurns, int warmUpFactor) {
+        /** That of most scenarios. */
+        public static final Timing SHORT = shortTurns(22);
+
+        static Timing shortTurns(int weight) {
+            return new Timing(weight, true, 1);
+        }
+
+        static Timing longTurns(int weight) {
+            return new Timing(weight, false, 1);
+        }
+    }
 
     /**
      * What it measured.

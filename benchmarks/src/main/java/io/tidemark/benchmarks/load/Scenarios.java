@@ -41,6 +41,12 @@ public final class Scenarios {
         return chosen;
     }
 
+    /** How a suite schedules the named scenario. */
+    public static Scenario.Timing timingOf(String name) {
+        Scenario scenario = ALL.get(name);
+        return scenario == null ? Scenario.Timing.SHORT : scenario.timing();
+    }
+
     private static Map<String, Scenario> all() {
         Map<String, Scenario> all = new LinkedHashMap<>();
         ProducerSettings usual = ProducerSettings.KAFKA_DEFAULT;
@@ -83,6 +89,11 @@ public final class Scenarios {
         @Override
         public String name() {
             return load.name();
+        }
+
+        @Override
+        public Timing timing() {
+            return Timing.longTurns(36);
         }
 
         @Override

@@ -47,6 +47,11 @@ final class ThroughputScenario implements Scenario {
     }
 
     @Override
+    public Timing timing() {
+        return partitionCount < 1_000 ? Timing.SHORT : Timing.longTurns(40);
+    }
+
+    @Override
     public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
         TopicSpec topic = new TopicSpec(name, partitionCount, isFlushed);
         system.createTopic(topic, RunTimes.LIMIT);

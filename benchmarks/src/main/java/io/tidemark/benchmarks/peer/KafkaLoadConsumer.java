@@ -7,6 +7,7 @@ import io.tidemark.benchmarks.load.TopicSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -19,7 +20,10 @@ final class KafkaLoadConsumer implements LoadConsumer {
     private final KafkaConsumer<byte[], byte[]> consumer;
 
     KafkaLoadConsumer(Map<String, Object> config, TopicSpec topic, StartAt startAt) {
-        this.consumer = new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        Map<String, Object> tuned = new TreeMap<>(config);
+        // The kernel sizes the buffer, as it does for Tidemark's client. Kafka's default is 64 KiB.
+        tuned.put("receive.buffer.bytes", "-1");
+        this.consumer = new KafkaConsumer<>(tuned, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         List<TopicPartition> partitions = IntStream.range(0, topic.partitionCount())
                 .mapToObj(partition -> new TopicPartition(topic.name(), partition))
                 .toList();

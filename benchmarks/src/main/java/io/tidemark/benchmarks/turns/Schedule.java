@@ -1,36 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.benchmarks.turns;
 
+import io.tidemark.benchmarks.load.Scenarios;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 
 /** The order of turns and the division of time between scenarios. */
 public final class Schedule {
-    private static final int SHORT_TURNS_SECONDS = 22;
-
-    /** Scenarios whose turns are too long to discard one as warm-up, with the rough seconds that a system needs for them. */
-    private static final Map<String, Integer> LONG_TURNS = Map.of(
-            "throughput-1k-sustained",
-            36,
-            "partitions-1000",
-            60,
-            "recovery-1000",
-            55,
-            "recovery-10000",
-            500,
-            "failover-frozen",
-            45,
-            "catch-up-cold",
-            65,
-            "failover",
-            45,
-            "growth",
-            30,
-            "own-tool",
-            30);
-
     private Schedule() {}
 
     /** Reverses every second pair (AB, BA), which cancels a linear drift. Pairs count from 1. */
@@ -48,7 +25,7 @@ public final class Schedule {
     }
 
     static boolean hasShortTurns(String scenario) {
-        return !LONG_TURNS.containsKey(scenario);
+        return Scenarios.timingOf(scenario).hasShortTurns();
     }
 
     /** The first scenario's share of the remaining time. */
@@ -57,12 +34,8 @@ public final class Schedule {
                 / remaining.stream().mapToDouble(Schedule::weight).sum();
     }
 
+    /** The headline scenario gets twice the time. */
     private static double weight(String scenario) {
-        if (scenario.startsWith("best-")) {
-            return 3 * SHORT_TURNS_SECONDS;
-        }
-        return scenario.equals("throughput-1k")
-                ? 2 * SHORT_TURNS_SECONDS
-                : LONG_TURNS.getOrDefault(scenario, SHORT_TURNS_SECONDS);
+        return Scenarios.timingOf(scenario).weight() * (scenario.equals(Turns.WARM_UP_LOAD) ? 2 : 1);
     }
 }

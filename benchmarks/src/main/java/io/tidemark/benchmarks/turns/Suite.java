@@ -31,6 +31,7 @@ public enum Suite {
                 "--time-limit-min", String.valueOf(minutes),
                 "--visit-warm-up-s", String.valueOf(warmUpCapSeconds),
                 "--warm-up-s", "1",
+                "--catch-up-mb", "600",
                 "--measure-s", String.valueOf(measureSeconds));
     }
 

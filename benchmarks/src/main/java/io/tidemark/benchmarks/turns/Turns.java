@@ -11,7 +11,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Warms up the systems and then runs each scenario in alternating turns for its share of the time. */
 public final class Turns {
-    private static final String WARM_UP_LOAD = "throughput-1k";
+    static final String WARM_UP_LOAD = "throughput-1k";
     /** Allows for a pair that takes longer than the one before. */
     private static final double MARGIN = 1.1;
 

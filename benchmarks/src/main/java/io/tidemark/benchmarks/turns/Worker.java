@@ -22,9 +22,6 @@ public final class Worker {
     static final String DONE = "done ";
     static final String FAILED = "failed ";
 
-    /** A cold read follows a restart, which discards the compiled code. */
-    private static final int RESTART_WARM_UP_FACTOR = 15;
-
     private final LogSystem system;
     private final Visit visit;
     private final RunTimes times;
@@ -61,7 +58,7 @@ public final class Worker {
     }
 
     private RunResult turn(Scenario scenario) throws IOException, InterruptedException {
-        int factor = scenario.name().equals("catch-up-cold") ? RESTART_WARM_UP_FACTOR : 1;
+        int factor = scenario.timing().warmUpFactor();
         Scenario.Outcome outcome =
                 scenario.run(system, times.with(times.warmUp().multipliedBy(factor), times.measured()));
         scenario.repair(system);
