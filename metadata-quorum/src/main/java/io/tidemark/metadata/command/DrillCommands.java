@@ -13,11 +13,15 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The table with the leader-loss drill in progress, and the command that changes it. */
+/** The tables of leader-loss drills, and the command that changes them. */
 public final class DrillCommands {
     /** At most one row, which is removed with its canary topic. */
     public static final Table<UUID, DrillRecord> TABLE =
             Table.of("drills", DrillRecord.parser(), DrillCommands::id).ownedByTopic(DrillCommands::id);
+
+    /** Recent drills as they were prepared. A row outlives its canary topic, whose id must not be used again. */
+    public static final Table<UUID, DrillRecord> USED_IDS =
+            Table.of("used-drill-ids", DrillRecord.parser(), DrillCommands::id);
 
     static final CommandFamily FAMILY = CommandFamily.of(new CommandType<>(
                     ChangeDrill.class,
@@ -30,7 +34,7 @@ public final class DrillCommands {
                             .setBrokerId(command.brokerId())
                             .setOutageMs(command.outageMs())),
                     entry -> read(entry.getChangeDrill())))
-            .withTables(TABLE);
+            .withTables(TABLE, USED_IDS);
 
     private DrillCommands() {}
 

@@ -6,13 +6,16 @@ import io.tidemark.metadata.command.DrillCommands;
 import io.tidemark.metadata.command.DrillCommands.ChangeDrill;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.DrillRecord;
 import io.tidemark.v1.ErrorCode;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DrillRules {
     static final long EXPIRY_MS = 30_000;
+    /** Far more drills than can run, one at a time, while a request is retried or delayed. */
+    static final int USED_IDS_MAX = 256;
 
     private static final int OUTAGE_MIN_MS = 1_000;
     private static final int OUTAGE_MAX_MS = 120_000;
@@ -97,18 +102,24 @@ public final class DrillRules {
         if (assignment.size() < 2) {
             return refuse(cluster, "no other broker can take over; start one");
         }
+        // A broker that missed the deletion would take its old logs and epochs for those of the new topic.
+        if (cluster.rows(DrillCommands.USED_IDS).containsKey(command.drillId())) {
+            return ended(cluster);
+        }
         SortedMap<String, String> configs = new TreeMap<>();
         configs.put("min.insync.replicas", String.valueOf(assignment.size() - 1));
         configs.put("cleanup.policy", "delete");
         configs.put("retention.ms", "-1");
         configs.put("retention.bytes", "-1");
         configs.put("delete.grace.ms", "0");
-        cluster.put(
-                DrillCommands.TABLE,
-                command.toRow()
-                        .setBrokerEpoch(broker.brokerEpoch())
-                        .setExpiresAtMs(cluster.timeMs() + EXPIRY_MS)
-                        .build());
+        DrillRecord drill = command.toRow()
+                .setBrokerEpoch(broker.brokerEpoch())
+                .setExpiresAtMs(cluster.timeMs() + EXPIRY_MS)
+                .build();
+        cluster.put(DrillCommands.TABLE, drill);
+        if (cluster.before().featureLevel() >= FeatureLevel.USED_DRILL_IDS) {
+            markUsed(cluster, drill);
+        }
         return TopicCreation.decide(
                 cluster,
                 new ClusterCommand.CreateTopic(
@@ -118,6 +129,15 @@ public final class DrillRules {
                         assignment.size(),
                         configs,
                         assignment));
+    }
+
+    private static void markUsed(ClusterDraft cluster, DrillRecord drill) {
+        Collection<DrillRecord> used = cluster.rows(DrillCommands.USED_IDS).values();
+        if (used.size() >= USED_IDS_MAX) {
+            DrillRecord oldest = Collections.min(used, Comparator.comparingLong(DrillRecord::getExpiresAtMs));
+            cluster.remove(DrillCommands.USED_IDS, DrillCommands.USED_IDS.keyOf(oldest));
+        }
+        cluster.put(DrillCommands.USED_IDS, drill);
     }
 
     /** The broker leads the first partition and follows the others, whose writes also wait for it. */

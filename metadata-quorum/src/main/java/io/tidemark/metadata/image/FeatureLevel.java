@@ -32,8 +32,11 @@ public final class FeatureLevel {
     /** Leader-loss drills and their receipts. */
     public static final int DRILLS = 6;
 
+    /** The ids of recent drills are kept, so that a retried request cannot create a canary topic twice. */
+    public static final int USED_DRILL_IDS = 7;
+
     /** The highest level that this software supports. */
-    public static final int LATEST = SECURITY;
+    public static final int LATEST = USED_DRILL_IDS;
 
     private FeatureLevel() {}
 

@@ -11,6 +11,8 @@ import io.tidemark.metadata.command.BackupCommands;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.DrillCommands;
+import io.tidemark.metadata.command.MetadataCodec;
+import io.tidemark.metadata.command.MetadataFormatException;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
@@ -96,6 +98,47 @@ class DrillRulesTest {
         applyAt(DrillRules.EXPIRY_MS + 1, purge);
         assertThat(cluster.image.topics()).doesNotContainKey(DRILL);
         assertThat(DrillCommands.current(cluster.image)).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"finished", "expired", "deleted"})
+    void aLatePrepareDoesNotCreateTheCanaryTopicAgain(String end) throws MetadataFormatException {
+        applyAt(0, step(DRILL_ACTION_PREPARE, DRILL));
+        applyAt(
+                DrillRules.EXPIRY_MS,
+                switch (end) {
+                    case "finished" -> step(DRILL_ACTION_FINISH, DRILL);
+                    case "expired" -> new ClusterCommand.PurgeTopics(List.of(DRILL));
+                    default -> new ClusterCommand.DeleteTopic(DRILL);
+                });
+        // A controller that starts from a snapshot must refuse it too.
+        cluster.image = MetadataCodec.fromProto(MetadataCodec.toProto(cluster.image));
+
+        assertThat(cluster.submit(step(DRILL_ACTION_PREPARE, DRILL)).message()).contains("has ended");
+        assertThat(cluster.image.topics()).doesNotContainKey(DRILL);
+        assertThat(DrillCommands.current(cluster.image)).isNull();
+    }
+
+    @Test
+    void onlyTheMostRecentIdsAreKept() {
+        // Descending ids, so that the oldest row is not the first by key.
+        for (int age = DrillRules.USED_IDS_MAX; age >= 0; age--) {
+            applyAt(1_000 - age, step(DRILL_ACTION_PREPARE, new UUID(77, age)));
+            applyAt(1_000 - age, step(DRILL_ACTION_FINISH, new UUID(77, age)));
+        }
+        assertThat(cluster.image.rows(DrillCommands.USED_IDS))
+                .hasSize(DrillRules.USED_IDS_MAX)
+                .doesNotContainKey(new UUID(77, DrillRules.USED_IDS_MAX));
+    }
+
+    @Test
+    void aLogOfAnEarlierFeatureLevelReplaysWithoutUsedIds() {
+        cluster.image = TestCluster.withPartition(2, 0, 1, 2).image;
+        applyAt(0, new ClusterCommand.UpgradeFeatures(FeatureLevel.DRILLS));
+        take(DRILL_ACTION_PREPARE, DRILL_ACTION_FINISH, DRILL_ACTION_PREPARE);
+
+        assertThat(cluster.image.topics()).containsKey(DRILL);
+        assertThat(cluster.image.rows(DrillCommands.USED_IDS)).isEmpty();
     }
 
     @ParameterizedTest
