@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
  * that moves its high watermark commits.
  */
 final class ReadStability implements Invariant {
+    static final String STALE_CHECKPOINT = "a follower reopens a log that a deposed leader committed alone";
+
     @Override
     public String name() {
         return "I6 committed records never change";
@@ -33,9 +35,16 @@ final class ReadStability implements Invariant {
             // A hint of before the loss; the leader has it cut.
             return null;
         }
-        String difference = truth.difference(step.log(), known, now.highWatermark());
+        // A follower's checkpoint may predate an unclean election. Its first fetch truncates the divergent suffix.
+        boolean isCheckpoint = before == null && !step.isLeader();
+        long end = Math.min(now.highWatermark(), isCheckpoint ? truth.sharedEndOffset(step.log()) : Long.MAX_VALUE);
+        String difference = truth.difference(step.log(), known, end);
         if (difference != null && !step.mayHaveLost()) {
             return step + ": " + difference;
+        }
+        if (end < now.highWatermark()) {
+            step.stage().world().reached(STALE_CHECKPOINT);
+            return null;
         }
         if (now.highWatermark() <= truth.highWatermark()) {
             return null;

@@ -13,6 +13,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,9 @@ final class Truth {
     private final Map<Long, Integer> nextSequences = new HashMap<>();
     /** Batches that were committed until an unclean election lost them. */
     private final Set<BatchHeader> lost = new HashSet<>();
+
+    /** The committed offset that each unclean election left, by its leader epoch. */
+    private final TreeMap<Integer, Long> keptByUncleanEpoch = new TreeMap<>();
 
     private final OriginalBatches originals = new OriginalBatches();
     private final IdentityHashMap<PartitionLog, ScannedLog> scannedLogs = new IdentityHashMap<>();
@@ -56,7 +60,23 @@ final class Truth {
     }
 
     void lossSettled(int uncleanEpoch) {
-        lossEpoch = Math.max(lossEpoch, uncleanEpoch);
+        if (uncleanEpoch > lossEpoch) {
+            lossEpoch = uncleanEpoch;
+            keptByUncleanEpoch.put(uncleanEpoch, highWatermark);
+        }
+    }
+
+    /**
+     * The offset up to which a reopened log must match the committed records. A leader that is deposed by an unclean
+     * election may continue to commit on its own. A log that ends in an earlier epoch than such an election therefore
+     * shares only the records that the election kept.
+     */
+    long sharedEndOffset(PartitionLog log) {
+        List<BatchHeader> held = scanned(log).headers();
+        Map.Entry<Integer, Long> election = held.isEmpty()
+                ? null
+                : keptByUncleanEpoch.higherEntry(held.get(held.size() - 1).leaderEpoch());
+        return election == null ? Long.MAX_VALUE : election.getValue();
     }
 
     long latestAnswered() {

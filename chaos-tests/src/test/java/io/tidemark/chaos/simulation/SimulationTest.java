@@ -68,6 +68,16 @@ class SimulationTest {
         assertThat(campaign.violations()).as("%s: %s", history, output).isEmpty();
     }
 
+    @Test
+    void aDeposedLeaderMayReopenWhatItCommittedAloneAfterAnUncleanElection() {
+        Simulation.Outcome outcome = Simulation.run(1133722832, true, false);
+
+        assertThat(outcome.violation()).isNull();
+        assertThat(outcome.coverage())
+                .containsKey(ReadStability.STALE_CHECKPOINT)
+                .doesNotContainKey(LeaselessAcks.AFTER_UNCLEAN);
+    }
+
     /** Runs seeds on all processors, each on one, and gives what they reached; none may break an invariant. */
     private static SortedSet<String> run(boolean swarm, long seeds) {
         List<String> output = new ArrayList<>();

@@ -43,6 +43,21 @@ class TruthTest {
     }
 
     @Test
+    void aLogFromBeforeAnUncleanElectionSharesOnlyWhatThatElectionKept() throws IOException {
+        truth.extend(log(0, 1, 1), 3);
+        truth.lossSettled(1);
+        truth.lossSettled(2);
+
+        assertThat(truth.sharedEndOffset(log(0, 0, 0, 0))).isEqualTo(1);
+        assertThat(truth.sharedEndOffset(log(0, 1, 1, 1))).isEqualTo(3);
+    }
+
+    @Test
+    void aLogThatReachedTheEpochOfTheLastUncleanElectionSharesEverything() throws IOException {
+        assertThat(truth.sharedEndOffset(log(0, 0, 1))).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
     void otherRecordsAtTheLostOffsetsAreNotCommitted() throws IOException {
         assertThat(truth.adopt(log(0, 1, 1), 1)).isNull();
         assertThat(truth.highWatermark()).isEqualTo(1);
