@@ -78,6 +78,14 @@ class SimulationTest {
                 .doesNotContainKey(LeaselessAcks.AFTER_UNCLEAN);
     }
 
+    @Test
+    void aDuplicatedCreationDoesNotReuseAPurgedTopicId() {
+        Simulation.Outcome outcome = Simulation.run(1133723883, true, false);
+
+        assertThat(outcome.violation()).isNull();
+        assertThat(outcome.coverage()).containsKey(SimQuorum.CREATION_DROPPED);
+    }
+
     /** Runs seeds on all processors, each on one, and gives what they reached; none may break an invariant. */
     private static SortedSet<String> run(boolean swarm, long seeds) {
         List<String> output = new ArrayList<>();
