@@ -35,14 +35,11 @@ final class ReadStability implements Invariant {
             // A hint of before the loss; the leader has it cut.
             return null;
         }
-        // A follower's checkpoint may predate an unclean election. Its first fetch truncates the divergent suffix.
-        boolean isCheckpoint = before == null && !step.isLeader();
-        long end = Math.min(now.highWatermark(), isCheckpoint ? truth.sharedEndOffset(step.log()) : Long.MAX_VALUE);
-        String difference = truth.difference(step.log(), known, end);
+        String difference = truth.difference(step.log(), known, now.highWatermark());
         if (difference != null && !step.mayHaveLost()) {
-            return step + ": " + difference;
-        }
-        if (end < now.highWatermark()) {
+            if (!reopensDeposedLog(step)) {
+                return step + ": " + difference;
+            }
             step.stage().world().reached(STALE_CHECKPOINT);
             return null;
         }
@@ -58,5 +55,11 @@ final class ReadStability implements Invariant {
         }
         String fault = truth.extend(step.log(), now.highWatermark());
         return fault == null ? null : step + ": " + fault;
+    }
+
+    /** A follower's checkpoint may predate an unclean election. Its first fetch truncates the divergent suffix. */
+    private static boolean reopensDeposedLog(ReplicaStep step) {
+        long end = Math.min(step.now().highWatermark(), step.truth().sharedEndOffset(step.log()));
+        return step.before() == null && !step.isLeader() && step.truth().difference(step.log(), 0, end) == null;
     }
 }
