@@ -16,10 +16,24 @@ public final class BootId {
     /** Where Linux tells. */
     public static final Path LINUX = Path.of("/proc/sys/kernel/random/boot_id");
 
+    private static volatile long known = UNKNOWN;
+
     private BootId() {}
 
-    /** A number for this life; {@link #UNKNOWN} where the system does not tell. */
+    /** A number for this boot; {@link #UNKNOWN} where the system does not report one. */
     public static long current() {
+        if (!Platform.usesLinuxFacilities()) {
+            return UNKNOWN;
+        }
+        long id = known;
+        if (id == UNKNOWN) {
+            id = load();
+            known = id;
+        }
+        return id;
+    }
+
+    private static long load() {
         try {
             String text = read(LINUX);
             return text == null ? UNKNOWN : UUID.fromString(text).getMostSignificantBits();

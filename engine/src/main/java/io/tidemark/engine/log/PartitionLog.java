@@ -56,6 +56,14 @@ public interface PartitionLog extends Closeable {
     void appendEpoch(int leaderEpoch) throws IOException;
 
     /**
+     * Whether {@link #appendEpoch} is better left until the next append, because it would open the log for writing and
+     * repair nothing. Owner thread.
+     */
+    default boolean prefersDeferredEpoch() {
+        return false;
+    }
+
+    /**
      * Reads whole batches from the batch that holds {@code offset}, as long as they end at or below {@code
      * upperOffset}, up to {@code maxBytes} but at least one batch. Empty when {@code offset} is at or above {@code
      * upperOffset} or the log end.

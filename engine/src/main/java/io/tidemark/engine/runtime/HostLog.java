@@ -46,7 +46,7 @@ final class HostLog {
     private long unforcedBytes;
     private boolean refusing;
     private @Nullable Cut waitingCut;
-    /** A leader epoch whose beginning found no space; {@link #NO_EPOCH} when none waits. */
+    /** A leader epoch that is not in the log yet, because it was deferred or found no space; else {@link #NO_EPOCH}. */
     private int waitingEpoch = NO_EPOCH;
 
     private final AtomicBoolean compacting = new AtomicBoolean();
@@ -81,8 +81,12 @@ final class HostLog {
         }
         int sizeBytes = effect.batch().remaining();
         try {
+            if (waitingEpoch != NO_EPOCH) {
+                // The batch alone would start the epoch too late if it follows a gap.
+                log.appendEpoch(waitingEpoch);
+                waitingEpoch = NO_EPOCH;
+            }
             log.append(effect.batch(), effect.previousEndOffset(), effect.stamp());
-            waitingEpoch = NO_EPOCH;
         } catch (DiskFullException full) {
             return refused(effect.baseOffset());
         } catch (IOException failed) {
@@ -106,14 +110,22 @@ final class HostLog {
         };
     }
 
+    /**
+     * Writes the start of an epoch, now or before its first batch. The core's history has it meanwhile, and an epoch
+     * without records that a crash loses is like one in which this replica never led.
+     */
     @Nullable
     ReplicaInput appendEpoch(int leaderEpoch) {
+        if (log.prefersDeferredEpoch()) {
+            waitingEpoch = leaderEpoch;
+            return null;
+        }
         waitingEpoch = NO_EPOCH;
         try {
             log.appendEpoch(leaderEpoch);
             return null;
         } catch (DiskFullException full) {
-            // Nobody misses it yet: the core has it, and the first batch brings it along. Reads go on.
+            // Reads continue.
             waitingEpoch = leaderEpoch;
             return null;
         } catch (IOException failed) {
@@ -159,7 +171,7 @@ final class HostLog {
         };
     }
 
-    /** Tries a cut again that found no space, or the beginning of an epoch; null when there is none, or still no space. */
+    /** Retries a truncation that found no space, or a waiting epoch; null if there is none or it still has to wait. */
     @Nullable
     ReplicaInput retryRefused() {
         Cut waiting = waitingCut;

@@ -56,6 +56,7 @@ class HostLogTest {
     private Runnable whileCutting = () -> {};
     private boolean isFull;
     private boolean isDamaged;
+    private boolean defersEpochs;
     private int rests;
     private int reads;
     private @Nullable HostLog log;
@@ -127,6 +128,9 @@ class HostLogTest {
                     }
                     if (isDamaged && method.getName().equals("offsetForTime")) {
                         throw new DamagedLogException("batch at offset 1 is damaged");
+                    }
+                    if (method.getName().equals("prefersDeferredEpoch")) {
+                        return defersEpochs;
                     }
                     if (isFull && List.of("truncateTo", "appendEpoch").contains(method.getName())) {
                         throw new DiskFullException("full");
@@ -259,6 +263,31 @@ class HostLogTest {
         assertThat(log().retryRefused()).isNull();
 
         assertThat(log().port().epochs()).contains(new EpochStart(7, 3));
+    }
+
+    @Test
+    void aDeferredEpochIsWrittenBeforeItsFirstBatch() {
+        defersEpochs = true;
+        assertThat(log().appendEpoch(7)).isNull();
+        assertThat(log().retryRefused()).isNull();
+        assertThat(log().port().epochs()).containsExactly(new EpochStart(0, 0));
+
+        BatchBuilder builder = new BatchBuilder(Compression.NONE);
+        builder.append(1, null, new byte[1], List.of());
+        log().append(new Effect.AppendBatch(10, 11, 3, builder.build(10, 7)));
+
+        assertThat(log().port().epochs()).containsExactly(new EpochStart(0, 0), new EpochStart(7, 3));
+    }
+
+    @Test
+    void aDeferredEpochIsDroppedByATruncationAtTheLogEnd() {
+        defersEpochs = true;
+        log().appendEpoch(7);
+        log().truncate(new Effect.TruncateLog(3, 8));
+        defersEpochs = false;
+        log().retryRefused();
+
+        assertThat(log().port().epochs()).containsExactly(new EpochStart(0, 0));
     }
 
     @Test

@@ -113,6 +113,16 @@ final class ChronicleLog implements PartitionLog {
     }
 
     @Override
+    public boolean prefersDeferredEpoch() {
+        writing.lock();
+        try {
+            return !appender.isOpen() && state.isSound();
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    @Override
     public LogSlice read(long offset, int maxBytes, long upperOffset) throws IOException {
         touch();
         // Not as the others do: every fetch comes by here, and leaves nothing behind but its slice.

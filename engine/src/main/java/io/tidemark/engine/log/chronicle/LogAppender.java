@@ -273,6 +273,11 @@ final class LogAppender implements Closeable {
         showCut(cut, writeMarker(marker, -1), startsOver);
     }
 
+    /** Whether the queue is open for writing. */
+    boolean isOpen() {
+        return writer != null;
+    }
+
     private void openWriter() throws IOException {
         openWriter(true);
     }

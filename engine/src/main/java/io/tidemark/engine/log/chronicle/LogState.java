@@ -30,6 +30,9 @@ final class LogState {
     private volatile boolean rollNext;
     private volatile boolean damaged;
     private volatile boolean damageStays;
+    /** Recovery found faults, such as a tail torn by a power cut, and no record has superseded them yet. */
+    private volatile boolean faultsRemain;
+
     private boolean damageIsNoted;
 
     LogState(String name, MarkFile markFile, ScannedLog scanned) {
@@ -40,6 +43,7 @@ final class LogState {
         this.flushedEndOffset = scanned.flushedEndOffset();
         this.cleanedEndOffset = scanned.cleanedEndOffset();
         this.damaged = scanned.damaged();
+        this.faultsRemain = !scanned.faults().isEmpty();
     }
 
     String name() {
@@ -67,8 +71,16 @@ final class LogState {
         rollNext = value;
     }
 
-    /** A change was written: what was reported about the former state has been acted on. */
+    /** Whether the log is usable and has no known fault that the next recovery would report. */
+    boolean isSound() {
+        return !damaged && !faultsRemain && failure == null && !closed;
+    }
+
+    /** Called after a record was written, which supersedes the faults that recovery reported. */
     void changed() throws IOException {
+        if (faultsRemain) {
+            faultsRemain = false;
+        }
         if (damaged && !damageStays) {
             actedOnDamage();
         }

@@ -22,6 +22,7 @@ final class MarkFile implements Closeable {
     private @Nullable FileChannel channel;
     private @Nullable LogMark newest;
     private long sequence;
+    private boolean foundClean;
     private boolean closed;
 
     private MarkFile(Path path) {
@@ -52,6 +53,7 @@ final class MarkFile implements Closeable {
         ByteBuffer bytes = ByteBuffer.allocate(LogMark.BYTES);
         channel().read(bytes, (long) slot * SLOT_BYTES);
         LogMark mark = LogMark.decode(bytes.flip());
+        foundClean |= mark != null && mark.clean();
         if (mark != null && LogMark.sequence(bytes) > sequence) {
             newest = mark;
             sequence = LogMark.sequence(bytes);
@@ -68,6 +70,11 @@ final class MarkFile implements Closeable {
             channel = open;
         }
         return open;
+    }
+
+    /** Whether either slot recorded a clean shutdown when the file was opened. */
+    synchronized boolean foundClean() {
+        return foundClean;
     }
 
     /** The newest mark; null when there is none that is whole. */

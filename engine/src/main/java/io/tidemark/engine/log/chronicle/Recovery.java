@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
+import io.tidemark.engine.log.BootId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,11 +55,11 @@ record Recovery(
         boolean clean = hadNothing || scanned.asClosed();
         LogState state = new LogState(place.name(), markFile, scanned);
         state.rollNext(!clean || (mark != null && mark.rollNext()));
-        state.mark(false);
-        state.forceMark();
         Manifest found = Manifest.of(place.identity(), place.topic(), scanned);
-        if (manifest == null || !found.lists(manifest)) {
-            // What is gone was told; listed any longer it would be told again after the next change.
+        boolean manifestHolds = manifest != null && found.lists(manifest);
+        markOpen(state, markFile, manifestHolds && resumes(mark, scanned));
+        if (manifest == null || !manifestHolds) {
+            // A missing segment that stayed listed would be reported again after the next change.
             found.save(files.manifest());
             manifest = found;
         }
@@ -74,6 +76,35 @@ record Recovery(
                 manifest.entries(),
                 scanned.leftovers().superseded(),
                 outcome);
+    }
+
+    /** Whether only the process died, and recovery has nothing to repair or remove. */
+    private static boolean resumes(@Nullable LogMark mark, ScannedLog scanned) {
+        ScannedLog.Leftovers leftovers = scanned.leftovers();
+        return mark != null
+                && !mark.clean()
+                && mark.bootId() != BootId.UNKNOWN
+                && mark.bootId() == BootId.current()
+                && !scanned.damaged()
+                && scanned.faults().isEmpty()
+                && leftovers.superseded().isEmpty()
+                && leftovers.dropped().isEmpty()
+                && leftovers.unreachable().isEmpty();
+    }
+
+    /**
+     * Marks the log as open. A log that resumes needs no fsync, because a power cut leaves a mark that it could also
+     * have left had the process lived. That mark must not be a clean one, so a clean slot is overwritten only after the
+     * other slot is on disk: the last process may have died before its fsync.
+     */
+    private static void markOpen(LogState state, MarkFile markFile, boolean resumes) throws IOException {
+        if (resumes && markFile.foundClean()) {
+            state.forceMark();
+        }
+        state.mark(false);
+        if (!resumes) {
+            state.forceMark();
+        }
     }
 
     private static void setAside(ScannedLog.Leftovers leftovers) throws IOException {
