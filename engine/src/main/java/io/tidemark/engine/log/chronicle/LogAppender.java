@@ -455,17 +455,9 @@ final class LogAppender implements Closeable {
 
     /** Holds no file until the next record. */
     void rest() throws IOException {
-        boolean wasOpen = writer != null;
         close();
         preparedAfter = -1;
         space.rest();
-        if (wasOpen) {
-            try {
-                SegmentWriter.shrinkMetadata(place.files(), place.space());
-            } catch (IOException e) {
-                LOGGER.debug("{}: failed to free the unused blocks of the queue's metadata", state.name(), e);
-            }
-        }
     }
 
     @Override

@@ -5,7 +5,9 @@ import io.tidemark.engine.log.DiskFullException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import net.openhft.chronicle.bytes.Bytes;
 import net.openhft.chronicle.bytes.BytesStore;
 import net.openhft.chronicle.core.OS;
@@ -14,12 +16,15 @@ import net.openhft.chronicle.queue.impl.ExcerptContext;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
 import net.openhft.chronicle.wire.DocumentContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Appends records through Chronicle Queue. Owner thread only, which may be handed over. */
 final class SegmentWriter implements Closeable {
-    private static final int METADATA_BYTES = 64 << 10;
+    private static final Logger LOGGER = LoggerFactory.getLogger(SegmentWriter.class);
+
     /** The queue's metadata is a header and a fixed set of keys, which take less than half of this. */
-    private static final int METADATA_KEPT_BYTES = 8 << 10;
+    private static final int METADATA_BYTES = Math.max(8 << 10, OS.pageSize());
 
     private static final long TIMEOUT_MS = 1000;
 
@@ -53,6 +58,7 @@ final class SegmentWriter implements Closeable {
             Files.deleteIfExists(files.queueMetadata());
             throw new DiskFullException("not enough disk space for " + files.queueMetadata());
         }
+        cacheMetadataPages(files);
         SegmentClock clock = new SegmentClock(segmentNumber);
         SingleChronicleQueue queue = SingleChronicleQueueBuilder.binary(files.directory())
                 .rollCycle(new SegmentCycle())
@@ -75,9 +81,13 @@ final class SegmentWriter implements Closeable {
         }
     }
 
-    /** Frees the unused blocks of a closed queue's metadata file. {@link #open} replaces the file, so it is not written again. */
-    static void shrinkMetadata(SegmentFiles files, SpaceSource space) throws IOException {
-        space.release(files.queueMetadata(), Math.max(METADATA_KEPT_BYTES, OS.pageSize()));
+    /** Otherwise the queue's first page fault reads the whole file, and maps 64 KiB of zeros for every open log. */
+    private static void cacheMetadataPages(SegmentFiles files) {
+        try (FileChannel channel = FileChannel.open(files.queueMetadata(), StandardOpenOption.WRITE)) {
+            channel.write(ByteBuffer.allocate(METADATA_BYTES));
+        } catch (IOException e) {
+            LOGGER.debug("Failed to cache the first pages of {}", files.queueMetadata(), e);
+        }
     }
 
     /** Whether the queue would append right behind the records that we found in a segment. */

@@ -56,15 +56,29 @@ class SmallLogTest {
                 log.append(TestBatches.batch(offset, 1, 0, 1000, 2000), offset);
                 assertThat(ends.get(files.segment(0))).isGreaterThan(usedBytes(files.segment(0)));
             }
+        }
+    }
 
-            long metadataBytes = usedBytes(files.queueMetadata());
-            assertThat(metadataBytes).isLessThan(4096);
-            log.rest();
-            assertThat(ends).containsEntry(files.queueMetadata(), 8L << 10);
-            assertThat(usedBytes(files.queueMetadata())).isEqualTo(metadataBytes);
-
-            log.append(TestBatches.batch(30, 1, 0, 1000, 1024), 30);
-            assertThat(ends).containsEntry(files.queueMetadata(), 64L << 10);
+    @Test
+    void theQueuesMetadataStaysWithinItsReservation() throws IOException {
+        assumeTrue(OS.pageSize() == 4096);
+        SegmentFiles files = LogFiles.notOpened(dir).files();
+        try (ChronicleLogStore store = open()) {
+            PartitionLog log =
+                    store.open("orders", new UUID(3, 4), 5, LogFiles.CONFIG).log();
+            for (int round = 0; round < 100; round++) {
+                for (int valueBytes : new int[] {100, 9000, 9000, 9000}) {
+                    long end = log.logEndOffset();
+                    log.append(TestBatches.batch(end, 1, 0, 1000, valueBytes), end);
+                }
+                log.truncateTo(log.logEndOffset() - 1, 0);
+                log.trimTo(log.logEndOffset() - 1);
+                assertThat(ends).containsEntry(files.queueMetadata(), 8L << 10);
+                assertThat(usedBytes(files.queueMetadata())).isLessThan(4096);
+                if (round == 90) {
+                    log.rest();
+                }
+            }
         }
     }
 
