@@ -38,6 +38,7 @@ final class LogAppender implements Closeable {
     private final FoldReplay folds;
     private final Envelope envelope;
     private final SpaceGuard space;
+    private final ReadPages readPages;
 
     private @Nullable SegmentWriter writer;
     private @Nullable Segment current;
@@ -63,6 +64,7 @@ final class LogAppender implements Closeable {
         this.folds = new FoldReplay(place, bases);
         this.envelope = new Envelope(place.identity());
         this.space = new SpaceGuard(place.space(), place.parts().ahead());
+        this.readPages = new ReadPages(place, state);
         this.lastNumber = lastNumber;
         SegmentSpan last = state.view().last();
         this.current = last == null || state.rollNext() ? null : last.segment();
@@ -89,6 +91,7 @@ final class LogAppender implements Closeable {
         show(segment);
         checkpointWhenDue(segment);
         prepareNext(segment);
+        readPages.onAppend(nowMs);
     }
 
     /** The block size of a queue is fixed, so the queue is reopened for a batch that does not fit. */

@@ -28,6 +28,9 @@ final class PagesAhead {
     /** A log that fills its prepared pages faster than this soon unmaps the whole block, and is spared the extra call. */
     private static final long BUSY_NANOS = 100_000_000;
 
+    /** Prepared pages are resident, so a log gets no more than it is expected to fill in this time. */
+    private static final long AHEAD_NANOS = 1_000_000_000;
+
     private static final long PAGE_BYTES = 4096;
     private static final ByteBuffer ZEROS =
             ByteBuffer.allocateDirect(AHEAD_MAX_BYTES).asReadOnlyBuffer();
@@ -41,6 +44,8 @@ final class PagesAhead {
     private long madeTo;
 
     private long madeNanos;
+    /** Start of the record for which pages were last made. */
+    private long madeAt;
     /** Pages up to here were released, except for the queue's header, which every append writes to. */
     private long releasedTo;
 
@@ -86,15 +91,25 @@ final class PagesAhead {
     void make(SegmentFile file, long start, long end, long allocatedTo) throws IOException {
         if (end > madeTo) {
             long from = Math.max(madeTo, roundDown(start + PAGE_BYTES - 1));
-            long wantedTo = from + Math.min(start / FILE_PARTS, AHEAD_MAX_BYTES);
+            long wantedTo = from + Math.min(start / FILE_PARTS, aheadBytes(start));
             long to = roundDown(Math.min(wantedTo, Math.min(mapping.safeLimit(), allocatedTo)));
             if (to >= end && to - from >= AHEAD_MIN_BYTES) {
                 file.write(zeros.limit((int) (to - from)), from);
                 source.populate(mapping.addressForWrite(from), to - from);
                 madeTo = to;
+                madeAt = start;
                 releaseBelow(roundDown(start - DocumentHeader.BYTES));
             }
         }
+    }
+
+    private long aheadBytes(long start) {
+        long elapsedNanos = clockNanos.getAsLong() - madeNanos;
+        if (elapsedNanos <= 0 || start < madeAt) {
+            return AHEAD_MAX_BYTES;
+        }
+        double expectedBytes = (double) (start - madeAt) * AHEAD_NANOS / elapsedNanos;
+        return (long) Math.max(AHEAD_MIN_BYTES, Math.min(expectedBytes, AHEAD_MAX_BYTES));
     }
 
     /** Otherwise each of thousands of slow logs keeps up to a whole block of written pages resident. */

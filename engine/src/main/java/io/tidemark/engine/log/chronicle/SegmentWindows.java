@@ -3,8 +3,11 @@ package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.DamagedLogException;
 import java.io.IOException;
+import java.lang.ref.Reference;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import net.openhft.chronicle.core.Jvm;
 
 /** The mappings through which one segment is read, made when first needed. Thread-safe. */
 final class SegmentWindows {
@@ -13,6 +16,7 @@ final class SegmentWindows {
 
     private final SegmentFile file;
     private final Map<Long, MappedWindow> windows = new HashMap<>();
+    private volatile boolean wasRead;
     private boolean retired;
 
     SegmentWindows(SegmentFile file) {
@@ -27,6 +31,9 @@ final class SegmentWindows {
     synchronized MappedWindow hold(long position, int lengthBytes, int overlapBytes) throws IOException {
         if (retired) {
             throw new SegmentGoneException(file.path());
+        }
+        if (!wasRead) {
+            wasRead = true;
         }
         long number = position / WINDOW_BYTES;
         MappedWindow window = windows.get(number);
@@ -50,6 +57,31 @@ final class SegmentWindows {
             throw new DamagedLogException(file.path() + " is shorter than " + mustCover + " bytes");
         }
         return new MappedWindow(file.map(start, end - start), start);
+    }
+
+    /** Whether a read began since the last {@link #depopulate}. */
+    boolean wasRead() {
+        return wasRead;
+    }
+
+    /** Takes the mapped pages out of the resident set. Readers are not blocked; they map the pages again. */
+    void depopulate(SpaceSource space) {
+        if (!wasRead) {
+            return;
+        }
+        for (MappedWindow window : takeRead()) {
+            try {
+                space.depopulate(Jvm.address(window.bytes()), window.bytes().capacity());
+            } finally {
+                // The garbage collector unmaps a dropped window, after which its addresses may be reused.
+                Reference.reachabilityFence(window);
+            }
+        }
+    }
+
+    private synchronized List<MappedWindow> takeRead() {
+        wasRead = false;
+        return List.copyOf(windows.values());
     }
 
     /** Drops the mappings; those in use stay until their readers are done, and others may be made again. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param space where disk blocks come from, but for the reserve's
  * @param reserve blocks for a full disk
  * @param background runs slow work that nobody waits for
- * @param ahead gets disk blocks before they are needed; never waits for a force
+ * @param ahead preallocates disk blocks and releases mapped pages; never waits for an fsync
  * @param clockMs wall clock, milliseconds since 1970-01-01 UTC
  * @param folds makes the value that is saved where a segment ends; null for none
  */

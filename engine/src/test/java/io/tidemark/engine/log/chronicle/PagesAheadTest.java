@@ -128,6 +128,23 @@ class PagesAheadTest {
     }
 
     @Test
+    void aLogGetsThePagesThatItFillsInASecond() throws IOException {
+        make(2 * MIB);
+        nowNanos += 60_000_000_000L;
+        make(2 * MIB + 256 * KIB);
+        nowNanos += 250_000_000;
+        make(2 * MIB + 288 * KIB);
+        nowNanos += 1_000_000;
+        make(2 * MIB + 416 * KIB);
+        assertThat(kernel.populated)
+                .containsExactly(
+                        pages(2 * MIB, 256 * KIB),
+                        pages(2 * MIB + 256 * KIB, 32 * KIB),
+                        pages(2 * MIB + 288 * KIB, 128 * KIB),
+                        pages(2 * MIB + 416 * KIB, 256 * KIB));
+    }
+
+    @Test
     void nothingOutsideTheCurrentMappingIsReleased() throws IOException {
         pages.enter(mappingOf(CHUNK_BYTES));
         makeAfterASecond(CHUNK_BYTES);
