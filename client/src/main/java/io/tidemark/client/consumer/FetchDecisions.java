@@ -19,9 +19,6 @@ import org.slf4j.LoggerFactory;
 
 /** Decides whom to ask for a partition and what an answer means for it. No calls, no clock. Consumer thread only. */
 final class FetchDecisions {
-    /** Pause after an answer that does not help. */
-    static final int RETRY_MS = 25;
-
     /** How long the leader serves after a near replica could not. */
     static final int SHUN_NEAR_MS = 5_000;
 
@@ -93,6 +90,8 @@ final class FetchDecisions {
         LeaderView leader = leaders.leader(partition);
         if (leader == null || leader.address() == null) {
             leaders.requestUpdate(partition.topic());
+        } else {
+            state.onLeaderEpoch(leader.leaderEpoch());
         }
         return leader;
     }
@@ -133,12 +132,12 @@ final class FetchDecisions {
                 leaders.requestUpdate(state.partition.topic());
                 pauseUnlessLeaderMoved(asked, nowMs);
             }
-            case LATER -> state.pause(nowMs + RETRY_MS);
+            case LATER -> state.backOff(nowMs);
             case OUT_OF_RANGE -> onOutOfRange(asked, answer, nowMs);
             case OTHER_TOPIC -> {
                 leaders.requestUpdate(state.partition.topic());
                 if (state.isAssignedByGroup()) {
-                    state.pause(nowMs + RETRY_MS);
+                    state.backOff(nowMs);
                 } else {
                     state.onTopicIdRefused(nowMs + OTHER_ID_WAIT_MS);
                     state.fail(otherTopic(state.partition));
@@ -156,7 +155,7 @@ final class FetchDecisions {
 
     private static void onNearReplica(FetchPlan.Asked asked, LeaderHint replica, long nowMs) {
         if (replica.getHost().isEmpty() || asked.state().shunsNear(nowMs)) {
-            asked.state().pause(nowMs + RETRY_MS);
+            asked.state().backOff(nowMs);
         } else {
             asked.state()
                     .readNear(
@@ -167,6 +166,7 @@ final class FetchDecisions {
     }
 
     private static void onData(FetchState state, FetchedPartition answer) {
+        state.endBackoff();
         state.onHighWatermark(answer.getHighWatermark());
         try {
             RecordChunk chunk = RecordChunk.of(state.partition, FieldBytes.inPlace(answer.getBatches()));
@@ -181,7 +181,7 @@ final class FetchDecisions {
     private void pauseUnlessLeaderMoved(FetchPlan.Asked asked, long nowMs) {
         LeaderView leader = leaders.leader(asked.state().partition);
         if (leader == null || leader.leaderEpoch() <= asked.leaderEpoch()) {
-            asked.state().pause(nowMs + RETRY_MS);
+            asked.state().backOff(nowMs);
         }
     }
 
@@ -190,7 +190,7 @@ final class FetchDecisions {
         FetchState state = asked.state();
         LeaderView leader = leaders.leader(state.partition);
         if (leader == null || leader.leaderEpoch() != asked.leaderEpoch()) {
-            state.pause(nowMs + RETRY_MS);
+            state.backOff(nowMs);
             return;
         }
         String message = "offset " + asked.fetchOffset() + " of " + state.partition

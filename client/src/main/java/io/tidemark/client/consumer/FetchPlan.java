@@ -83,8 +83,8 @@ final class FetchPlan {
         asked.forEach(each -> each.state().onFetchDone());
     }
 
-    void pauseAll(long untilMs) {
-        asked.forEach(each -> each.state().pause(untilMs));
+    void backOffAll(long nowMs) {
+        asked.forEach(each -> each.state().backOff(nowMs));
     }
 
     void failAll(TidemarkException failure) {

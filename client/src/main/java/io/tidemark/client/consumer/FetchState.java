@@ -4,6 +4,7 @@ package io.tidemark.client.consumer;
 import com.google.protobuf.ByteString;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
+import io.tidemark.client.metadata.Backoff;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.client.metadata.OffsetReset;
 import io.tidemark.client.metadata.TopicView;
@@ -21,6 +22,8 @@ final class FetchState {
     private static final int CHUNKS_MAX = 2;
 
     private static final long NO_POSITION = -1;
+    private static final long NOT_FAILING = Long.MAX_VALUE;
+    private static final int RETRY_MIN_MS = 25;
 
     final TopicPartition partition;
 
@@ -33,6 +36,8 @@ final class FetchState {
     private long highWatermark;
     private long seekCount;
     private long pausedUntilMs = Long.MIN_VALUE;
+    private long failingSinceMs = NOT_FAILING;
+    private int fetchEpoch = -1;
     private @Nullable OffsetReset reset;
     private @Nullable ByteString topicId;
     private @Nullable ByteString refusedTopicId;
@@ -92,7 +97,7 @@ final class FetchState {
         position = NO_POSITION;
         fetchOffset = NO_POSITION;
         seekCount++;
-        pausedUntilMs = Long.MIN_VALUE;
+        endBackoff();
         reset = nextReset;
         topicId = null;
         failure = null;
@@ -210,6 +215,25 @@ final class FetchState {
 
     void pause(long untilMs) {
         pausedUntilMs = untilMs;
+    }
+
+    /** Pauses after a failed fetch, for longer the longer fetches have been failing. */
+    void backOff(long nowMs) {
+        failingSinceMs = Math.min(failingSinceMs, nowMs);
+        pause(nowMs + Backoff.proportionalMs(RETRY_MIN_MS, nowMs - failingSinceMs));
+    }
+
+    void endBackoff() {
+        failingSinceMs = NOT_FAILING;
+        pausedUntilMs = Long.MIN_VALUE;
+    }
+
+    /** Failures under one leader must not delay the first fetch from the next. */
+    void onLeaderEpoch(int epoch) {
+        if (epoch != fetchEpoch) {
+            fetchEpoch = epoch;
+            endBackoff();
+        }
     }
 
     /** The next poll tells the application, once what came before is handed out. */

@@ -183,7 +183,7 @@ final class Fetcher {
         if (fault.isAccessFailure() && !fetch.plan().target().isNear()) {
             fetch.plan().failAll(fault.at(fetch.plan().node()).toException("fetch", Outcome.NOT_WRITTEN));
         }
-        fetch.plan().pauseAll(nowMs + FetchDecisions.RETRY_MS);
+        fetch.plan().backOffAll(nowMs);
         fetch.plan().shunNearAll(nowMs + FetchDecisions.SHUN_NEAR_MS);
     }
 

@@ -91,7 +91,7 @@ public final class SteppedReader {
     /** The fetch got no answer. */
     public void onFailed(long nowMs) {
         state.onFetchDone();
-        state.pause(nowMs + FetchDecisions.RETRY_MS);
+        state.backOff(nowMs);
     }
 
     /**

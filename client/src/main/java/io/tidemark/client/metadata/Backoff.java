@@ -19,6 +19,14 @@ public final class Backoff {
         this.maxMs = maxMs;
     }
 
+    /**
+     * The pause between attempts that have been failing for {@code ageMs}: an eighth of that time, at least {@code minMs}
+     * and otherwise at most 500 ms. It adds at most that fraction to a failover.
+     */
+    public static long proportionalMs(long minMs, long ageMs) {
+        return RefreshBackoff.intervalMs(minMs, ageMs);
+    }
+
     /** Begins a pause, unless there is one. */
     public void onFailure(long nowMs) {
         if (untilMs > nowMs) {

@@ -92,4 +92,56 @@ class SteppedReaderTest {
         assertThat(reader.nextFetch(0)).isNull();
         assertThatThrownBy(() -> reader.poll(1)).isInstanceOf(TidemarkException.class);
     }
+
+    @Test
+    void pausesGrowWithTheOutageUpToHalfASecond() {
+        assertThat(pauseAfterFailureAt(0)).isEqualTo(25);
+        assertThat(pauseAfterFailureAt(200)).isEqualTo(25);
+        assertThat(pauseAfterFailureAt(1_600)).isEqualTo(200);
+        assertThat(pauseAfterFailureAt(60_000)).isEqualTo(500);
+    }
+
+    @Test
+    void retriableErrorsBackOffLikeFailedCalls() {
+        reader.onAnswer(ask(0), refusal(ErrorCode.ERROR_CODE_OVERLOADED), 0);
+        reader.onAnswer(ask(1_600), refusal(ErrorCode.ERROR_CODE_NOT_LEADER_OR_FOLLOWER), 1_600);
+        assertThat(reader.nextFetch(1_799)).isNull();
+
+        reader.onAnswer(ask(8_000), refusal(ErrorCode.ERROR_CODE_OVERLOADED), 8_000);
+        assertThat(reader.nextFetch(8_499)).isNull();
+        assertThat(reader.nextFetch(8_500)).isNotNull();
+    }
+
+    @Test
+    void aNewLeaderEndsTheBackoff() {
+        pauseAfterFailureAt(0);
+        ask(8_000);
+        reader.onFailed(8_000);
+
+        reader.onTopic(TOPIC, List.of(new PartitionLeader(2, 8)));
+
+        assertThat(pauseAfterFailureAt(8_001)).isEqualTo(25);
+    }
+
+    @Test
+    void aSuccessfulFetchOrASeekEndsTheBackoff() {
+        pauseAfterFailureAt(0);
+        reader.onAnswer(ask(8_000), FetchedPartition.getDefaultInstance(), 8_000);
+        assertThat(pauseAfterFailureAt(8_000)).isEqualTo(25);
+
+        reader.onPosition(0);
+        assertThat(pauseAfterFailureAt(16_000)).isEqualTo(25);
+    }
+
+    /** Fails a fetch and returns the time until the next one, which fails too. */
+    private long pauseAfterFailureAt(long nowMs) {
+        ask(nowMs);
+        reader.onFailed(nowMs);
+        long nextMs = nowMs;
+        while (reader.nextFetch(nextMs) == null) {
+            nextMs++;
+        }
+        reader.onFailed(nextMs);
+        return nextMs - nowMs;
+    }
 }
