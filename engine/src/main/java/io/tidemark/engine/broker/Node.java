@@ -205,6 +205,7 @@ public final class Node {
     private BrokerRole brokerRole() throws StartupException {
         try {
             ChronicleLogStore logs = ChronicleLogStore.open(directory.path().resolve("topics"), ProducerFold::new);
+            StrayLogs.report(directory.path());
             BrokerRole role = new BrokerRole(
                     config,
                     directory,

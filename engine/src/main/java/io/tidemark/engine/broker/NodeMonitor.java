@@ -85,6 +85,9 @@ record NodeMonitor(
         Samples out = new Samples();
         out.add(Metric.DISK_FREE_BYTES, store.getUsableSpace());
         out.add(Metric.DISK_SIZE_BYTES, store.getTotalSpace());
+        if (broker != null) {
+            out.add(Metric.STRAY_LOGS, StrayLogs.count(config.dataDirectory()));
+        }
         return Optional.of(out);
     }
 

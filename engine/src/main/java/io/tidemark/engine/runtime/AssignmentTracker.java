@@ -99,13 +99,11 @@ public final class AssignmentTracker implements ImageListener {
     }
 
     private void removeDeleted(TopicImage topic) {
-        // Two images of one history: the topic was there at an earlier index and is not at a later one, so the log
-        // between
-        // them holds its deletion. A topic that this life of the broker never saw is handled as a stray instead.
+        // The topic is in an earlier image and not in a later one, so the metadata log between them holds its deletion.
+        // A topic that this incarnation never saw is handled as a stray instead. Partitions that are assigned elsewhere
+        // count too: a reassigned replica keeps its files for a while.
         for (int number = 0; number < topic.partitions().size(); number++) {
-            if (topic.partitions().get(number).replicas().contains(brokerId)) {
-                directory.delete(new PartitionKey(topic.topicId(), number));
-            }
+            directory.delete(new PartitionKey(topic.topicId(), number));
         }
     }
 

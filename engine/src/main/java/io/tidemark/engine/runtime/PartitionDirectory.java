@@ -134,6 +134,7 @@ public final class PartitionDirectory {
         }
     }
 
+    /** The partition's topic was deleted: removes its log, if there is one, even if it is no longer assigned here. */
     void delete(PartitionKey key) {
         removed.forget(key);
         if (assignments.remove(key) != null) {
@@ -141,6 +142,8 @@ public final class PartitionDirectory {
                 logs.delete(key, log);
                 ports.highWatermarks().forget(key);
             });
+        } else if (logs.has(key)) {
+            tasks.run(key, () -> deleteRemoved(key));
         }
     }
 

@@ -38,6 +38,10 @@ public final class StoredLogs {
     private final Map<PartitionKey, PartitionLog> open = new ConcurrentSkipListMap<>();
     private final Map<PartitionKey, StoredLog> unclaimed = new ConcurrentHashMap<>();
     private final Map<PartitionKey, IOException> failed = new ConcurrentHashMap<>();
+    /** The logs that have a directory, whether they are open or not. */
+    private final Set<PartitionKey> present = ConcurrentHashMap.newKeySet();
+    /** The index of the startup image, for each recovered log whose topic was in it. */
+    private final Map<PartitionKey, Long> knownAtIndex = new ConcurrentHashMap<>();
 
     /** Nothing opened yet. */
     public StoredLogs(LogStore store, TopicSettings settings) {
@@ -65,7 +69,11 @@ public final class StoredLogs {
     private RecoveredPartition recover(StoredLog stored, ClusterImage image) {
         PartitionKey key = new PartitionKey(stored.topicId(), stored.partition());
         unclaimed.put(key, stored);
+        present.add(key);
         TopicImage topic = image.topics().get(stored.topicId());
+        if (topic != null) {
+            knownAtIndex.put(key, image.index());
+        }
         try {
             OpenedLog opened = store.open(
                     stored.topic(),
@@ -87,6 +95,7 @@ public final class StoredLogs {
     /** The partition's log: the one recovered at the start, or opened or created now. */
     PartitionLog take(PartitionKey key, TopicImage topic) throws IOException {
         unclaimed.remove(key);
+        present.add(key);
         IOException failure = failed.get(key);
         if (failure != null) {
             throw failure;
@@ -122,6 +131,17 @@ public final class StoredLogs {
         return !image.topics().containsKey(key.topicId());
     }
 
+    /** A topic that is in one image and not in a later image of the same quorum was deleted in between. */
+    private boolean wasDeleted(ClusterImage image, PartitionKey key) {
+        Long index = knownAtIndex.get(key);
+        return index != null && index < image.index() && !RecoveryGaps.separatesIndexes(index, image.index());
+    }
+
+    /** Whether this broker stores a log of the partition, assigned or not. */
+    boolean has(PartitionKey key) {
+        return present.contains(key);
+    }
+
     /** Logs that no assignment has taken up. */
     List<PartitionKey> unclaimed() {
         return List.copyOf(unclaimed.keySet());
@@ -136,17 +156,33 @@ public final class StoredLogs {
             discarded.discard();
         }
         store.delete(key.topicId(), key.partition());
+        present.remove(key);
     }
 
     /**
-     * Sets aside the logs of topics that a complete image does not know. Nothing is deleted because it is absent: an operator
-     * decides about what was set aside.
+     * Quarantines the logs of topics that a complete image does not know. Absence alone deletes nothing: a log is deleted
+     * only if its topic was still in the image when the logs were recovered. The operator decides about the others.
      */
     public void setStraysAside(ClusterImage image) {
         for (Map.Entry<PartitionKey, StoredLog> entry : List.copyOf(unclaimed.entrySet())) {
-            if (isStray(image, entry.getKey())) {
+            if (!isStray(image, entry.getKey())) {
+                continue;
+            }
+            if (wasDeleted(image, entry.getKey())) {
+                deleteUnclaimed(entry.getKey());
+            } else {
                 quarantine(entry.getKey(), entry.getValue(), "belongs to no topic of the cluster");
             }
+        }
+        knownAtIndex.clear();
+    }
+
+    private void deleteUnclaimed(PartitionKey key) {
+        try {
+            delete(key, null);
+            LOG.info("Deleted the log of {}: its topic was deleted", key);
+        } catch (IOException failure) {
+            LOG.error("Failed to delete the log of {}: {}", key, failure.getMessage());
         }
     }
 
@@ -176,8 +212,9 @@ public final class StoredLogs {
         try {
             close(key, null);
             store.setAside(stored.topicId(), stored.partition());
+            present.remove(key);
             LOG.warn(
-                    "Log {}-{} of topic id {} {}; renamed to *.stray",
+                    "Log {}-{} of topic id {} {}; renamed to *.stray. Delete it once its records are not needed",
                     stored.topic(),
                     stored.partition(),
                     stored.topicId(),

@@ -834,4 +834,15 @@ class PartitionDirectoryTest {
         assertThat(replies).hasSize(2);
         assertThat(snapshot().state().flushedEndOffset()).isEqualTo(2);
     }
+
+    @Test
+    void deletesTheLogOfAReassignedReplicaWhenItsTopicIsDeleted() {
+        follow(TestCluster.image(5, TestCluster.topic(TestCluster.partition(1, 0, 0, List.of(1)))));
+        follow(TestCluster.image(6, TestCluster.topic(TestCluster.movedTo(2, 1, List.of(2, 3)))));
+        assertThat(store.list()).hasSize(1);
+
+        follow(TestCluster.image(7));
+
+        assertThat(store.list()).isEmpty();
+    }
 }

@@ -40,6 +40,27 @@ class StoredLogsTest {
     }
 
     @Test
+    void deletesALogWhoseTopicWasDeletedWhileTheBrokerStarted() throws IOException {
+        store.create("orders", TestCluster.TOPIC_ID);
+        logs.recoverAll(image, Runnable::run);
+
+        logs.setStraysAside(TestCluster.image(6));
+
+        assertThat(store.calls).containsExactly("delete " + TestCluster.TOPIC_ID);
+        assertThat(logs.unclaimed()).isEmpty();
+    }
+
+    @Test
+    void keepsALogWhoseTopicARecoveredQuorumHasForgotten() throws IOException {
+        store.create("orders", TestCluster.TOPIC_ID);
+        logs.recoverAll(image, Runnable::run);
+
+        logs.setStraysAside(RecoveredImage.of(TestCluster.image(4), List.of()).image());
+
+        assertThat(store.calls).containsExactly("set aside " + TestCluster.TOPIC_ID);
+    }
+
+    @Test
     void quarantinesAnUnassignedLogOnlyAfterAQuorumRecovery() throws IOException {
         store.create("orders", TestCluster.TOPIC_ID);
         ClusterImage recovered = RecoveredImage.of(image, List.of()).image();

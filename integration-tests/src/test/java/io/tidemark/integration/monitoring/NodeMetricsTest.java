@@ -21,12 +21,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -109,6 +111,18 @@ class NodeMetricsTest {
                 .isSubsetOf(Stream.of(Metric.values())
                         .map(metric -> "# TYPE " + metric.exportedName() + " " + metric.type())
                         .toList());
+    }
+
+    @Test
+    void quarantinedLogsAreCountedUntilTheOperatorRemovesThem(@TempDir Path directory) throws Exception {
+        start(directory, 1);
+        awaitSeries("stray_logs 0.0");
+
+        Path stray = Files.createDirectory(directory.resolve("node-1/topics/orders-0." + new UUID(1, 1) + ".stray"));
+        awaitSeries("stray_logs 1.0");
+
+        Files.delete(stray);
+        awaitSeries("stray_logs 0.0");
     }
 
     private void start(Path directory, int id) throws Exception {
