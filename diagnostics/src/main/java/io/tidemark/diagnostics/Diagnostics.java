@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.diagnostics;
 
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.DrillTopics;
+import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.DescribeClusterResponse;
@@ -34,7 +36,20 @@ public final class Diagnostics {
     /** The current problems of the quorum, the brokers and the partitions; empty if the cluster is healthy. */
     public List<Finding> health() {
         QuorumHealth quorum = QuorumHealth.check(admin);
-        return ClusterHealth.problems(quorum, admin.describeCluster(), admin.describeTopics(List.of()));
+        DescribeClusterResponse cluster = admin.describeCluster();
+        List<Finding> findings =
+                new ArrayList<>(ClusterHealth.problems(quorum, cluster, admin.describeTopics(List.of())));
+        findings.addAll(quorum.nonVoters(cluster, this::hasQuorumRole));
+        return findings;
+    }
+
+    /** False for a broker that does not respond, which other checks report. */
+    private boolean hasQuorumRole(NodeAddress broker) {
+        try {
+            return admin.hasQuorumRole(broker);
+        } catch (TidemarkException e) {
+            return false;
+        }
     }
 
     /**
@@ -58,6 +73,7 @@ public final class Diagnostics {
         List<Finding> findings = new ArrayList<>(QuorumCheckup.run(
                 quorum.voters().size(), quorum.voters().size() - quorum.live().size()));
         findings.addAll(ClusterHealth.problems(quorum, cluster, List.of()));
+        findings.addAll(quorum.nonVoters(cluster, this::hasQuorumRole));
         findings.addAll(BrokerCheckup.run(admin, cluster, topics));
         Map<Integer, String> racks = racks(cluster);
         DescribeBackupsResponse recorded = admin.describeBackups();

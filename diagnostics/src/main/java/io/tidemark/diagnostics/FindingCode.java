@@ -88,7 +88,9 @@ public enum FindingCode {
     /** A node has a certificate but still accepts plaintext. */
     SECURITY_MIGRATION_UNFINISHED(Severity.WARNING),
     /** A node did not respond to the security check. */
-    NODE_SECURITY_UNKNOWN(Severity.WARNING);
+    NODE_SECURITY_UNKNOWN(Severity.WARNING),
+    /** A broker is configured with the quorum role but is not one of the voters. */
+    QUORUM_ROLE_NOT_VOTING(Severity.WARNING);
 
     private final Severity severity;
 

@@ -4,6 +4,8 @@ package io.tidemark.diagnostics;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.NodeAddress;
+import io.tidemark.v1.BrokerDescription;
+import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeQuorumResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.QuorumVoter;
@@ -42,10 +44,33 @@ record QuorumHealth(boolean hasLeader, List<QuorumVoter> voters, Set<Integer> li
         return new QuorumHealth(
                 quorum.getController().getNodeId() >= 0,
                 quorum.getVotersList(),
-                quorum.getVotersList().stream()
-                        .filter(isLive)
+                Probes.matching(quorum.getVotersList(), isLive).stream()
                         .map(QuorumVoter::getNodeId)
                         .collect(Collectors.toSet()));
+    }
+
+    /** Running brokers that have the quorum role but no vote, such as an old voter after a recovery. */
+    List<Finding> nonVoters(DescribeClusterResponse cluster, Predicate<NodeAddress> hasQuorumRole) {
+        if (isDown() || voters.isEmpty()) {
+            // The list of voters may be out of date, and no voter can be added.
+            return List.of();
+        }
+        List<BrokerDescription> others = cluster.getBrokersList().stream()
+                .filter(broker -> !broker.getFenced())
+                .filter(broker -> voters.stream().noneMatch(voter -> voter.getNodeId() == broker.getBrokerId()))
+                .toList();
+        return Probes.matching(others, broker -> hasQuorumRole.test(NodeAddress.of(broker.getEndpoint()))).stream()
+                .map(QuorumHealth::nonVoter)
+                .toList();
+    }
+
+    private static Finding nonVoter(BrokerDescription broker) {
+        return new Finding(
+                FindingCode.QUORUM_ROLE_NOT_VOTING,
+                Resource.broker(broker.getBrokerId()),
+                "has the quorum role but is not a voter",
+                "run 'tidemark quorum add " + NodeAddress.of(broker.getEndpoint())
+                        + "', or restart the node with process.roles=broker");
     }
 
     int majority() {

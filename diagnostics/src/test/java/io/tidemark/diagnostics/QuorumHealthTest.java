@@ -3,11 +3,15 @@ package io.tidemark.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.v1.ControllerHint;
+import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeQuorumResponse;
+import io.tidemark.v1.Endpoint;
 import io.tidemark.v1.QuorumVoter;
 import io.tidemark.v1.VoterReplication;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 class QuorumHealthTest {
@@ -53,6 +57,25 @@ class QuorumHealthTest {
         assertThat(QuorumHealth.of(quorum(3).build(), address -> address.port() != 3)
                         .live())
                 .containsOnly(1, 2);
+    }
+
+    @Test
+    void aRunningBrokerWithTheQuorumRoleButNoVoteIsAProblem() {
+        DescribeClusterResponse.Builder cluster = DescribeClusterResponse.newBuilder();
+        for (int id = 1; id <= 4; id++) {
+            cluster.addBrokersBuilder()
+                    .setBrokerId(id)
+                    .setFenced(id == 3)
+                    .setEndpoint(Endpoint.newBuilder().setHost("localhost").setPort(id));
+        }
+        Predicate<NodeAddress> hasQuorumRole = address -> address.port() != 4;
+
+        List<Finding> findings = checked(true).nonVoters(cluster.build(), hasQuorumRole);
+
+        assertThat(findings).extracting(Finding::resource).containsExactly(Resource.broker(2));
+        assertThat(findings.get(0).code()).isEqualTo(FindingCode.QUORUM_ROLE_NOT_VOTING);
+        assertThat(findings.get(0).remedy()).contains("tidemark quorum add localhost:2");
+        assertThat(checked(false).nonVoters(cluster.build(), hasQuorumRole)).isEmpty();
     }
 
     private static List<FindingCode> blockers(int nodeId, QuorumHealth quorum) {

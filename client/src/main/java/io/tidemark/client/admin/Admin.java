@@ -105,6 +105,16 @@ public interface Admin extends AutoCloseable {
         return Optional.empty();
     }
 
+    /**
+     * Whether the node at this address is configured with the quorum role, whether it votes or not. Makes one attempt of
+     * two seconds.
+     *
+     * @throws io.tidemark.client.TidemarkException if the node does not respond or denies the request
+     */
+    default boolean hasQuorumRole(NodeAddress node) {
+        return false;
+    }
+
     /** Sets configs of a topic; the empty name is the cluster-wide default. */
     void alterConfigs(String topic, Map<String, String> set, List<String> remove);
 

@@ -82,6 +82,9 @@ final class GrpcAdmin implements Admin {
     /** How long one certain node is waited for. */
     private static final int ONE_NODE_TIMEOUT_MS = 2_000;
 
+    private static final DescribeQuorumRequest OWN_VIEW =
+            DescribeQuorumRequest.newBuilder().setDirect(true).build();
+
     private final Connections connections;
     private final ClusterMetadata metadata;
     private final AnyNodeCalls calls;
@@ -246,8 +249,18 @@ final class GrpcAdmin implements Admin {
     public Optional<DescribeNodeSecurityResponse> describeNodeSecurity(NodeAddress node) {
         var request = DescribeNodeSecurityRequest.getDefaultInstance();
         String what = "describe the security of " + node;
+        return askIfServed(what, node, NodeServiceGrpc.getDescribeNodeSecurityMethod(), request);
+    }
+
+    @Override
+    public boolean hasQuorumRole(NodeAddress node) {
+        return askIfServed("probe " + node, node, ControllerServiceGrpc.getDescribeQuorumMethod(), OWN_VIEW)
+                .isPresent();
+    }
+
+    private <Q, R> Optional<R> askIfServed(String what, NodeAddress node, MethodDescriptor<Q, R> method, Q request) {
         try {
-            return Optional.of(askOne(what, node, NodeServiceGrpc.getDescribeNodeSecurityMethod(), request));
+            return Optional.of(askOne(what, node, method, request));
         } catch (ExecutionException e) {
             CallFault fault = CallFault.of(e);
             if (fault.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST) {
@@ -260,11 +273,7 @@ final class GrpcAdmin implements Admin {
     @Override
     public boolean answers(NodeAddress node) {
         try {
-            askOne(
-                    "ask " + node,
-                    node,
-                    ControllerServiceGrpc.getDescribeQuorumMethod(),
-                    DescribeQuorumRequest.newBuilder().setDirect(true).build());
+            askOne("ask " + node, node, ControllerServiceGrpc.getDescribeQuorumMethod(), OWN_VIEW);
             return true;
         } catch (ExecutionException e) {
             CallFault fault = CallFault.of(e);
@@ -460,24 +469,21 @@ final class GrpcAdmin implements Admin {
 
     @Override
     public List<QuorumVoter> changeQuorum(ChangeQuorumRequest change) {
-        String what = "change the quorum";
-        ChangeQuorumResponse answer = ask(
-                        what, ControllerServiceGrpc.getChangeQuorumMethod(), change, ChangeQuorumResponse::getError)
-                .value();
-        AdminErrors.check(what, answer.getError(), answer.getErrorMessage());
-        return answer.getVotersList();
+        return submit("change the quorum", change).getVotersList();
     }
 
     @Override
     public int upgradeFeatures(int level) {
-        String what = "raise the feature level";
-        ChangeQuorumRequest change =
-                ChangeQuorumRequest.newBuilder().setUpgradeFeatures(level).build();
+        var change = ChangeQuorumRequest.newBuilder().setUpgradeFeatures(level).build();
+        return submit("raise the feature level", change).getFeatureLevel();
+    }
+
+    private ChangeQuorumResponse submit(String what, ChangeQuorumRequest change) {
         ChangeQuorumResponse answer = ask(
                         what, ControllerServiceGrpc.getChangeQuorumMethod(), change, ChangeQuorumResponse::getError)
                 .value();
         AdminErrors.check(what, answer.getError(), answer.getErrorMessage());
-        return answer.getFeatureLevel();
+        return answer;
     }
 
     @Override
