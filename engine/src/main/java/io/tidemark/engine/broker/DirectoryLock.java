@@ -18,13 +18,17 @@ final class DirectoryLock implements AutoCloseable {
     }
 
     static DirectoryLock take(Path directory) throws StartupException {
+        return take(directory, " by another node; stop that one or give this one its own log.dirs");
+    }
+
+    /** @param ifHeld the cause and remedy that follow "is in use" in the error if another process holds the lock */
+    static DirectoryLock take(Path directory, String ifHeld) throws StartupException {
         Path file = directory.resolve(".lock");
         try {
             FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             if (tryLock(channel) == null) {
                 channel.close();
-                throw new StartupException(
-                        directory + " is in use by another node; stop that one or give this one its own log.dirs");
+                throw new StartupException(directory + " is in use" + ifHeld);
             }
             return new DirectoryLock(channel);
         } catch (IOException failed) {

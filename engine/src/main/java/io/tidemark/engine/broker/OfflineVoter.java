@@ -30,7 +30,11 @@ public final class OfflineVoter {
                 ? DirectoryFormat.open(config.dataDirectory()).clusterId()
                 : config.clusterId();
         FormattedDirectory directory = DirectoryFormat.open(config.dataDirectory(), clusterId, config.nodeId());
-        DirectoryLock lock = DirectoryLock.take(directory.path());
+        DirectoryLock lock = DirectoryLock.take(
+                directory.path(),
+                " because node " + config.nodeId() + " is still running. If 'tidemark quorum describe' shows a leader,"
+                        + " or the other voters can be restarted, no recovery is needed. Otherwise stop every node,"
+                        + " including this one, and run the command again");
         try (lock;
                 NodeTls tls = ConfigKey.TLS.load(config)) {
             QuorumRebuild rebuild = QuorumRebuild.prepare(
