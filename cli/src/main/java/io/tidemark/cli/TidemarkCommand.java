@@ -30,6 +30,7 @@ import io.tidemark.cli.server.FormatCommand;
 import io.tidemark.cli.server.ServerCommand;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.Session;
+import io.tidemark.cli.terminal.WatchedClients;
 import io.tidemark.cli.topic.TopicCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -76,27 +77,29 @@ final class TidemarkCommand {
     }
 
     private static void addAll(CommandLine root, Session session) {
+        // Commands that cause outages or report their own progress keep the plain session.
+        Session watched = WatchedClients.of(session);
         root.addSubcommand(new DemoCommand(session))
                 .addSubcommand(ClusterCommand.commandLine(session))
-                .addSubcommand(TopicCommand.commandLine(session))
-                .addSubcommand(BrokerCommand.commandLine(session))
-                .addSubcommand(PartitionCommand.commandLine(session))
-                .addSubcommand(GroupCommand.commandLine(session))
+                .addSubcommand(TopicCommand.commandLine(watched))
+                .addSubcommand(BrokerCommand.commandLine(watched))
+                .addSubcommand(PartitionCommand.commandLine(watched))
+                .addSubcommand(GroupCommand.commandLine(watched))
                 .addSubcommand(UserCommand.commandLine(session))
                 .addSubcommand(AclCommand.commandLine(session))
                 .addSubcommand(QuotaCommand.commandLine(session))
-                .addSubcommand(QuorumCommand.commandLine(session))
-                .addSubcommand(FeaturesCommand.commandLine(session))
-                .addSubcommand(new Produce(session))
-                .addSubcommand(new Consume(session))
+                .addSubcommand(QuorumCommand.commandLine(watched))
+                .addSubcommand(FeaturesCommand.commandLine(watched))
+                .addSubcommand(new Produce(watched))
+                .addSubcommand(new Consume(watched))
                 .addSubcommand(BackupCommand.commandLine(session))
                 .addSubcommand(PerfCommand.commandLine(session))
                 .addSubcommand(LogCommand.commandLine(session))
                 .addSubcommand(new ServerCommand(session))
                 .addSubcommand(new FormatCommand(session))
                 .addSubcommand(CertCommand.commandLine(session))
-                .addSubcommand(ConfigCommand.commandLine(session))
-                .addSubcommand(new DoctorCommand(session))
+                .addSubcommand(ConfigCommand.commandLine(watched))
+                .addSubcommand(new DoctorCommand(watched))
                 .addSubcommand(new ConsoleCommand(session))
                 .addSubcommand(MirrorCommand.commandLine(session))
                 .addSubcommand(DrillCommand.commandLine(session))

@@ -67,6 +67,7 @@ public final class FakeCluster implements Clients {
     public long diskUsableBytes = 60_000_000_000L;
     public int brokerCount = 3;
     public int featureLevel = 1;
+    public int controllerId = 1;
 
     public static TidemarkException failure(ErrorCode code, String message) {
         return new TidemarkException(code, message, Outcome.NOT_WRITTEN);
@@ -365,7 +366,7 @@ public final class FakeCluster implements Clients {
         @Override
         public DescribeClusterResponse describeCluster() {
             DescribeClusterResponse.Builder cluster =
-                    DescribeClusterResponse.newBuilder().setClusterId("fake").setControllerId(1);
+                    DescribeClusterResponse.newBuilder().setClusterId("fake").setControllerId(controllerId);
             for (int brokerId = 1; brokerId <= brokerCount; brokerId++) {
                 cluster.addBrokers(BrokerDescription.newBuilder()
                         .setBrokerId(brokerId)

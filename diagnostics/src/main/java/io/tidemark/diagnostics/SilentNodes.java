@@ -3,6 +3,7 @@ package io.tidemark.diagnostics;
 
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.v1.AuthorizationMode;
 import io.tidemark.v1.BrokerDescription;
@@ -15,9 +16,12 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Remembers a cluster's nodes while it is reachable, to report later which of them do not respond. */
 public final class SilentNodes {
+    private static final String NO_LEADER = "the metadata quorum has no leader";
+
     private final SortedMap<Integer, NodeAddress> nodes = new TreeMap<>();
     private final TreeSet<Integer> voters = new TreeSet<>();
 
@@ -28,6 +32,38 @@ public final class SilentNodes {
         return of(
                 admin.describeCluster(),
                 isUnderAcls(admin) ? DescribeQuorumResponse.getDefaultInstance() : admin.describeQuorum());
+    }
+
+    /**
+     * Explains why a client may be waiting; empty if the cluster reports a controller and no fenced broker. Needs no
+     * earlier contact with the cluster and no ACL. Never throws {@link TidemarkException}.
+     */
+    public static String diagnose(Admin admin) {
+        DescribeClusterResponse cluster;
+        try {
+            cluster = admin.describeCluster();
+        } catch (TidemarkException e) {
+            return CallFault.isAccessFailure(e.code())
+                    ? ""
+                    : "no broker responds; check the bootstrap addresses and that the brokers run";
+        }
+        if (cluster.getControllerId() < 0) {
+            return explainNoLeader(admin, cluster);
+        }
+        return cluster.getBrokersList().stream()
+                .filter(BrokerDescription::getFenced)
+                .map(broker -> "broker " + broker.getBrokerId() + " is down or unreachable")
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String explainNoLeader(Admin admin, DescribeClusterResponse cluster) {
+        try {
+            String silent =
+                    isUnderAcls(admin) ? "" : of(cluster, admin.describeQuorum()).describe(admin);
+            return silent.isEmpty() ? NO_LEADER : NO_LEADER + "; " + silent;
+        } catch (TidemarkException e) {
+            return NO_LEADER;
+        }
     }
 
     private static boolean isUnderAcls(Admin admin) {
@@ -55,12 +91,10 @@ public final class SilentNodes {
     public String describe(Admin admin) {
         List<String> silent = new ArrayList<>();
         TreeSet<Integer> votersLeft = new TreeSet<>(voters);
-        nodes.forEach((nodeId, address) -> {
-            if (!answers(admin, address)) {
-                silent.add(nodeId + " (" + address + ")");
-                votersLeft.remove(nodeId);
-            }
-        });
+        for (var node : Probes.matching(nodes.entrySet(), each -> !answers(admin, each.getValue()))) {
+            silent.add(node.getKey() + " (" + node.getValue() + ")");
+            votersLeft.remove(node.getKey());
+        }
         if (silent.isEmpty()) {
             return "";
         }

@@ -3,6 +3,7 @@ package io.tidemark.cli.cluster;
 
 import io.tidemark.cli.health.HealthCommand;
 import io.tidemark.cli.terminal.Session;
+import io.tidemark.cli.terminal.WatchedClients;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -26,7 +27,7 @@ public final class ClusterCommand {
         return new CommandLine(new ClusterCommand())
                 .addSubcommand(new ClusterStart(session))
                 .addSubcommand(new ClusterShow(session))
-                .addSubcommand(new HealthCommand(session))
+                .addSubcommand(new HealthCommand(WatchedClients.of(session)))
                 .addSubcommand(new ClusterKill(session))
                 .addSubcommand(new ClusterRestart(session))
                 .addSubcommand(new ClusterStop(session))

@@ -58,9 +58,9 @@ final class StallWatch implements AutoCloseable {
     }
 
     private void watch() {
-        SilentNodes nodes = nodes();
-        long lastCount = -1;
+        long lastCount = acknowledged.getAsLong();
         long lastNews = System.nanoTime();
+        SilentNodes nodes = nodes();
         while (!Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(LOOK_NANOS);
             long count = acknowledged.getAsLong();
@@ -83,8 +83,21 @@ final class StallWatch implements AutoCloseable {
         }
     }
 
+    private String explain(@Nullable SilentNodes nodes) {
+        if (nodes == null) {
+            return "cannot list the cluster's nodes";
+        }
+        try {
+            String silent = nodes.describe(admin);
+            // A caller under ACLs does not know the voters, so every node that it knows can respond without a quorum.
+            return silent.isEmpty() ? SilentNodes.diagnose(admin) : silent;
+        } catch (TidemarkException interrupted) {
+            return "";
+        }
+    }
+
     private void tell(@Nullable SilentNodes nodes, long count) {
-        String silent = nodes == null ? "cannot list the cluster's nodes" : nodes.describe(admin);
+        String silent = explain(nodes);
         if (Thread.currentThread().isInterrupted()) {
             return;
         }

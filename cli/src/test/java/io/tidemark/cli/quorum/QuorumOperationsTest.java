@@ -4,6 +4,7 @@ package io.tidemark.cli.quorum;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.tidemark.cli.CommandRun;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.Producer;
@@ -28,7 +29,9 @@ class QuorumOperationsTest {
     void aSurvivorWithLaggingMetadataIsRecoveredWithoutLosingRecords(@TempDir Path root) throws Exception {
         try (TestNodes nodes = new TestNodes(root)) {
             startCluster(nodes);
-            assertThat(nodes.recover(1, "--yes").err()).contains("is in use");
+            assertThat(nodes.recover(1, "--yes").err())
+                    .contains("is in use", "node 1 is still running", "tidemark quorum describe")
+                    .doesNotContain("log.dirs");
             assertThat(nodes.recover(4, "--yes").err()).contains("does not have the quorum role");
             nodes.kill(1);
             write(nodes);
@@ -60,6 +63,9 @@ class QuorumOperationsTest {
             nodes.format(3);
             nodes.start(1, 2, 3, 4);
             assertThat(nodes.await("quorum describe").out()).doesNotContain("Voter: 2", "Voter: 3");
+            nodes.awaitOutput("cluster health", "broker 2 has the quorum role but is not a voter");
+            nodes.awaitOutput("cluster health", "broker 3 has the quorum role but is not a voter");
+            assertThat(nodes.run("cluster health").out()).doesNotContain("broker 4 has the quorum role");
             nodes.await("quorum add " + nodes.address(2));
             nodes.await("quorum add " + nodes.address(3));
             nodes.await("cluster health");
@@ -89,6 +95,19 @@ class QuorumOperationsTest {
             CommandRun health = nodes.run("cluster health");
             assertThat(health.exitCode()).isEqualTo(3);
             assertThat(health.out()).contains("quorum has no leader");
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void withoutAQuorumCommandsExplainTheirWaitAndOnlyTheGrpcProbePasses(@TempDir Path root) throws Exception {
+        try (TestNodes nodes = new TestNodes(root)) {
+            startCluster(nodes);
+            nodes.kill(1, 2, 3);
+
+            assertThat(nodes.run("consume orders").err()).contains("still waiting", "no leader can be elected");
+            assertThat(nodes.notReady(4)).isEqualTo("broker has no valid lease");
+            assertThat(nodes.grpcHealth(4)).isEqualTo(ServingStatus.SERVING);
         }
     }
 

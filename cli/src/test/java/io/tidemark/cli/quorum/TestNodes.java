@@ -3,6 +3,12 @@ package io.tidemark.cli.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
 import io.tidemark.cli.CommandRun;
 import io.tidemark.cli.NetworkClients;
 import io.tidemark.engine.broker.Node;
@@ -103,6 +109,32 @@ final class TestNodes implements AutoCloseable {
                 .as("%s: %s%s", command, last.out(), last.err())
                 .isZero();
         return last;
+    }
+
+    /** Repeats a command until it prints the text; the test's timeout ends the wait. */
+    void awaitOutput(String command, String text) {
+        for (String out = run(command).out();
+                !out.contains(text);
+                out = run(command).out()) {
+            assertThat(Thread.interrupted()).as("%s in %s", text, out).isFalse();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+        }
+    }
+
+    String notReady(int id) {
+        return Objects.requireNonNull(running.get(id)).notReady();
+    }
+
+    ServingStatus grpcHealth(int id) {
+        ManagedChannel channel = Grpc.newChannelBuilder(address(id), InsecureChannelCredentials.create())
+                .build();
+        try {
+            return HealthGrpc.newBlockingStub(channel)
+                    .check(HealthCheckRequest.getDefaultInstance())
+                    .getStatus();
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     private static CommandRun execute(String... words) {

@@ -60,6 +60,15 @@ class StallWatchTest {
     }
 
     @Test
+    void reportsALeaderlessQuorumAlthoughAllKnownNodesRespond() {
+        cluster.controllerId = -1;
+        try (StallWatch watch = watch(PATIENCE_MS)) {
+            watch.start();
+            awaitTold("writes acknowledged: the metadata quorum has no leader\n");
+        }
+    }
+
+    @Test
     void goesOnWithoutTheNodesWhenTheClusterDidNotTellThem() {
         Terminal terminal = new Terminal(new ByteArrayOutputStream(), err, false, false);
         Supplier<SilentNodes> untold = () -> {
