@@ -106,8 +106,8 @@ public interface Admin extends AutoCloseable {
     }
 
     /**
-     * Whether the node at this address is configured with the quorum role, whether it votes or not. Makes one attempt of
-     * two seconds.
+     * Whether the node at this address is configured with the quorum role, whether it votes or not. Makes one attempt
+     * of two seconds.
      *
      * @throws io.tidemark.client.TidemarkException if the node does not respond or denies the request
      */

@@ -20,8 +20,8 @@ public final class Backoff {
     }
 
     /**
-     * The pause between attempts that have been failing for {@code ageMs}: an eighth of that time, at least {@code minMs}
-     * and otherwise at most 500 ms. It adds at most that fraction to a failover.
+     * The pause between attempts that have been failing for {@code ageMs}: an eighth of that time, at least
+     * {@code minMs} and otherwise at most 500 ms. It adds at most that fraction to a failover.
      */
     public static long proportionalMs(long minMs, long ageMs) {
         return RefreshBackoff.intervalMs(minMs, ageMs);

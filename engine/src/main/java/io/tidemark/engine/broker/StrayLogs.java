@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the quarantined logs of a data directory. It reads the disk each time, because only the operator removes them. */
+/** Finds the quarantined logs of a data directory. Reads the disk each time, because the operator removes them. */
 final class StrayLogs {
     private static final Logger LOG = LoggerFactory.getLogger(StrayLogs.class);
 

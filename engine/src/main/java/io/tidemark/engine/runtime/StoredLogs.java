@@ -160,8 +160,8 @@ public final class StoredLogs {
     }
 
     /**
-     * Quarantines the logs of topics that a complete image does not know. Absence alone deletes nothing: a log is deleted
-     * only if its topic was still in the image when the logs were recovered. The operator decides about the others.
+     * Quarantines the logs of topics that a complete image does not know. Absence alone deletes nothing: a log is
+     * deleted only if its topic was still in the image at log recovery. The operator decides about the others.
      */
     public void setStraysAside(ClusterImage image) {
         for (Map.Entry<PartitionKey, StoredLog> entry : List.copyOf(unclaimed.entrySet())) {
