@@ -34,6 +34,7 @@ final class SimDisk implements LogStore {
     private final Set<PartitionKey> flipped = new TreeSet<>();
     private final Set<PartitionKey> lost = new TreeSet<>();
     private final Set<PartitionKey> rolledBack = new TreeSet<>();
+    private final boolean defersEpochs;
     private boolean full;
     private boolean failing;
     private boolean failsToClose;
@@ -45,6 +46,12 @@ final class SimDisk implements LogStore {
         this.world = world;
         this.prng = prng;
         this.store = new MemoryLogStore(clock::wallMs, ProducerFold::new);
+        this.defersEpochs = prng.fork("epochs").chance(0.5);
+    }
+
+    /** Whether its logs store a leader epoch only with the first batch after they open, as closed queues do. */
+    boolean defersEpochs() {
+        return defersEpochs;
     }
 
     @Override

@@ -26,6 +26,7 @@ final class SimLog implements PartitionLog {
     private final OriginalBatches originals;
     private @Nullable IOException failure;
     private boolean closed;
+    private boolean wasAppendedTo;
 
     SimLog(PartitionLog stored, SimDisk disk, World world, OriginalBatches originals) {
         this.originals = originals;
@@ -81,6 +82,7 @@ final class SimLog implements PartitionLog {
         requireUsable();
         requireSpace("append refused by a full disk");
         stored.append(batch, previousEndOffset, stamp);
+        wasAppendedTo = true;
         world.reached("effect AppendBatch");
         originals.onAppended(batch, stamp);
         if (OriginalBatches.isRewritten(batch)) {
@@ -94,6 +96,11 @@ final class SimLog implements PartitionLog {
         requireSpace("epoch refused by a full disk");
         stored.appendEpoch(leaderEpoch);
         world.reached("effect AppendEpoch");
+    }
+
+    @Override
+    public boolean prefersDeferredEpoch() {
+        return disk.defersEpochs() && !wasAppendedTo;
     }
 
     private void requireSpace(String refused) throws IOException {
