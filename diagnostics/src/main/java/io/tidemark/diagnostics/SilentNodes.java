@@ -58,8 +58,9 @@ public final class SilentNodes {
 
     private static String explainNoLeader(Admin admin, DescribeClusterResponse cluster) {
         try {
-            String silent =
-                    isUnderAcls(admin) ? "" : of(cluster, admin.describeQuorum()).describe(admin);
+            String silent = isUnderAcls(admin)
+                    ? ""
+                    : of(cluster, admin.describeQuorum()).describe(admin);
             return silent.isEmpty() ? NO_LEADER : NO_LEADER + "; " + silent;
         } catch (TidemarkException e) {
             return NO_LEADER;

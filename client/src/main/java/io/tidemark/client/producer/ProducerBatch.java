@@ -36,7 +36,13 @@ final class ProducerBatch {
 
     private record QueuedRecord(long timestampMs, CompletableFuture<RecordMetadata> future) {}
 
-    ProducerBatch(long batchId, TopicPartition partition, long openedMs, BatchBuilder builder, BatchArrays arrays, byte @Nullable [] borrowed) {
+    ProducerBatch(
+            long batchId,
+            TopicPartition partition,
+            long openedMs,
+            BatchBuilder builder,
+            BatchArrays arrays,
+            byte @Nullable [] borrowed) {
         this.batchId = batchId;
         this.partition = partition;
         this.openedMs = openedMs;
