@@ -71,7 +71,7 @@ public final class BatchReader {
      * partition until the next {@link #seek}.
      *
      * @return empty if the timeout passed first
-     * @throws TidemarkException if the thread is interrupted
+     * @throws io.tidemark.client.TidemarkException if the thread is interrupted
      */
     public List<ReadResult> poll(Duration timeout) {
         long startMs = MonotonicClock.nowMs();

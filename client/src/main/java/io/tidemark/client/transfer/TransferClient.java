@@ -48,7 +48,7 @@ public final class TransferClient implements AutoCloseable {
      * Imports a chunk of any size. Chunks of one partition are pipelined in the order of the calls, and retried without
      * duplicates until they make no progress for {@code delivery.timeout.ms}. Blocks while {@code buffer.memory} is used up.
      *
-     * @return the committed end offset, or a {@link TidemarkException}, which also fails the partition's queued chunks
+     * @return the committed end offset, or a {@code TidemarkException}, which also fails the partition's queued chunks
      */
     public CompletableFuture<Long> importChunk(TransferPartition partition, ImportChunk chunk) {
         return imports.submit(partition, ImportPiece.split(chunk));

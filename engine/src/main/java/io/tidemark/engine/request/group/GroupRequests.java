@@ -40,7 +40,7 @@ import java.util.function.Supplier;
 
 /**
  * Consumer group operations. Thread-safe and non-blocking; a long-polling heartbeat holds no thread. A request that is
- * malformed or not permitted throws {@link RejectedRequestException}; every other error is returned in the response.
+ * malformed or not permitted throws {@code RejectedRequestException}; every other error is returned in the response.
  */
 public final class GroupRequests {
     private final GroupHost host;

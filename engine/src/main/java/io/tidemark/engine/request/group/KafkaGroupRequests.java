@@ -26,8 +26,8 @@ import java.util.function.Supplier;
 
 /**
  * Group operations for Kafka's protocols, which have no {@code tidemark.v1} messages. Thread-safe and non-blocking. A
- * request that is malformed or not permitted on its group throws {@link RejectedRequestException}. The adapter resolves
- * and authorizes topics with {@link TopicAccess}.
+ * request that is malformed or not permitted on its group throws {@code RejectedRequestException}. The adapter resolves
+ * and authorizes topics with {@code TopicAccess}.
  */
 public final class KafkaGroupRequests {
     /** Most characters of the metadata of a committed offset. */
