@@ -173,6 +173,8 @@ final class SimReader extends SimClient {
             jumps++;
             if (rejection.getLogStartOffset() > position) {
                 position = rejection.getLogStartOffset();
+                // The client follows this hint too. An earlier leader may never have reached the offset.
+                newestEpoch = Math.max(newestEpoch, rejection.getCurrentLeader().getLeaderEpoch());
             } else {
                 stage().oracle().onReaderOutOfRange(of, position, rejection);
                 position = 0;
@@ -187,6 +189,8 @@ final class SimReader extends SimClient {
         private final PartitionKey of;
         private final long from;
         private FetchRequests.Fetch open = () -> {};
+        /** The epoch in which the read began. One that is still in flight when the replica's role changes belongs to it. */
+        private int startEpoch;
 
         Read(SimBroker broker, SimConnection call, PartitionKey of, long from) {
             this.broker = broker;
@@ -196,7 +200,14 @@ final class SimReader extends SimClient {
         }
 
         void start(FetchRequest request) {
+            FetchPartition read = request.getPartitions(0);
+            startEpoch = read.hasCurrentLeaderEpoch() ? read.getCurrentLeaderEpoch() : replicaEpoch();
             open = broker.requests().fetch().fetch(SimRequests.from(node()), request, this);
+        }
+
+        private int replicaEpoch() {
+            ReplicaState state = broker.stateOf(of);
+            return state == null ? newestEpoch : state.leaderEpoch();
         }
 
         @Override
@@ -207,11 +218,11 @@ final class SimReader extends SimClient {
             } else if (answer.hasPreferredReplica()) {
                 redirected(answer.getPreferredReplica().getLeaderId());
             } else {
-                ReplicaState state = broker.stateOf(of);
-                int leaderEpoch = state == null ? newestEpoch : state.leaderEpoch();
+                // A replica that went offline meanwhile has no epoch.
+                int leaderEpoch = Math.max(startEpoch, replicaEpoch());
                 List<ByteBuffer> batches =
                         Batches.split(ByteBuffer.wrap(answer.getBatches().toByteArray()));
-                stage().oracle().onServedToReader(broker, of, leaderEpoch, batches);
+                stage().oracle().onServedToReader(broker, of, startEpoch, batches);
                 call.toClient(SimReader.this, () -> onBatches(call, of, from, leaderEpoch, batches));
             }
             world().after(0, broker, World.TASK, () -> open.close());
