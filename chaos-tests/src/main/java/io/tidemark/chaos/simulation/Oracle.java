@@ -126,13 +126,26 @@ final class Oracle {
     private void forgetRemoved(SimBroker broker, Map<PartitionKey, ReplicaState> before, List<PartitionHost> hosts) {
         Set<PartitionKey> removed = new TreeSet<>(before.keySet());
         hosts.forEach(host -> removed.remove(host.key()));
-        before.keySet().removeAll(removed);
         for (PartitionKey key : removed) {
+            ReplicaState state = before.remove(key);
             PartitionLog log = broker.machine().disk().log(key);
-            if (log != null && !beyondBudget && stage.quorum().image().partition(key) != null) {
-                commitAcknowledged(key, log);
-                commitTold(key, log);
+            PartitionImage metadata = stage.quorum().image().partition(key);
+            if (log != null && metadata != null) {
+                commitLastRound(key, log, state, metadata);
             }
+        }
+    }
+
+    /**
+     * A replica that is removed or offline reports no high watermark, but what it acknowledged, served or sent in its last round
+     * was committed. That does not bind the successor of a leader that an unclean election has deposed.
+     */
+    private void commitLastRound(
+            PartitionKey key, PartitionLog log, @Nullable ReplicaState before, PartitionImage metadata) {
+        boolean wasDeposed = before != null && before.leaderEpoch() < metadata.lastUncleanLeaderEpoch();
+        if (!beyondBudget && !wasDeposed) {
+            commitAcknowledged(key, log);
+            commitTold(key, log);
         }
     }
 
@@ -147,11 +160,8 @@ final class Oracle {
                         + now.highWatermark()
                         + now.leaderEpoch() * 7L
                         + now.role().name().length());
-        if (now.role() == ReplicaState.Role.OFFLINE && !beyondBudget) {
-            // Its high watermark is not told any more; what it acknowledged, showed or told in its last round was below
-            // it.
-            commitAcknowledged(host.key(), log);
-            commitTold(host.key(), log);
+        if (now.role() == ReplicaState.Role.OFFLINE) {
+            commitLastRound(host.key(), log, before, metadata);
         }
         ReplicaStep step = new ReplicaStep(stage, broker.node(), host, log, before, now, truth(host.key()), metadata);
         if (stage.world().isVerbose() && (before == null || !sameRole(before, now))) {

@@ -60,6 +60,7 @@ class SimulationTest {
         "805831541, the last rolled-back replica returns after the faults end",
         "805831710, recovery finds a bit that flipped before a reported failure",
         "805832062, a leader inherits the high watermark of an uncleanly deposed one",
+        "970794366, an uncleanly deposed leader serves a read in the round that removes it",
         "1749961028, a reader skips to a log start that a deposed leader never reached",
         "1749961803, a read outlasts its leader's epoch and an unclean election",
         "1749961994, a read completes after its leader became a follower",
