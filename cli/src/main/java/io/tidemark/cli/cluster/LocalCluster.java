@@ -82,7 +82,7 @@ public final class LocalCluster {
     }
 
     /** Starts a node; false when it runs already. */
-    public boolean start(LocalNode node) throws IOException {
+    public synchronized boolean start(LocalNode node) throws IOException {
         if (process(node).isPresent()) {
             return false;
         }
@@ -219,7 +219,10 @@ public final class LocalCluster {
 
     /** Ends every node at once without ceremony, for good, and returns when all are gone. */
     public void killAll() {
-        closed = true;
+        // Waits for a start in progress, whose process and files would otherwise be missed.
+        synchronized (this) {
+            closed = true;
+        }
         kill(layout.nodes());
     }
 }

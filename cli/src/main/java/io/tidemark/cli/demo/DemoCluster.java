@@ -9,7 +9,6 @@ import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.TemporaryDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A cluster in a temporary directory that leaves nothing behind: closing it, Ctrl-C and SIGTERM end its processes and remove
@@ -20,7 +19,7 @@ final class DemoCluster implements AutoCloseable {
     private final LocalCluster nodes;
     private final boolean keepsFiles;
     private final Thread hook;
-    private final AtomicBoolean cleared = new AtomicBoolean();
+    private boolean cleared;
     private volatile boolean interrupted;
 
     private DemoCluster(Path directory, LocalCluster nodes, boolean keepsFiles, Session session) {
@@ -79,10 +78,12 @@ final class DemoCluster implements AutoCloseable {
         }
     }
 
-    private void clear() {
-        if (!cleared.compareAndSet(false, true)) {
+    /** Synchronized, so that the shutdown hook does not let the JVM exit while another thread is still removing files. */
+    private synchronized void clear() {
+        if (cleared) {
             return;
         }
+        cleared = true;
         nodes.killAll();
         if (!keepsFiles) {
             TemporaryDirectory.delete(directory);
