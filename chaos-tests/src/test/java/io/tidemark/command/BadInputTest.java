@@ -95,7 +95,7 @@ class BadInputTest {
                                 "controller.quorum.voters=9@127.0.0.1:" + portOf("quorumAddress") + ":"
                                         + portOf("address"))
                         .replaceAll("(?m)^process.roles=.*$", "process.roles=broker")
-                        .replaceAll("(?m)^metrics.listener=.*$", ""));
+                        .replaceAll("(?m)^(metrics|kafka).listener=.*$", ""));
     }
 
     @AfterAll

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards calls to a client, and prints a diagnosis when a call blocks or polls stay empty for too long. Only calls of
- * the creating thread count. Closing the client ends the watch.
+ * the creating thread count. Closing the client ends the watch. A blocked call ends in an error, which scripts expect to be the
+ * only line, so it is explained on a terminal only.
  */
 final class CallWatch implements InvocationHandler {
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -69,7 +70,7 @@ final class CallWatch implements InvocationHandler {
         if (method.getName().equals("poll")) {
             return poll(method, arguments);
         }
-        call = new Wait("the cluster", patienceNanos);
+        call = terminal.isErrInteractive() ? new Wait("the cluster", patienceNanos) : null;
         try {
             return forward(method, arguments);
         } finally {

@@ -125,4 +125,8 @@ public final class Terminal {
     public boolean isInteractive() {
         return interactive;
     }
+
+    boolean isErrInteractive() {
+        return errInteractive;
+    }
 }

@@ -91,6 +91,10 @@ final class TestNodes implements AutoCloseable {
         return execute((command + " --bootstrap-server " + address(4)).split(" "));
     }
 
+    CommandRun runOnTerminal(String command) {
+        return CommandRun.watched(new NetworkClients(), (command + " --bootstrap-server " + address(4)).split(" "));
+    }
+
     CommandRun recover(int id, String... flags) {
         return execute(Stream.concat(
                         Stream.of("quorum", "recover", "--config", config(id).toString()), Stream.of(flags))

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 class CallWatchTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    private final Terminal terminal = new Terminal(new ByteArrayOutputStream(), err, false, false);
+    private final Terminal terminal = new Terminal(new ByteArrayOutputStream(), err, false, true);
     private final AtomicInteger diagnoses = new AtomicInteger();
 
     /** A client whose one call runs the caller's code. */

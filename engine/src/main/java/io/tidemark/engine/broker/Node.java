@@ -86,7 +86,6 @@ public final class Node {
             closing.add("network", loops);
             directory = openDirectory();
             closing.add("directory lock", DirectoryLock.take(directory.path()));
-            logSizes(config);
             NativeCodecs.prepare(System.getProperties(), directory.path());
             quorum = config.hasQuorumRole() ? startQuorum() : null;
             metadata = RemoteMetadataClient.connect(
@@ -103,6 +102,7 @@ public final class Node {
             closing.closeAll();
             throw refused;
         }
+        logSizes(config);
         if (broker != null) {
             broker.start();
         }
