@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * that moves its high watermark commits.
  */
 final class ReadStability implements Invariant {
-    static final String STALE_CHECKPOINT = "a follower reopens a log that a deposed leader committed alone";
+    private static final String STALE_CHECKPOINT = "a follower reopens a log that a deposed leader committed alone";
 
     @Override
     public String name() {

@@ -3,12 +3,10 @@ package io.tidemark.chaos.simulation;
 
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
-import io.tidemark.metadata.command.ClusterCommand.CreateTopic;
 import io.tidemark.metadata.command.ClusterCommand.FormatCluster;
 import io.tidemark.metadata.command.ClusterCommand.NoOp;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandContext;
-import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.control.ClusterController;
 import io.tidemark.metadata.control.Decision;
 import io.tidemark.metadata.control.ProbeResult;
@@ -18,9 +16,7 @@ import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.v1.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
@@ -28,8 +24,6 @@ import java.util.function.Consumer;
  * keeps any prefix of what was under way and loses the rest, while nobody is told which.
  */
 final class SimQuorum {
-    static final String CREATION_DROPPED = "a duplicate creation of a purged topic is dropped";
-
     private static final int VOTERS = 3;
 
     private final World world;
@@ -40,8 +34,7 @@ final class SimQuorum {
     private final List<ClusterImage> images = new ArrayList<>();
     private final List<ClusterDelta> deltas = new ArrayList<>();
     private final ArrayDeque<Proposal> inFlight = new ArrayDeque<>();
-    /** By identity, so that only copies of one submission match. */
-    private final IdentityHashMap<ClusterCommand, UUID> createdTopicIds = new IdentityHashMap<>();
+    private final TopicCreations creations = new TopicCreations();
 
     private int leader;
     private long term = 1;
@@ -171,20 +164,12 @@ final class SimQuorum {
         if (context.controllerTerm() != 0 && context.controllerTerm() != proposal.term()) {
             return new Decision(null, CommandAnswer.failed(ErrorCode.ERROR_CODE_STALE_CONTROLLER, "", context.index()));
         }
-        // The simulated network duplicates commands in place of callers that retry. A production caller retries a
-        // creation with a new topic id, so the copy that would bring back a purged id is lost. All others apply.
-        UUID created = createdTopicIds.get(proposal.command());
-        if (created != null && !before.topics().containsKey(created)) {
-            world.reached(CREATION_DROPPED);
+        if (creations.revivesPurgedTopic(proposal.command(), before.topics().keySet())) {
+            world.reached("a duplicate creation of a purged topic is dropped");
             return new Decision(null, CommandAnswer.failed(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE, "", -1));
         }
         Decision decision = ClusterController.decide(before, proposal.command(), context);
-        boolean creates =
-                proposal.command() instanceof CreateTopic || proposal.command() instanceof TopicStateCommands.Create;
-        UUID topicId = decision.answer().topicId();
-        if (creates && topicId != null) {
-            createdTopicIds.put(proposal.command(), topicId);
-        }
+        creations.onDecided(proposal.command(), decision.answer().topicId());
         return decision;
     }
 

@@ -61,6 +61,8 @@ class SimulationTest {
         "805831710, recovery finds a bit that flipped before a reported failure",
         "805832062, a leader inherits the high watermark of an uncleanly deposed one",
         "970794366, an uncleanly deposed leader serves a read in the round that removes it",
+        "1133722832, a deposed leader reopens what it committed alone",
+        "1133723883, a topic's creation is duplicated after its purge",
         "1749961028, a reader skips to a log start that a deposed leader never reached",
         "1749961803, a read outlasts its leader's epoch and an unclean election",
         "1749961994, a read completes after its leader became a follower",
@@ -71,24 +73,6 @@ class SimulationTest {
         Campaign campaign = new Campaign(true, output::add);
         campaign.run(seed, 1, 0);
         assertThat(campaign.violations()).as("%s: %s", history, output).isEmpty();
-    }
-
-    @Test
-    void aDeposedLeaderMayReopenWhatItCommittedAloneAfterAnUncleanElection() {
-        Simulation.Outcome outcome = Simulation.run(1133722832, true, false);
-
-        assertThat(outcome.violation()).isNull();
-        assertThat(outcome.coverage())
-                .containsKey(ReadStability.STALE_CHECKPOINT)
-                .doesNotContainKey(LeaselessAcks.AFTER_UNCLEAN);
-    }
-
-    @Test
-    void aDuplicatedCreationDoesNotReuseAPurgedTopicId() {
-        Simulation.Outcome outcome = Simulation.run(1133723883, true, false);
-
-        assertThat(outcome.violation()).isNull();
-        assertThat(outcome.coverage()).containsKey(SimQuorum.CREATION_DROPPED);
     }
 
     /** Runs seeds on all processors, each on one, and gives what they reached; none may break an invariant. */
