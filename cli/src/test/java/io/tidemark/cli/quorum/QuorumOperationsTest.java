@@ -105,7 +105,8 @@ class QuorumOperationsTest {
             startCluster(nodes);
             nodes.kill(1, 2, 3);
 
-            assertThat(nodes.runOnTerminal("consume orders").err()).contains("still waiting", "no leader can be elected");
+            assertThat(nodes.runOnTerminal("consume orders").err())
+                    .contains("still waiting", "no leader can be elected");
             assertThat(nodes.notReady(4)).isEqualTo("broker has no valid lease");
             assertThat(nodes.grpcHealth(4)).isEqualTo(ServingStatus.SERVING);
         }
