@@ -10,8 +10,9 @@ import picocli.CommandLine.Command;
 /** {@code java -jar benchmarks.jar}. */
 @Command(
         name = "benchmarks",
-        description = "Loads on whole clusters,  compared with Apache Kafka.",
+        description = "Loads on whole clusters, compared with Apache Kafka.",
         mixinStandardHelpOptions = true,
+        scope = CommandLine.ScopeType.INHERIT,
         subcommands = {
             CompareCommand.class,
             RunCommand.class,

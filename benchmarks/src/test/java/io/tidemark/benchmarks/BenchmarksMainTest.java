@@ -43,6 +43,12 @@ class BenchmarksMainTest {
     }
 
     @Test
+    void everyCommandHasHelp() {
+        assertThat(BenchmarksMain.commandLine().getSubcommands().values())
+                .allMatch(command -> command.getCommandSpec().findOption("--help") != null);
+    }
+
+    @Test
     void unknownNamesAreRefused() {
         assertThatThrownBy(() -> Scenarios.named(List.of("latency-1k", "latency-1")))
                 .isInstanceOf(IllegalArgumentException.class)

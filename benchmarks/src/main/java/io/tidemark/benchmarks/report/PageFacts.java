@@ -19,7 +19,9 @@ public record PageFacts(String command, Map<String, String> machine, List<String
                     + " and collector. Values are medians over the runs;"
                     + " the ratio is Tidemark's value to its peer's within each pair, its median with the sign-test"
                     + " interval in brackets. Latency counts from the moment a record was due, not from when it could be"
-                    + " sent. CPU and memory are those of the three nodes together unless the name says client.";
+                    + " sent. CPU and memory are those of the three nodes together unless the name says client."
+                    + " With fewer than six pairs, the brackets are only the range of the pairs. Batches of 16 KiB are"
+                    + " Kafka's default and favour Tidemark; the best-* scenarios tune each system's producers.";
 
     /** Copies the map, in its order, and the list. */
     public PageFacts {
