@@ -36,6 +36,7 @@ public final class HealthChecks {
     private long observedMs;
     private @Nullable Future<?> diskWrite;
     private long diskWriteStartedMs;
+    private boolean hasWorkerFailed;
     private volatile HealthReport report = HealthReport.NONE;
 
     /**
@@ -78,7 +79,11 @@ public final class HealthChecks {
             // One excuses all: the others may be waiting for a class that it initializes.
             isComputing |= worker.hasComputedSince(observedMs - timeoutMs);
         }
-        return isComputing ? gradeLeniently(longestMs) : HealthGrade.of(longestMs, timeoutMs);
+        // Only progress ends a failure. A blocked thread that polls also accumulates CPU time eventually.
+        HealthGrade grade =
+                isComputing && !hasWorkerFailed ? gradeLeniently(longestMs) : HealthGrade.of(longestMs, timeoutMs);
+        hasWorkerFailed = grade == HealthGrade.FAILED;
+        return grade;
     }
 
     private HealthGrade gradeLeniently(long waitedMs) {

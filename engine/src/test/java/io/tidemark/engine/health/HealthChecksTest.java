@@ -100,6 +100,17 @@ class HealthChecksTest {
     }
 
     @Test
+    void aFailedStepStaysFailedUntilItCompletes() {
+        worker = () -> 7;
+        cpuNanos = () -> (nowMs + 1_000_000) * 3_500;
+        assertThat(after(2_500).storage()).isEqualTo(FAILED);
+        assertThat(after(1_000).storage()).isEqualTo(FAILED);
+
+        worker = () -> 8;
+        assertThat(after(100).storage()).isEqualTo(OK);
+    }
+
+    @Test
     void aPauseOfTheWholeProcessIsNoStall() {
         after(1_000);
         worker = () -> 7;
