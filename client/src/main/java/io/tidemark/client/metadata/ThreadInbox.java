@@ -46,12 +46,7 @@ public final class ThreadInbox {
 
     /** Waits for a wake-up, at most so long; wake-ups since the last wait count. Owner only. */
     public void await(long durationMs) {
-        awaitNanos(TimeUnit.MILLISECONDS.toNanos(durationMs));
-    }
-
-    /** As {@link #await}, in nanoseconds. */
-    public void awaitNanos(long durationNanos) {
-        long endNanos = System.nanoTime() + durationNanos;
+        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(durationMs);
         long leftNanos = endNanos - System.nanoTime();
         while (!isAwake && leftNanos > 0) {
             LockSupport.parkNanos(this, leftNanos);

@@ -128,7 +128,7 @@ final class GrpcProducer implements Producer {
         PartitionQueue queue = queues.computeIfAbsent(partition, this::newQueue);
         Appended appended = queue.append(entry, limits, MonotonicClock.nowMs());
         if (appended.isNews()) {
-            sender.onRecords(queue, appended.hasClosedBatch());
+            sender.onRecords(queue);
         }
         if (sender.isStopped()) {
             sender.failUnsent(queue.shut());

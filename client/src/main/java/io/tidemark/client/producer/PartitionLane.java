@@ -87,15 +87,14 @@ final class PartitionLane implements ProducerEffect.Handler {
         return isHurried ? Long.MAX_VALUE : nowMs - context.lingerMs();
     }
 
-    /** Looks up the leader and sends what may be sent. Returns whether it sent anything. */
-    boolean advance(ProduceStreams streams, long nowMs) {
+    /** Looks up the leader and sends what may be sent. */
+    void advance(ProduceStreams streams, long nowMs) {
         route(streams, nowMs);
         core.onTick(nowMs, this::carryOut);
-        boolean hasSent = false;
         while (stream != null && stream.isWritable()) {
             SendBatch send = core.nextSend(nowMs, this::carryOut);
             if (send == null) {
-                break;
+                return;
             }
             ProducerBatch batch = Objects.requireNonNull(batches.get(send.batchId()));
             if (batch.wasSent()) {
@@ -105,9 +104,7 @@ final class PartitionLane implements ProducerEffect.Handler {
             context.metrics().requests.increment();
             context.metrics().sentBytes.add(bytes.size());
             stream.send(send, this, bytes, context.terms(), nowMs);
-            hasSent = true;
         }
-        return hasSent;
     }
 
     void onReply(long attemptId, WriteReply reply, long nowMs) {

@@ -56,8 +56,8 @@ final class PartitionQueue {
      */
     record Entry(ProducerRecord record, List<RecordHeader> headers, long timestampMs, int reservedBytes) {}
 
-    /** The record's future, whether the append opened or closed a batch, and whether a closed batch is waiting. */
-    record Appended(CompletableFuture<RecordMetadata> future, boolean isNews, boolean hasClosedBatch) {}
+    /** The record's future, and whether the append opened or closed a batch. */
+    record Appended(CompletableFuture<RecordMetadata> future, boolean isNews) {}
 
     synchronized Appended append(Entry entry, BatchLimits limits, long nowMs) {
         if (isShut) {
@@ -89,7 +89,7 @@ final class PartitionQueue {
             closeGrowing(batch);
             isNews = true;
         }
-        return new Appended(future, isNews, !closed.isEmpty());
+        return new Appended(future, isNews);
     }
 
     /** The previous batch predicts the size of this one. */

@@ -44,12 +44,6 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
 
     private static final int IDLE_WAIT_MS = 60_000;
 
-    /**
-     * Without linger, a fast producer would pay several thread wake-ups and a request for every record. Records that follow a
-     * request therefore share the next one, which leaves when a response arrives, a batch is full or this time has passed.
-     */
-    private static final long COALESCE_NANOS = 500_000;
-
     private final ThreadInbox inbox;
     private final LaneContext context;
     private final ProducerLimits limits;
@@ -63,7 +57,6 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
     private @Nullable BatchIdentity sharedIdentity;
     private String clusterId = "";
     private long nextSlowCheckMs;
-    private volatile boolean isCoalescing;
     private volatile boolean isStopping;
 
     Sender(ThreadInbox inbox, LaneContext context, ProducerLimits limits, Connections connections) {
@@ -75,11 +68,9 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
     }
 
     /** A queue has opened or closed a batch. Any thread. */
-    void onRecords(PartitionQueue queue, boolean hasClosedBatch) {
+    void onRecords(PartitionQueue queue) {
         awakened.add(queue);
-        if (hasClosedBatch || !isCoalescing) {
-            inbox.wake();
-        }
+        inbox.wake();
     }
 
     /** From now on nothing waits for more records, until {@link #endFlush}. Any thread. */
@@ -103,10 +94,10 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
         inbox.own();
         String end = "the producer was closed";
         try {
-            boolean hasSent = false;
             while (!isStopping) {
-                await(hasSent);
-                hasSent = pass();
+                long nowMs = MonotonicClock.nowMs();
+                inbox.await(Math.min(IDLE_WAIT_MS, nextWakeMs(nowMs) - nowMs));
+                pass();
             }
         } catch (RuntimeException | Error e) {
             LOG.error("The producer's sender thread failed; failing all pending writes", e);
@@ -116,20 +107,7 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
         }
     }
 
-    private void await(boolean hasSent) {
-        if (hasSent && context.lingerMs() == 0) {
-            isCoalescing = true;
-            inbox.awaitNanos(COALESCE_NANOS);
-            // The pass that follows sees every queue that was added without a wake-up.
-            isCoalescing = false;
-        } else {
-            long nowMs = MonotonicClock.nowMs();
-            inbox.await(Math.min(IDLE_WAIT_MS, nextWakeMs(nowMs) - nowMs));
-        }
-    }
-
-    /** Returns whether it sent a request. */
-    private boolean pass() {
+    private void pass() {
         inbox.runEvents();
         followCluster();
         for (PartitionQueue queue = awakened.poll(); queue != null; queue = awakened.poll()) {
@@ -138,12 +116,11 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
         long nowMs = MonotonicClock.nowMs();
         boolean isHurried = flushes.get() > 0 || context.memory().isShort();
         boolean wantsProducerId = false;
-        boolean hasSent = false;
         Iterator<PartitionLane> each = busy.iterator();
         while (each.hasNext()) {
             PartitionLane lane = each.next();
             lane.takeBatches(nowMs, isHurried);
-            hasSent |= lane.advance(streams, nowMs);
+            lane.advance(streams, nowMs);
             wantsProducerId |= lane.core().wantsProducerId();
             if (lane.isIdle()) {
                 each.remove();
@@ -156,7 +133,6 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
             context.arrays().trim();
         }
         checkSlowAnswers(nowMs);
-        return hasSent;
     }
 
     /** A producer id is unique only in the cluster that issued it. */
