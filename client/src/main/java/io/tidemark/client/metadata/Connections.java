@@ -8,11 +8,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -20,7 +18,7 @@ import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tidemark.client.security.RejectionFilter;
-import io.tidemark.wire.SocketSizes;
+import io.tidemark.socket.SocketSizes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The client's connections, one per node and lane, opened on first use. A lost connection is replaced by its next user,
@@ -74,7 +73,7 @@ public final class Connections implements AutoCloseable {
     private final LongSupplier nowMs;
     private final int windowBytes;
     private final EventLoopGroup eventLoops;
-    private final Class<? extends Channel> channelType;
+    private final Supplier<Channel> sockets;
     private boolean closed;
 
     private record Destination(NodeAddress address, Lane lane) {}
@@ -132,7 +131,7 @@ public final class Connections implements AutoCloseable {
         this.eventLoops = hasEpoll
                 ? new EpollEventLoopGroup(EVENT_LOOP_THREADS, threads)
                 : new NioEventLoopGroup(EVENT_LOOP_THREADS, threads);
-        this.channelType = hasEpoll ? EpollSocketChannel.class : NioSocketChannel.class;
+        this.sockets = hasEpoll ? EpollSocketChannel::new : NioSocketChannel::new;
     }
 
     /** The connection to a node; dials it when there is none. */
@@ -209,22 +208,14 @@ public final class Connections implements AutoCloseable {
         }
     }
 
-    @SuppressWarnings("deprecation") // Netty 4.1 has only this name for the receive option.
     private ManagedChannel dial(Destination destination) {
-        return builders.apply(destination.address())
+        return SocketSizes.enlarge(builders.apply(destination.address()), sockets)
                 .intercept(rejections.computeIfAbsent(destination, unused -> new RejectionFilter(wasAccepted, nowMs)))
                 .eventLoopGroup(eventLoops)
-                .channelType(channelType)
                 .directExecutor()
                 .disableRetry()
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
                 .withOption(ChannelOption.ALLOCATOR, BUFFERS)
-                .withOption(
-                        ChannelOption.WRITE_BUFFER_WATER_MARK,
-                        new WriteBufferWaterMark(SocketSizes.WRITE_BYTES / 2, SocketSizes.WRITE_BYTES))
-                .withOption(
-                        ChannelOption.RCVBUF_ALLOCATOR,
-                        new AdaptiveRecvByteBufAllocator(64, 2048, SocketSizes.READ_BYTES).maxMessagesPerRead(16))
                 .keepAliveTime(KEEP_ALIVE_MS, TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .flowControlWindow(windowBytes)

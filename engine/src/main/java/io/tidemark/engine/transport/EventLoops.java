@@ -2,15 +2,13 @@
 package io.tidemark.engine.transport;
 
 import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
@@ -30,10 +28,10 @@ import io.tidemark.engine.transport.connection.ConnectionObserver;
 import io.tidemark.engine.transport.connection.RoutingGroup;
 import io.tidemark.engine.transport.login.Logins;
 import io.tidemark.metadata.image.Endpoint;
+import io.tidemark.socket.SocketSizes;
 import io.tidemark.tls.NodeDialer;
 import io.tidemark.tls.NodeTls;
 import io.tidemark.wire.ConnectionKind;
-import io.tidemark.wire.SocketSizes;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,8 +44,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EventLoops implements Helpers, AutoCloseable {
     private static final long STOP_SECONDS = 2;
-    private static final WriteBufferWaterMark WRITE_MARKS =
-            new WriteBufferWaterMark(SocketSizes.WRITE_BYTES / 2, SocketSizes.WRITE_BYTES);
 
     private final boolean epoll = Epoll.isAvailable();
     private final EventLoopGroup accepting = group("tidemark-accept", 1);
@@ -129,7 +125,7 @@ public final class EventLoops implements Helpers, AutoCloseable {
                 .maxInboundMessageSize(maxMessageBytes)
                 .bossEventLoopGroup(accepting)
                 .workerEventLoopGroup(new RoutingGroup(serving, control))
-                .withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_MARKS)
+                .withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, SocketSizes.WRITE_MARKS)
                 .directExecutor()
                 .flowControlWindow(memory.limits().windowBytes())
                 .keepAliveTime(30, TimeUnit.SECONDS)
@@ -151,12 +147,10 @@ public final class EventLoops implements Helpers, AutoCloseable {
     }
 
     /** A channel for fetches to another broker. */
-    @SuppressWarnings("deprecation") // Netty 4.1 has only this name for the option.
     ManagedChannel channelTo(Endpoint endpoint, int maxMessageBytes) {
-        return dialer().channelTo(endpoint.host(), endpoint.port())
-                .channelType(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
+        NettyChannelBuilder builder = dialer().channelTo(endpoint.host(), endpoint.port());
+        return SocketSizes.enlarge(builder, epoll ? EpollSocketChannel::new : NioSocketChannel::new)
                 .eventLoopGroup(fetching)
-                .withOption(ChannelOption.RCVBUF_ALLOCATOR, largeReads())
                 .directExecutor()
                 .flowControlWindow(memory.limits().windowBytes())
                 .maxInboundMessageSize(maxMessageBytes)
@@ -164,10 +158,6 @@ public final class EventLoops implements Helpers, AutoCloseable {
                 .keepAliveTime(10, TimeUnit.SECONDS)
                 .keepAliveTimeout(5, TimeUnit.SECONDS)
                 .build();
-    }
-
-    private static RecvByteBufAllocator largeReads() {
-        return new AdaptiveRecvByteBufAllocator(64, 2048, SocketSizes.READ_BYTES).maxMessagesPerRead(16);
     }
 
     @Override
