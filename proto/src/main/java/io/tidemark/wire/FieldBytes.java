@@ -6,56 +6,58 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * The bytes of a message's field over a plain array, on which logs and checksums are quickest. Nothing is copied where that can
- * be. Thread-safe.
+ * A bytes field as buffers over plain arrays, which logs and checksums handle fastest. It avoids a copy where it can: writing to
+ * such a buffer changes the message, and keeping it keeps the message's array. Thread-safe.
  */
 public final class FieldBytes extends ByteOutput {
-    private @Nullable ByteBuffer only;
-    private boolean severalPieces;
+    private final List<ByteBuffer> pieces = new ArrayList<>(1);
+    private boolean needsCopy;
 
     private FieldBytes() {}
 
-    /**
-     * Where the field lies; a copy if it lies in several pieces. Who writes to the buffer changes the message, and who keeps it
-     * keeps the message's array.
-     */
+    /** The field in one buffer, which is a copy if the field has several pieces. */
     public static ByteBuffer inPlace(ByteString field) {
-        FieldBytes pieces = new FieldBytes();
+        List<ByteBuffer> pieces = pieces(field);
+        return pieces.size() == 1 ? pieces.get(0) : ByteBuffer.wrap(field.toByteArray());
+    }
+
+    /** The pieces that the field was concatenated from, or one copy if any of them is not an array. */
+    public static List<ByteBuffer> pieces(ByteString field) {
+        FieldBytes output = new FieldBytes();
         try {
-            UnsafeByteOperations.unsafeWriteTo(field, pieces);
+            UnsafeByteOperations.unsafeWriteTo(field, output);
         } catch (IOException impossible) {
             throw new IllegalStateException("nothing is written anywhere", impossible);
         }
-        ByteBuffer only = pieces.only;
-        return only == null || pieces.severalPieces ? ByteBuffer.wrap(field.toByteArray()) : only;
+        return output.needsCopy ? List.of(ByteBuffer.wrap(field.toByteArray())) : output.pieces;
     }
 
     @Override
     public void writeLazy(byte[] value, int offset, int length) {
-        severalPieces |= only != null;
-        only = ByteBuffer.wrap(value, offset, length).slice();
+        pieces.add(ByteBuffer.wrap(value, offset, length).slice());
     }
 
     @Override
     public void writeLazy(ByteBuffer value) {
-        severalPieces = true;
+        needsCopy = true;
     }
 
     @Override
     public void write(byte value) {
-        severalPieces = true;
+        needsCopy = true;
     }
 
     @Override
     public void write(byte[] value, int offset, int length) {
-        severalPieces = true;
+        needsCopy = true;
     }
 
     @Override
     public void write(ByteBuffer value) {
-        severalPieces = true;
+        needsCopy = true;
     }
 }

@@ -169,7 +169,7 @@ final class FetchDecisions {
         state.endBackoff();
         state.onHighWatermark(answer.getHighWatermark());
         try {
-            RecordChunk chunk = RecordChunk.of(state.partition, FieldBytes.inPlace(answer.getBatches()));
+            RecordChunk chunk = RecordChunk.of(state.partition, FieldBytes.pieces(answer.getBatches()));
             if (chunk != null) {
                 state.onChunk(chunk);
             }

@@ -18,9 +18,7 @@ import io.tidemark.client.metadata.TopicView;
 import io.tidemark.client.metadata.UnaryCall;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
-import io.tidemark.v1.FetchServiceGrpc;
 import io.tidemark.v1.LeaderHint;
-import io.tidemark.wire.AliasingMarshaller;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -38,8 +36,7 @@ final class Fetcher {
     /** Grace beyond the asked wait before the leader is doubted. */
     private static final int SLOW_ANSWER_MS = 250;
 
-    private static final MethodDescriptor<FetchRequest, FetchResponse> FETCH =
-            AliasingMarshaller.aliasing(FetchServiceGrpc.getFetchMethod());
+    private static final MethodDescriptor<FetchRequest, FetchResponse> FETCH = FetchResponseParser.fetchMethod();
 
     private final FetchSettings settings;
     private final ClusterMetadata metadata;

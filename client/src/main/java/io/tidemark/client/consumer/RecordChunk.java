@@ -37,13 +37,14 @@ final class RecordChunk {
     }
 
     /**
-     * The batches in an answer; null when there are none.
+     * The batches in a response, whose pieces end at batch boundaries; null when there are none.
      *
      * @throws TidemarkException when the bytes are not whole batches
      */
-    static @Nullable RecordChunk of(TopicPartition partition, ByteBuffer bytes) {
+    static @Nullable RecordChunk of(TopicPartition partition, List<ByteBuffer> pieces) {
         try {
-            List<ByteBuffer> batches = Batches.splitWhole(bytes);
+            List<ByteBuffer> batches = new ArrayList<>();
+            pieces.forEach(piece -> batches.addAll(Batches.splitWhole(piece)));
             return batches.isEmpty() ? null : new RecordChunk(partition, batches, false);
         } catch (CorruptBatchException e) {
             throw corrupt(partition, -1, e.getMessage());

@@ -36,13 +36,13 @@ class FetchStateTest {
         FetchState state = new FetchState(partition, OffsetReset.NONE);
         state.seek(0);
         ByteBuffer answer = batches(0, 3, 2);
-        state.onChunk(Objects.requireNonNull(RecordChunk.of(partition, answer)));
+        state.onChunk(Objects.requireNonNull(RecordChunk.of(partition, List.of(answer))));
         ByteBuffer onItsWay = batches(5, 1);
         List<ConsumerRecord> records = new ArrayList<>();
         state.take(2, records);
 
         state.hold(true);
-        state.onChunk(Objects.requireNonNull(RecordChunk.of(partition, onItsWay)));
+        state.onChunk(Objects.requireNonNull(RecordChunk.of(partition, List.of(onItsWay))));
         // If anything still lay there, the checksum would tell.
         zero(answer);
         zero(onItsWay);
