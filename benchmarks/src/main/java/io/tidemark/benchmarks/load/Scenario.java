@@ -67,6 +67,7 @@ public interface Scenario {
         void describe(ProducerSettings producer, int valueBytes) {
             settings.put("acks", "all");
             settings.put("batch.size", String.valueOf(producer.batchBytes()));
+            settings.put("buffer.memory", String.valueOf(producer.bufferBytes()));
             settings.put("linger.ms", String.valueOf(producer.lingerMs()));
             settings.put("valueBytes", String.valueOf(valueBytes));
         }

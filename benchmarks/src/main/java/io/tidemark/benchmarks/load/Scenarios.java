@@ -43,8 +43,7 @@ public final class Scenarios {
 
     /** How a suite schedules the named scenario. */
     public static Scenario.Timing timingOf(String name) {
-        Scenario scenario = ALL.get(name);
-        return scenario == null ? Scenario.Timing.SHORT : scenario.timing();
+        return named(List.of(name)).get(0).timing();
     }
 
     private static Map<String, Scenario> all() {
@@ -59,7 +58,13 @@ public final class Scenarios {
                 ThroughputScenario.of("throughput-100b", 6, 100, usual, Variant.PLAIN),
                 ThroughputScenario.of("throughput-16k", 6, 16 * KIB, new ProducerSettings(128 * KIB, 5), Variant.PLAIN),
                 ThroughputScenario.of("throughput-1m", 6, KIB * KIB, new ProducerSettings(KIB * KIB, 5), Variant.PLAIN),
-                new MultiClientScenario("keyed", 4, 0, 48, ProducerSettings.tuned(256 * KIB, "none"), true),
+                new MultiClientScenario(
+                        "keyed",
+                        4,
+                        0,
+                        48,
+                        ProducerSettings.tuned(64 * KIB, "none").withRoomFor(48),
+                        true),
                 BestScenario.of("best-1k", "none"),
                 BestScenario.of("best-1k-lz4", "lz4"),
                 new MultiClientScenario("read-write", 2, 2, 12, ProducerSettings.tuned(256 * KIB, "none"), false),

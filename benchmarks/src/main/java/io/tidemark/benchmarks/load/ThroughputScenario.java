@@ -21,7 +21,7 @@ final class ThroughputScenario implements Scenario {
         this.name = name;
         this.partitionCount = partitionCount;
         this.valueBytes = valueBytes;
-        this.settings = settings;
+        this.settings = variant == Variant.ROUND_ROBIN ? settings.withRoomFor(partitionCount) : settings;
         this.isFlushed = variant == Variant.FLUSHED;
         this.isRoundRobin = variant == Variant.ROUND_ROBIN;
     }
@@ -46,9 +46,10 @@ final class ThroughputScenario implements Scenario {
         return name;
     }
 
+    /** Kafka's first writes to each partition fault in its index files, which takes seconds for a thousand. */
     @Override
     public Timing timing() {
-        return partitionCount < 1_000 ? Timing.SHORT : Timing.longTurns(40);
+        return partitionCount < 1_000 ? Timing.SHORT : new Timing(55, false, 12);
     }
 
     @Override

@@ -6,7 +6,11 @@ import java.util.stream.Stream;
 
 /** A titled list that both pages show above their tables. */
 record Findings(String title, List<String> lines) {
+    private static final String WARNINGS = "Warnings";
     private static final double RELEASE_BOUND = 0.9;
+    /** A ratio that is printed as 1.00 is a tie. */
+    private static final double TIE_BOUND = 0.995;
+
     private static final double CONFIDENCE = 0.95;
 
     /** The lists that are not empty. */
@@ -14,7 +18,7 @@ record Findings(String title, List<String> lines) {
         List<Comparison.Row> rows =
                 comparison.rows().stream().filter(Findings::isRanked).toList();
         return Stream.of(
-                        new Findings("Warnings", warnings(comparison)),
+                        new Findings(WARNINGS, warnings(comparison)),
                         new Findings(
                                 "Where Kafka is ahead",
                                 losses(rows).stream().map(Findings::describe).toList()),
@@ -25,6 +29,10 @@ record Findings(String title, List<String> lines) {
                                         .toList()))
                 .filter(findings -> !findings.lines.isEmpty())
                 .toList();
+    }
+
+    boolean isWarnings() {
+        return title.equals(WARNINGS);
     }
 
     static List<Comparison.Row> losses(List<Comparison.Row> rows) {
@@ -40,7 +48,7 @@ record Findings(String title, List<String> lines) {
     }
 
     static boolean isBehind(Comparison.Row row) {
-        return advantage(row, row.ratio().median()) < 1;
+        return advantage(row, row.ratio().median()) < TIE_BOUND;
     }
 
     /** Leaves out counts, single extremes, duplicates and the metrics that describe the measurement itself. */

@@ -49,21 +49,25 @@ public final class HtmlPage {
                     .append("</a>"));
             page.append("</p>");
         }
+        List<Findings> lists = Findings.of(comparison);
+        lists.stream().filter(Findings::isWarnings).forEach(list -> appendFindings(page, list));
         appendPlot(page, "Ratios with goals (orange ticks)", goals);
         appendPlot(page, "Ratios where Kafka is ahead", Findings.losses(rows));
         appendPlot(page, "Ratios to the release", Findings.againstRelease(rows));
-        for (Findings findings : Findings.of(comparison)) {
-            page.append("<h2>").append(findings.title()).append("</h2><ul>");
-            findings.lines()
-                    .forEach(line ->
-                            page.append("<li>").append(Markup.escaped(line)).append("</li>"));
-            page.append("</ul>");
-        }
+        lists.stream().filter(list -> !list.isWarnings()).forEach(list -> appendFindings(page, list));
         appendShortfalls(page);
         for (String scenario : comparison.scenarios()) {
             appendScenario(page, scenario, rows);
         }
         return page.append("</html>\n").toString();
+    }
+
+    private static void appendFindings(StringBuilder page, Findings findings) {
+        page.append("<h2>").append(findings.title()).append("</h2><ul>");
+        findings.lines()
+                .forEach(
+                        line -> page.append("<li>").append(Markup.escaped(line)).append("</li>"));
+        page.append("</ul>");
     }
 
     private static void appendPlot(StringBuilder page, String title, List<Comparison.Row> rows) {

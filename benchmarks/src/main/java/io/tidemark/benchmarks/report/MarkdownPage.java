@@ -25,12 +25,12 @@ public final class MarkdownPage {
                 .append(value)
                 .append('\n'));
         page.append('\n').append(PageFacts.HOW_TO_READ).append("\n\n");
-        appendSummary(page);
         for (Findings findings : Findings.of(comparison)) {
             page.append("## ").append(findings.title()).append("\n\n");
             findings.lines().forEach(line -> page.append("- ").append(line).append('\n'));
             page.append('\n');
         }
+        appendSummary(page);
         for (String scenario : comparison.scenarios()) {
             appendScenario(page, scenario);
         }

@@ -17,6 +17,7 @@ class FindingsTest {
         assertThat(findings("kafka", "residentMb", 1.2)).contains("1.20");
         assertThat(findings("kafka", "mbPerSecond", 1.2)).isEmpty();
         assertThat(findings("kafka", "residentMb", 0.8)).isEmpty();
+        assertThat(findings("kafka", "residentMb", 1.001)).isEmpty();
         assertThat(findings("kafka", "turnDrainMs", 2)).isEmpty();
     }
 

@@ -47,11 +47,11 @@ class TurnsTest {
 
     @Test
     void aSystemThatFailsOneScenarioRunsTheNext() throws Exception {
-        assertThat(run(1_000, 1, 100, "breaks-b", "failover")).isFalse();
+        assertThat(run(1_000, 1, 100, "flushed", "failover")).isFalse();
 
-        assertThat(systemsOf("breaks-b")).containsExactly("a");
+        assertThat(systemsOf("flushed")).containsExactly("a");
         assertThat(systemsOf("failover")).containsExactly("a", "b", "kafka-tuned");
-        assertThat(page()).contains("breaks-b failed on b: broken");
+        assertThat(page()).contains("flushed failed on b: broken");
     }
 
     private boolean run(int seconds, int pairs, int cap, String... scenarios) throws Exception {
@@ -91,7 +91,7 @@ class TurnsTest {
             if (secondsLeft < 0) {
                 throw new TimeoutException();
             }
-            if (scenario.equals("breaks-" + system)) {
+            if (scenario.equals("flushed") && system.equals("b")) {
                 throw new IOException("broken");
             }
             return new RunResult(
