@@ -4,7 +4,7 @@ package io.tidemark.benchmarks.report;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A titled list that both pages show above their tables. */
+/** A titled list that both pages show above the tables of the scenarios. */
 record Findings(String title, List<String> lines) {
     private static final String WARNINGS = "Warnings";
     private static final double RELEASE_BOUND = 0.9;
@@ -51,9 +51,15 @@ record Findings(String title, List<String> lines) {
         return advantage(row, row.ratio().median()) < TIE_BOUND;
     }
 
-    /** Leaves out counts, single extremes, duplicates and the metrics that describe the measurement itself. */
+    /**
+     * Leaves out counts, single extremes, duplicates and the metrics that describe the measurement itself. Memory carries over
+     * from earlier scenarios, so only the two that are about memory rank it.
+     */
     private static boolean isRanked(Comparison.Row row) {
-        return !row.metric().matches("turn.*|.*Count|.*(Max|P90)Micros|recordsPerSecond");
+        if (row.metric().equals("residentMb")) {
+            return row.scenario().matches("idle-memory|partitions-1000");
+        }
+        return !row.metric().matches("turn.*|.*Count|.*(Max|P90)Micros|recordsPerSecond|anonymousMb");
     }
 
     /** Above 1 if Tidemark is better. Rates are better when higher, and everything else is a cost. */
@@ -64,8 +70,8 @@ record Findings(String title, List<String> lines) {
     private static String verdict(Comparison.Row row) {
         MedianInterval ratio = row.ratio();
         boolean isCertain = ratio.confidence() >= CONFIDENCE && holds(row, ratio.low()) == holds(row, ratio.high());
-        return (holds(row, ratio.median()) ? "at most 10 % worse" : "MORE THAN 10 % WORSE")
-                + (isCertain ? "" : " (inconclusive)");
+        String within = advantage(row, ratio.median()) > 1 ? "no worse" : "at most 10 % worse";
+        return (holds(row, ratio.median()) ? within : "MORE THAN 10 % WORSE") + (isCertain ? "" : " (inconclusive)");
     }
 
     private static boolean holds(Comparison.Row row, double ratio) {
@@ -84,6 +90,9 @@ record Findings(String title, List<String> lines) {
                 .flatMap(scenario -> comparison.of(scenario).stream())
                 .filter(run -> run.metrics().getOrDefault("failedCount", 0.0) > 0)
                 .map(run -> run.scenario() + ": writes failed on " + run.system());
-        return Stream.concat(recorded, failedWrites).distinct().toList();
+        return Stream.of(recorded, failedWrites, RateDrift.warnings(comparison))
+                .flatMap(lines -> lines)
+                .distinct()
+                .toList();
     }
 }

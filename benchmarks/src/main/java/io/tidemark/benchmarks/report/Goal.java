@@ -41,6 +41,7 @@ public record Goal(String scenario, String metric, String peer, boolean isMoreBe
             atMost("failover", "firstAckMs", 0.1),
             new Goal("failover", "firstAckMs", "kafka-tuned", false, 0.5),
             atMost("failover-frozen", "firstAckMs", 1.0),
+            new Goal("failover-frozen", "firstAckMs", "kafka-tuned", false, 1.0),
             atLeast("best-1k", "mbPerSecond", 1.6),
             atLeast("best-1k-lz4", "mbPerSecond", 1.6),
             atLeast("throughput-1k-sustained", "mbPerSecond", 2.0),

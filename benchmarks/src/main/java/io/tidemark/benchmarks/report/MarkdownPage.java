@@ -25,16 +25,20 @@ public final class MarkdownPage {
                 .append(value)
                 .append('\n'));
         page.append('\n').append(PageFacts.HOW_TO_READ).append("\n\n");
-        for (Findings findings : Findings.of(comparison)) {
-            page.append("## ").append(findings.title()).append("\n\n");
-            findings.lines().forEach(line -> page.append("- ").append(line).append('\n'));
-            page.append('\n');
-        }
+        List<Findings> lists = Findings.of(comparison);
+        lists.stream().filter(Findings::isWarnings).forEach(list -> appendFindings(page, list));
         appendSummary(page);
+        lists.stream().filter(list -> !list.isWarnings()).forEach(list -> appendFindings(page, list));
         for (String scenario : comparison.scenarios()) {
             appendScenario(page, scenario);
         }
         return page.toString();
+    }
+
+    private static void appendFindings(StringBuilder page, Findings findings) {
+        page.append("## ").append(findings.title()).append("\n\n");
+        findings.lines().forEach(line -> page.append("- ").append(line).append('\n'));
+        page.append('\n');
     }
 
     private void appendSummary(StringBuilder page) {

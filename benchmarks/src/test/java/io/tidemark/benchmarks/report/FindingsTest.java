@@ -8,16 +8,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class FindingsTest {
     @Test
     void lowerRatesAndHigherCostsAreLosses() {
         assertThat(findings("kafka", "mbPerSecond", 0.8)).contains("0.80");
-        assertThat(findings("kafka", "residentMb", 1.2)).contains("1.20");
+        assertThat(findings("kafka", "firstAckMs", 1.2)).contains("1.20");
         assertThat(findings("kafka", "mbPerSecond", 1.2)).isEmpty();
-        assertThat(findings("kafka", "residentMb", 0.8)).isEmpty();
-        assertThat(findings("kafka", "residentMb", 1.001)).isEmpty();
+        assertThat(findings("kafka", "firstAckMs", 0.8)).isEmpty();
+        assertThat(findings("kafka", "firstAckMs", 1.001)).isEmpty();
         assertThat(findings("kafka", "turnDrainMs", 2)).isEmpty();
     }
 
@@ -30,6 +31,36 @@ class FindingsTest {
         assertThat(findings(Comparison.RELEASE, "mbPerSecond", 1, 1, 1, 1, 1, 0.8))
                 .endsWith("worse (inconclusive)");
         assertThat(findings(Comparison.RELEASE, "mbPerSecond", 0.5, 0.5)).endsWith("WORSE (inconclusive)");
+    }
+
+    @Test
+    void anImprovementOverTheReleaseIsNotCalledWorse() {
+        assertThat(findings(Comparison.RELEASE, "mbPerSecond", 2, 2, 2, 2, 2, 2))
+                .endsWith("no worse");
+    }
+
+    @Test
+    void memoryThatCarriesOverIsNotALoss() {
+        assertThat(findings("kafka", "residentMb", 1.2)).isEmpty();
+        assertThat(findings("kafka", "anonymousMb", 1.2)).isEmpty();
+
+        var idle = Stream.of(Map.entry(Comparison.OWN, 1.2), Map.entry("kafka", 1.0))
+                .map(each -> new RunResult(
+                        each.getKey(),
+                        "idle-memory",
+                        1,
+                        new TreeMap<>(Map.of("residentMb", each.getValue())),
+                        new TreeMap<>(),
+                        new TreeMap<>()))
+                .toList();
+        assertThat(Findings.losses(new Comparison(idle).rows())).hasSize(1);
+    }
+
+    @Test
+    void aRateThatDriftsIsAWarningButOneOutlierIsNot() {
+        assertThat(findings("kafka", "mbPerSecond", 2, 2, 2, 3, 3, 3)).startsWith("load was not steady on tidemark");
+        assertThat(findings("kafka", "mbPerSecond", 3, 3, 3, 2, 2, 2)).startsWith("load was not steady on tidemark");
+        assertThat(findings("kafka", "mbPerSecond", 2, 2, 2, 2, 2, 9)).isEmpty();
     }
 
     @Test
