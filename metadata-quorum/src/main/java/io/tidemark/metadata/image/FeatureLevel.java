@@ -35,8 +35,11 @@ public final class FeatureLevel {
     /** The ids of recent drills are kept, so that a retried request cannot create a canary topic twice. */
     public static final int USED_DRILL_IDS = 7;
 
+    /** Producer ids that are unique across clusters, and producer state that expires across restarts. */
+    public static final int PRODUCER_STATE = 8;
+
     /** The highest level that this software supports. */
-    public static final int LATEST = USED_DRILL_IDS;
+    public static final int LATEST = PRODUCER_STATE;
 
     private FeatureLevel() {}
 
