@@ -12,6 +12,7 @@ import io.tidemark.engine.broker.KafkaSettings;
 import io.tidemark.engine.broker.StartupException;
 import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.image.FeatureLevel;
@@ -20,14 +21,16 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The listening socket and its connections. The protocol's classes load in the background once the broker is running, so that
- * they delay neither its start nor a network thread. If they need a class loader of their own, the first client triggers that.
+ * The Kafka connections of the client port and of {@code kafka.listener}. The protocol's classes load in the background, so that
+ * they delay neither the broker's start nor a network thread. A broker with {@code kafka.listener} loads them once it is running.
+ * Otherwise, or if they need a class loader of their own, the first client triggers that.
  */
 // A failed channel operation closes its channel, and nothing else remains to be done.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -46,9 +49,21 @@ final class KafkaPort extends ChannelInitializer<Channel> {
         this.settings = settings;
     }
 
-    static KafkaPort bind(BrokerContext broker, KafkaSettings settings) throws StartupException {
+    static KafkaPort open(BrokerContext broker, KafkaSettings settings) throws StartupException {
         KafkaPort port = new KafkaPort(broker, settings);
-        Endpoint address = settings.listener();
+        if (KafkaSettings.of(broker.config()) != null) {
+            port.bind(settings.listener());
+        }
+        if (KafkaSettings.ofClientPort(broker.config()) != null) {
+            broker.loops().serveKafkaWith((connection, start) -> {
+                connection.attr(KafkaProtocol.LISTENER).set(BrokerListeners.CLIENT_PORT);
+                port.serve(connection, start);
+            });
+        }
+        return port;
+    }
+
+    private void bind(Endpoint address) throws StartupException {
         ChannelFuture bound = broker.loops()
                 .clientListener()
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
@@ -56,7 +71,7 @@ final class KafkaPort extends ChannelInitializer<Channel> {
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
-                .childHandler(port)
+                .childHandler(this)
                 .bind(
                         address.host().equals("*")
                                 ? new InetSocketAddress(address.port())
@@ -69,12 +84,11 @@ final class KafkaPort extends ChannelInitializer<Channel> {
                             + "); free it or set kafka.listener",
                     bound.cause());
         }
-        port.channels.add(bound.channel());
+        channels.add(bound.channel());
         if (KafkaClasses.isOnClassPath()) {
-            broker.metadata().addListener((before, after, delta) -> port.preloadIfRunning(after));
+            broker.metadata().addListener((before, after, delta) -> preloadIfRunning(after));
         }
         LOG.info("Broker {} listens for Kafka clients on {}", broker.identity().brokerId(), address);
-        return port;
     }
 
     private void preloadIfRunning(ClusterImage image) {
@@ -105,9 +119,17 @@ final class KafkaPort extends ChannelInitializer<Channel> {
 
     @Override
     protected void initChannel(Channel connection) {
+        if (isServing() && broker.loops().admitClient(connection)) {
+            serve(connection, handler -> connection.pipeline().addLast(handler));
+        } else {
+            connection.close();
+        }
+    }
+
+    private void serve(Channel connection, Consumer<ChannelHandler> start) {
         channels.add(connection);
         connection.closeFuture().addListener(done -> channels.remove(connection));
-        if (closed || !isServing() || !broker.loops().admitClient(connection)) {
+        if (closed || !isServing()) {
             connection.close();
             return;
         }
@@ -115,7 +137,7 @@ final class KafkaPort extends ChannelInitializer<Channel> {
                 .whenCompleteAsync(
                         (handlers, failure) -> {
                             if (failure == null && connection.isOpen()) {
-                                connection.pipeline().addLast(handlers.apply(connection));
+                                start.accept(handlers.apply(connection));
                             } else {
                                 connection.close();
                             }

@@ -58,7 +58,7 @@ final class ListenerAdvertiser implements ImageListener {
         if (image.featureLevel() < FeatureLevel.KAFKA_PROTOCOL) {
             if (!warned.getAndSet(true)) {
                 LOG.warn(
-                        "The Kafka listener refuses connections: it needs feature level {} and the cluster has {};"
+                        "Kafka clients are refused: their protocol needs feature level {} and the cluster has {};"
                                 + " run 'tidemark features upgrade'",
                         FeatureLevel.KAFKA_PROTOCOL,
                         image.featureLevel());

@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -77,13 +79,22 @@ public record ClusterLayout(Path directory, String clusterId, List<LocalNode> no
 
     /** Writes configurations and formats data directories; last the file that makes it a cluster. */
     void create() throws IOException {
+        create(new NodeSettings(Map.of()));
+    }
+
+    /** As {@link #create()}, with the user's settings for every node. Writes nothing if they are invalid. */
+    void create(NodeSettings settings) throws IOException {
         LocalSecurity security = new LocalSecurity(this);
         if (isSecure) {
             security.requireUnused();
         }
+        Map<LocalNode, String> configs = new HashMap<>();
+        for (LocalNode node : nodes) {
+            configs.put(node, settings.applyTo(properties(node) + (isSecure ? security.nodeProperties(node) : "")));
+        }
         for (LocalNode node : nodes) {
             Files.createDirectories(node.logFile().getParent());
-            Files.writeString(node.configFile(), properties(node) + (isSecure ? security.nodeProperties(node) : ""));
+            Files.writeString(node.configFile(), configs.get(node));
             DirectoryFormat.format(node.dataDirectory(), clusterId, node.nodeId());
         }
         if (isSecure) {
@@ -98,7 +109,7 @@ public record ClusterLayout(Path directory, String clusterId, List<LocalNode> no
         return nodes.stream().map(LocalNode::address).collect(Collectors.joining(","));
     }
 
-    /** Where Kafka clients find the cluster; null if no node has a Kafka listener. */
+    /** Where Kafka clients find the cluster; null if no node serves them. */
     public @Nullable String kafkaBootstrap() {
         List<String> addresses = nodes.stream()
                 .map(LocalNode::kafkaAddress)
@@ -140,9 +151,10 @@ public record ClusterLayout(Path directory, String clusterId, List<LocalNode> no
                 VOTERS + "=" + voters,
                 "metrics.listener=" + node.metricsAddress(),
                 "log.dirs=" + node.dataDirectory(),
-                node.kafkaPort() == 0
+                "auto.create.topics.enable=true",
+                "group.initial.rebalance.delay.ms=0",
+                node.kafkaPort() == 0 || node.kafkaPort() == node.clientPort()
                         ? ""
-                        : "kafka.listener=" + LocalNode.HOST + ":" + node.kafkaPort()
-                                + "\ngroup.initial.rebalance.delay.ms=0\n");
+                        : "kafka.listener=" + LocalNode.HOST + ":" + node.kafkaPort() + "\n");
     }
 }

@@ -7,9 +7,10 @@ import io.tidemark.cli.terminal.Home;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +46,16 @@ final class ClusterStart implements Callable<Integer> {
     @Option(
             names = "--kafka-port",
             paramLabel = "PORT",
-            description = "First port for Kafka clients of a new cluster. Default: any free ports.")
-    private int kafkaPort;
+            description = "First of additional ports for Kafka clients of a new cluster. 0: any free ports. Default:"
+                    + " none, since the client ports serve Kafka clients too.")
+    private @Nullable Integer kafkaPort;
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "A setting to save in every node's node.properties; may be repeated. To change one of an"
+                    + " existing cluster, stop the cluster first.")
+    private Map<String, String> settings = new LinkedHashMap<>();
 
     @Option(
             names = "--secure",
@@ -82,17 +91,19 @@ final class ClusterStart implements Callable<Integer> {
             throw CommandException.usage("--nodes must be 1 to " + MOST_NODES + ", not " + nodes);
         }
         int firstPort = basePort == null ? DEFAULT_BASE_PORT : basePort;
-        PortPlan ports =
-                PortPlan.of(nodes, firstPort, RandomGenerator.getDefault()).withKafka(kafkaPort);
+        PortPlan ports = PortPlan.of(nodes, firstPort, RandomGenerator.getDefault());
+        ports = kafkaPort == null || kafkaPort == ports.clientPort(1)
+                ? ports.withKafkaOnClientPorts()
+                : ports.withKafka(kafkaPort);
         ports.requireFree();
         Home home = Home.ofLauncher();
         Path path = directory.path();
-        Files.createDirectories(path);
         ClusterLayout layout = ClusterLayout.plan(path, ClusterIds.random(), ports);
-        return LocalCluster.create(secure ? layout.secured() : layout, home, session.clients(), NodeLife.OWN);
+        return LocalCluster.create(
+                secure ? layout.secured() : layout, new NodeSettings(settings), home, session.clients(), NodeLife.OWN);
     }
 
-    private LocalCluster reopen() {
+    private LocalCluster reopen() throws IOException {
         LocalCluster cluster = directory.open(session);
         if (secure && !cluster.layout().isSecure()) {
             throw CommandException.usage(
@@ -109,11 +120,14 @@ final class ClusterStart implements Callable<Integer> {
             throw CommandException.usage(directory.path() + " contains a cluster that starts at port " + firstPort
                     + ": omit --base-port, or use another --dir for a new one");
         }
-        if (kafkaPort != 0 && kafkaPort != cluster.layout().node(1).kafkaPort()) {
+        if (kafkaPort != null
+                && kafkaPort != 0
+                && kafkaPort != cluster.layout().node(1).kafkaPort()) {
             throw CommandException.usage(
                     directory.path() + " contains a cluster that was not created with this --kafka-port:"
                             + " omit it, and set kafka.listener in each node's node.properties");
         }
+        new NodeSettings(settings).saveIn(cluster.layout().nodes());
         return cluster;
     }
 

@@ -52,11 +52,17 @@ public final class LocalCluster {
      */
     public static LocalCluster create(Path directory, PortPlan ports, Home home, Clients clients, NodeLife life)
             throws IOException {
-        return create(ClusterLayout.plan(directory, ClusterIds.random(), ports), home, clients, life);
+        return create(
+                ClusterLayout.plan(directory, ClusterIds.random(), ports),
+                new NodeSettings(Map.of()),
+                home,
+                clients,
+                life);
     }
 
-    static LocalCluster create(ClusterLayout layout, Home home, Clients clients, NodeLife life) throws IOException {
-        layout.create();
+    static LocalCluster create(ClusterLayout layout, NodeSettings settings, Home home, Clients clients, NodeLife life)
+            throws IOException {
+        layout.create(settings);
         return new LocalCluster(layout, home, clients, life);
     }
 

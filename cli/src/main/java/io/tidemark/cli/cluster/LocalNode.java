@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param clientPort gRPC port
  * @param quorumPort port of the metadata quorum
  * @param metricsPort HTTP port of metrics and readiness
- * @param kafkaPort port of the Kafka listener; 0 if the cluster was created without one
+ * @param kafkaPort port for Kafka clients, which may be the client port; 0 if the cluster was created without one
  */
 public record LocalNode(int nodeId, Path directory, int clientPort, int quorumPort, int metricsPort, int kafkaPort) {
     static final String HOST = "127.0.0.1";
@@ -31,7 +31,7 @@ public record LocalNode(int nodeId, Path directory, int clientPort, int quorumPo
     @Nullable
     String kafkaAddress() {
         try {
-            KafkaSettings kafka = KafkaSettings.of(NodeConfig.load(configFile(), Map.of(), Map.of()));
+            KafkaSettings kafka = KafkaSettings.preferred(NodeConfig.load(configFile(), Map.of(), Map.of()));
             return kafka == null ? null : kafka.advertisedListener().toString();
         } catch (ConfigException unusable) {
             return null;

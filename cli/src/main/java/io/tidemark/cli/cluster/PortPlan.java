@@ -81,6 +81,13 @@ public final class PortPlan {
                 nodeCount, Stream.concat(ports.stream(), kafka.stream()).toList());
     }
 
+    /** Names each node's client port as its port for Kafka clients. */
+    PortPlan withKafkaOnClientPorts() {
+        Stream<Integer> clientPorts = IntStream.rangeClosed(1, nodeCount).mapToObj(this::clientPort);
+        return new PortPlan(
+                nodeCount, Stream.concat(ports.stream(), clientPorts).toList());
+    }
+
     /** Refuses when something listens on one of the ports already. */
     void requireFree() {
         for (int port : ports) {

@@ -11,15 +11,18 @@ import io.tidemark.cli.FakeCluster;
 import io.tidemark.cli.terminal.ClusterDirectory;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.Json;
+import io.tidemark.text.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.Random;
@@ -81,6 +84,48 @@ class ClusterLayoutTest {
                         "metrics.listener=127.0.0.1:9293",
                         "controller.quorum.voters=1@127.0.0.1:9192:9092,2@127.0.0.1:9193:9093,3@127.0.0.1:9194:9094");
         assertThat(node.dataDirectory().resolve("meta.properties")).exists();
+    }
+
+    @Test
+    void aNewClusterCreatesTopicsOnDemandAndHasNoSecondPortForKafka() throws IOException {
+        ClusterLayout layout = ClusterLayout.plan(
+                directory, "the-cluster", PortPlan.of(1, 9092, new Random(1)).withKafkaOnClientPorts());
+        layout.create();
+
+        assertThat(layout.node(1).kafkaPort()).isEqualTo(9092);
+        assertThat(TextFiles.readProperties(layout.node(1).configFile()))
+                .containsEntry("auto.create.topics.enable", "true")
+                .doesNotContainKey("kafka.listener");
+    }
+
+    @Test
+    void settingsReplaceThoseOfEveryNode() throws IOException {
+        ClusterLayout layout = ClusterLayout.plan(directory, "the-cluster", PortPlan.of(2, 9092, new Random(1)));
+        layout.create(new NodeSettings(Map.of("auto.create.topics.enable", "false", "broker.rack", "a\nnode.id=7")));
+        Path config = layout.node(2).configFile();
+        Files.writeString(config, "# mine\r\nnum.partitions=\\\r\n 4", StandardOpenOption.APPEND);
+
+        new NodeSettings(Map.of("num.partitions", "6", "kafka.client.port.enable", "false")).saveIn(layout.nodes());
+
+        assertThat(Files.readAllLines(config)).contains("# mine").doesNotContain("auto.create.topics.enable=true");
+        assertThat(TextFiles.readProperties(config))
+                .containsEntry("auto.create.topics.enable", "false")
+                .containsEntry("num.partitions", "6")
+                .containsEntry("node.id", "2")
+                .doesNotContainKey("4");
+        assertThat(layout.kafkaBootstrap()).isNull();
+    }
+
+    @Test
+    void invalidSettingsWriteNothing() {
+        Path fresh = directory.resolve("fresh");
+        ClusterLayout layout = ClusterLayout.plan(fresh, "the-cluster", PortPlan.of(2, 9092, new Random(1)));
+
+        assertThatThrownBy(() -> layout.create(new NodeSettings(Map.of("num.partition", "6"))))
+                .hasMessageContaining("did you mean num.partitions");
+        assertThatThrownBy(() -> layout.create(new NodeSettings(Map.of("log.dirs", "/data"))))
+                .hasMessageContaining("cannot change log.dirs");
+        assertThat(fresh).doesNotExist();
     }
 
     @Test
@@ -175,7 +220,7 @@ class ClusterLayoutTest {
 
     @Test
     void kafkaPortsAreOptionalAndMustNotOverlapTheOthers() throws IOException {
-        assertThat(create().kafkaBootstrap()).isNull();
+        assertThat(create().kafkaBootstrap()).isEqualTo("127.0.0.1:9092,127.0.0.1:9093,127.0.0.1:9094");
         PortPlan ports = PortPlan.of(2, 19_092, new Random(1));
         ClusterLayout layout = ClusterLayout.plan(directory.resolve("other"), "other", ports.withKafka(9092));
         layout.create();

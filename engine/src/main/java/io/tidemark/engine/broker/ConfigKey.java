@@ -41,16 +41,21 @@ final class ConfigKey {
             "",
             ConfigType.ADVERTISED.optional(),
             "Address that clients and other nodes connect to. Defaults to listeners.");
+    static final Setting<Boolean> KAFKA_CLIENT_PORT_ENABLE = ALL.define(
+            "kafka.client.port.enable",
+            "true",
+            ValueType.BOOLEAN,
+            "Whether a broker serves Kafka's protocol as well as gRPC at the address of listeners.");
     static final Setting<Optional<Endpoint>> KAFKA_LISTENER = ALL.define(
             "kafka.listener",
             "",
             ConfigType.LISTENER.optional(),
-            "Address that a broker binds for Kafka clients. Empty disables it. Set it on all brokers or on none.");
+            "Additional address that a broker binds for Kafka clients only. Empty disables it. Set it on all brokers or on none.");
     static final Setting<Optional<Endpoint>> KAFKA_ADVERTISED_LISTENER = ALL.define(
             "kafka.advertised.listener",
             "",
             ConfigType.ADVERTISED.optional(),
-            "Address that Kafka clients connect to. Defaults to kafka.listener.");
+            "Address that the clients of kafka.listener connect to. Defaults to kafka.listener.");
     static final Setting<Boolean> AUTO_CREATE_TOPICS_ENABLE = ALL.define(
             "auto.create.topics.enable",
             "false",

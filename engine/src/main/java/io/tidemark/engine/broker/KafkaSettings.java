@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.Endpoint;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,16 +18,49 @@ import org.jspecify.annotations.Nullable;
  */
 public record KafkaSettings(
         Endpoint listener, Endpoint advertisedListener, boolean autoCreateTopics, int maxMessageBytes, int leaseMs) {
-    /** Null if the listener is off. */
+    /** The settings of {@code kafka.listener}; null if it is not set. */
     public static @Nullable KafkaSettings of(NodeConfig config) {
         return config.get(ConfigKey.KAFKA_LISTENER)
-                .map(listener -> new KafkaSettings(
+                .map(listener -> at(
+                        config,
                         listener,
-                        config.get(ConfigKey.KAFKA_ADVERTISED_LISTENER).orElse(listener),
-                        config.get(ConfigKey.AUTO_CREATE_TOPICS_ENABLE),
-                        config.maxMessageBytes(),
-                        config.sessionTimeoutMs()))
+                        config.get(ConfigKey.KAFKA_ADVERTISED_LISTENER).orElse(listener)))
                 .orElse(null);
+    }
+
+    /** The settings of the client port; null if it serves only gRPC. */
+    public static @Nullable KafkaSettings ofClientPort(NodeConfig config) {
+        return config.hasBrokerRole() && config.get(ConfigKey.KAFKA_CLIENT_PORT_ENABLE)
+                ? at(config, config.listener(), config.advertisedListener())
+                : null;
+    }
+
+    /** The settings of {@code kafka.listener}, or else of the client port; null if the node serves no Kafka clients. */
+    public static @Nullable KafkaSettings preferred(NodeConfig config) {
+        KafkaSettings separate = of(config);
+        return separate == null ? ofClientPort(config) : separate;
+    }
+
+    private static KafkaSettings at(NodeConfig config, Endpoint listener, Endpoint advertised) {
+        return new KafkaSettings(
+                listener,
+                advertised,
+                config.get(ConfigKey.AUTO_CREATE_TOPICS_ENABLE),
+                config.maxMessageBytes(),
+                config.sessionTimeoutMs());
+    }
+
+    /** The addresses that a broker advertises to Kafka clients, by their names in {@link BrokerListeners}. */
+    public static SortedMap<String, Endpoint> advertised(NodeConfig config) {
+        SortedMap<String, Endpoint> addresses = new TreeMap<>();
+        KafkaSettings separate = of(config);
+        if (separate != null) {
+            addresses.put(BrokerListeners.KAFKA, separate.advertisedListener());
+        }
+        if (ofClientPort(config) != null) {
+            addresses.put(BrokerListeners.CLIENT_PORT, config.advertisedListener());
+        }
+        return addresses;
     }
 
     static void check(NodeConfig config) throws ConfigException {
@@ -37,7 +73,7 @@ public record KafkaSettings(
             throw new ConfigException("kafka.advertised.listener is needed when kafka.listener is a wildcard address");
         } else if (kafka.listener().equals(config.listener())) {
             throw new ConfigException("kafka.listener and listeners are both " + kafka.listener()
-                    + "; Kafka's protocol and gRPC each need their own port");
+                    + " and each need their own port; remove kafka.listener, since listeners serves Kafka clients too");
         }
     }
 }

@@ -25,6 +25,7 @@ import io.tidemark.engine.runtime.Helpers;
 import io.tidemark.engine.transport.connection.ConnectionGate;
 import io.tidemark.engine.transport.connection.ConnectionLimits;
 import io.tidemark.engine.transport.connection.ConnectionObserver;
+import io.tidemark.engine.transport.connection.KafkaRoute;
 import io.tidemark.engine.transport.connection.RoutingGroup;
 import io.tidemark.engine.transport.login.Logins;
 import io.tidemark.metadata.image.Endpoint;
@@ -51,6 +52,7 @@ public final class EventLoops implements Helpers, AutoCloseable {
     private final @Nullable NodeTls tls;
     private final ConnectionLimits connections;
     private final EventLoopGroup serving;
+    private final KafkaRoute kafka;
     private final EventLoopGroup fetching = group("tidemark-fetch", 1);
     private final EventLoopGroup control = group("tidemark-control", 1);
     private final List<EventExecutor> loops = new ArrayList<>();
@@ -72,6 +74,7 @@ public final class EventLoops implements Helpers, AutoCloseable {
         this.memory = memory;
         connections = new ConnectionLimits(memory.limits(), tls != null);
         serving = group("tidemark-net", servingThreads);
+        kafka = new KafkaRoute(serving);
         serving.forEach(loops::add);
         fetching.forEach(loops::add);
     }
@@ -120,6 +123,7 @@ public final class EventLoops implements Helpers, AutoCloseable {
                     ServerChannel listener = epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel();
                     listener.pipeline()
                             .addLast(new ConnectionGate(memory, connections, maxMessageBytes, tls, observer));
+                    kafka.attachTo(listener);
                     return listener;
                 })
                 .maxInboundMessageSize(maxMessageBytes)
@@ -132,6 +136,11 @@ public final class EventLoops implements Helpers, AutoCloseable {
                 .keepAliveTimeout(30, TimeUnit.SECONDS)
                 .permitKeepAliveTime(5, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true);
+    }
+
+    /** Makes the gRPC port pass its Kafka connections to the acceptor. They already count against the limit for clients. */
+    public void serveKafkaWith(KafkaRoute.Acceptor acceptor) {
+        kafka.serveWith(acceptor);
     }
 
     /** A listener for another client protocol, on the network threads. It must pass each connection to {@link #admitClient}. */

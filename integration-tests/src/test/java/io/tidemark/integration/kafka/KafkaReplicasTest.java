@@ -18,7 +18,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -28,6 +30,7 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -61,6 +64,10 @@ class KafkaReplicasTest {
     }
 
     private void start(int id, String kafkaListener) throws Exception {
+        start(id, kafkaListener, true);
+    }
+
+    private void start(int id, String kafkaListener, boolean onClientPort) throws Exception {
         Map<String, String> settings = Map.of(
                 "node.id",
                 "" + id,
@@ -74,6 +81,8 @@ class KafkaReplicasTest {
                 address(id),
                 "kafka.listener",
                 kafkaListener,
+                "kafka.client.port.enable",
+                "" + onClientPort,
                 "broker.stall.timeout.ms",
                 "0",
                 "controller.quorum.voters",
@@ -148,6 +157,36 @@ class KafkaReplicasTest {
                             .size()
                     == 1);
             assertThat(toLeader.fetch(11, fetch).records().sizeInBytes()).isPositive();
+        }
+    }
+
+    @Test
+    void theClientPortNamesTheKafkaListenerOfABrokerThatHasNoOther() throws Exception {
+        try (KafkaSocket toFollower = new KafkaSocket(address(follower))) {
+            var batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
+            assertThat(toFollower
+                            .call(11, KafkaSocket.produceRequest(TOPIC, batch), new ProduceResponseData())
+                            .nodeEndpoints()
+                            .find(leader)
+                            .port())
+                    .isEqualTo(ports.get(leader));
+            var fetch =
+                    KafkaSocket.fetchRequest(TOPIC, toFollower.describe(TOPIC).topicId(), 0);
+            assertThat(toFollower
+                            .call(16, fetch, new FetchResponseData())
+                            .nodeEndpoints()
+                            .find(leader)
+                            .port())
+                    .isEqualTo(ports.get(leader));
+        }
+
+        nodes.get(follower).stop();
+        start(follower, kafka(follower), false);
+        try (KafkaSocket toLeader = new KafkaSocket(address(leader))) {
+            await(() -> toLeader.call(12, new MetadataRequestData(), new MetadataResponseData()).brokers().stream()
+                    .map(broker -> broker.port())
+                    .collect(Collectors.toSet())
+                    .equals(Set.of(ports.get(leader), ports.get(3 + follower))));
         }
     }
 

@@ -60,9 +60,9 @@ final class ClusterApis {
         ClusterImage image = calls.image();
         DescribeClusterResponseData response = new DescribeClusterResponseData()
                 .setClusterId(image.clusterId())
-                .setControllerId(endpoints.controllerId(image));
+                .setControllerId(endpoints.of(call).controllerId(image));
         for (int brokerId : image.brokers().keySet()) {
-            Node node = endpoints.node(image, brokerId);
+            Node node = endpoints.of(call).node(image, brokerId);
             if (node != null && (!node.isFenced() || request.includeFencedBrokers())) {
                 response.brokers()
                         .add(new DescribeClusterBroker()

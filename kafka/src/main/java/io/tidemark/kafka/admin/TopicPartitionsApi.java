@@ -44,7 +44,8 @@ final class TopicPartitionsApi {
             throw Errors.INVALID_REQUEST.exception("the cursor's partition must not be negative");
         }
         ClusterImage image = calls.image();
-        Set<Integer> live = endpoints.live(image).stream().map(Node::id).collect(Collectors.toSet());
+        Set<Integer> live =
+                endpoints.of(call).live(image).stream().map(Node::id).collect(Collectors.toSet());
         DescribeTopicPartitionsResponseData response = new DescribeTopicPartitionsResponseData();
         int room = Math.max(1, Math.min(PAGE_MAX_PARTITIONS, request.responsePartitionLimit()));
         for (String name : names(call, request, image).tailSet(cursor.topicName(), true)) {

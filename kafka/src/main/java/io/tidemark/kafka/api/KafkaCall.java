@@ -2,6 +2,7 @@
 package io.tidemark.kafka.api;
 
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.metadata.image.BrokerListeners;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
@@ -10,6 +11,11 @@ import java.util.function.Supplier;
 public interface KafkaCall {
     /** The caller, with the client id of the request header. */
     RequestContext context();
+
+    /** The name in {@link BrokerListeners} of the address that the client connected to. */
+    default String listener() {
+        return BrokerListeners.KAFKA;
+    }
 
     /** The version of the request, and therefore of its response. */
     short version();

@@ -7,25 +7,46 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Endpoint;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.Node;
 import org.jspecify.annotations.Nullable;
 
-/** The addresses under which Kafka clients reach the brokers. Thread-safe. */
+/** The addresses under which the Kafka clients of one listener reach the brokers. Thread-safe. */
 public final class KafkaEndpoints {
     private final int selfId;
-    private final Endpoint self;
+    private final Map<String, Endpoint> self;
+    private final String listener;
 
-    /** This broker's own address is known before the metadata holds it. */
+    /** For a broker that has only {@code kafka.listener}. */
     public KafkaEndpoints(int selfId, Endpoint self) {
-        this.selfId = selfId;
-        this.self = self;
+        this(selfId, Map.of(BrokerListeners.KAFKA, self));
     }
 
-    /** The broker, fenced or not; null if it is not registered or has no Kafka listener. */
+    /** With this broker's own addresses by listener name, which are known before the metadata holds them. */
+    public KafkaEndpoints(int selfId, Map<String, Endpoint> self) {
+        this(selfId, self, BrokerListeners.KAFKA);
+    }
+
+    private KafkaEndpoints(int selfId, Map<String, Endpoint> self, String listener) {
+        this.selfId = selfId;
+        this.self = self;
+        this.listener = listener;
+    }
+
+    /** The addresses for the listener that a request came through. */
+    public KafkaEndpoints of(KafkaCall call) {
+        return new KafkaEndpoints(selfId, self, call.listener());
+    }
+
+    /** The broker, fenced or not; null if it is not registered or has no address for this listener. */
     public @Nullable Node node(ClusterImage image, int brokerId) {
         BrokerImage broker = image.brokers().get(brokerId);
-        Endpoint endpoint =
-                brokerId == selfId ? self : BrokerListeners.of(image, brokerId).get(BrokerListeners.KAFKA);
+        Map<String, Endpoint> addresses = brokerId == selfId ? self : BrokerListeners.of(image, brokerId);
+        Endpoint endpoint = addresses.get(listener);
+        if (endpoint == null && listener.equals(BrokerListeners.CLIENT_PORT)) {
+            // During a rolling upgrade, older brokers serve Kafka clients on kafka.listener only.
+            endpoint = addresses.get(BrokerListeners.KAFKA);
+        }
         if (broker == null || endpoint == null) {
             return null;
         }

@@ -18,10 +18,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates the missing topics that a Metadata request names, with the broker's defaults. Thread-safe. */
+/** Creates the missing topics that a Metadata request names, with the broker's defaults, or logs that it may not. Thread-safe. */
 final class AutoCreation {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCreation.class);
 
@@ -31,26 +32,44 @@ final class AutoCreation {
     private static final long WAIT_MS = 2_000;
 
     private final AdminBackend backend;
+    private final boolean enabled;
     private final TopicRequests topics;
+    private final ReportedNames reported = new ReportedNames(System::nanoTime);
     private final Map<String, CompletableFuture<?>> inFlight = new ConcurrentHashMap<>();
     private final AtomicLong failures = new AtomicLong();
 
-    AutoCreation(AdminBackend backend) {
+    AutoCreation(AdminBackend backend, boolean enabled) {
         this.backend = backend;
+        this.enabled = enabled;
         this.topics = new AdminRequests(backend).topics();
     }
 
     /** Completes normally when the creations have ended or have taken two seconds. */
     CompletableFuture<?> createMissing(RequestContext context, List<String> names) {
         ClusterImage image = backend.metadata().image();
-        CompletableFuture<?>[] creations = names.stream()
+        Stream<String> missing = names.stream()
                 .filter(name ->
                         image.topic(name) == null && TopicName.problem(name) == null && !TopicAccess.isInternal(name))
-                .filter(name -> backend.authorizer().check(context, Permission.TOPIC_CREATE, name) == null)
-                .limit(Math.max(0, IN_FLIGHT_MAX - inFlight.size()))
-                .map(name -> create(context, name))
-                .toArray(CompletableFuture<?>[]::new);
-        return CompletableFuture.allOf(creations);
+                .filter(name -> backend.authorizer().allows(context, Permission.TOPIC_DESCRIBE, name));
+        if (!enabled) {
+            missing.filter(reported::isFirst)
+                    .forEach(name -> LOG.warn(
+                            "The Kafka client at {} asked for topic {}, which does not exist; create it, or set"
+                                    + " auto.create.topics.enable=true on the brokers",
+                            context.peer(),
+                            name));
+            return CompletableFuture.allOf();
+        }
+        return CompletableFuture.allOf(
+                missing.filter(name -> backend.authorizer().check(context, Permission.TOPIC_CREATE, name) == null)
+                        .limit(Math.max(0, IN_FLIGHT_MAX - inFlight.size()))
+                        .map(name -> create(context, name))
+                        .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Whether a missing topic would be created if the caller were allowed to. */
+    boolean isDenied(RequestContext context, String name) {
+        return enabled && !backend.authorizer().allows(context, Permission.TOPIC_CREATE, name);
     }
 
     private CompletableFuture<?> create(RequestContext context, String name) {

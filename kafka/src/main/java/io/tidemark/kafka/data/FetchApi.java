@@ -72,9 +72,7 @@ final class FetchApi {
             return CompletableFuture.completedFuture(
                     new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code()));
         }
-        return new Reads(call)
-                .start(toEngine(request))
-                .thenApply(response -> toKafka(call.version(), request, response));
+        return new Reads(call).start(toEngine(call, request)).thenApply(response -> toKafka(call, request, response));
     }
 
     /** The engine fetches behind one request, usually one. Each replaces the one before, on the connection's thread. */
@@ -181,14 +179,14 @@ final class FetchApi {
                 && partition.getCurrentLeader().getLeaderId() == brokerId;
     }
 
-    private FetchRequest toEngine(FetchRequestData request) {
+    private FetchRequest toEngine(KafkaCall call, FetchRequestData request) {
         // For the engine, a limit of 0 selects a default.
         FetchRequest.Builder fetch = FetchRequest.newBuilder()
                 .setMaxWaitMs(request.minBytes() <= 0 ? 0 : Math.max(0, Math.min(WAIT_MAX_MS, request.maxWaitMs())))
                 .setMinBytes(Math.max(1, request.minBytes()))
                 .setMaxBytes(Math.max(1, Math.min(RESPONSE_MAX_BYTES, request.maxBytes())));
         if (topics.brokersIn(request.rackId()).stream()
-                .allMatch(id -> endpoints.node(path.image().get(), id) != null)) {
+                .allMatch(id -> endpoints.of(call).node(path.image().get(), id) != null)) {
             fetch.setRack(request.rackId());
         }
         for (var topic : request.topics()) {
@@ -210,7 +208,8 @@ final class FetchApi {
         return fetch.build();
     }
 
-    private FetchResponseData toKafka(short version, FetchRequestData request, FetchResponse fetched) {
+    private FetchResponseData toKafka(KafkaCall call, FetchRequestData request, FetchResponse fetched) {
+        short version = call.version();
         FetchResponseData response = new FetchResponseData().setThrottleTimeMs(fetched.getThrottleTimeMs());
         Iterator<FetchedPartition> results = fetched.getPartitionsList().iterator();
         for (var topic : request.topics()) {
@@ -228,7 +227,7 @@ final class FetchApi {
                 if (version >= 16
                         && result.hasCurrentLeader()
                         && (error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.FENCED_LEADER_EPOCH)) {
-                    addHint(result.getCurrentLeader(), partition, response);
+                    addHint(call, result.getCurrentLeader(), partition, response);
                 }
                 partitions.partitions().add(partition);
             }
@@ -249,8 +248,8 @@ final class FetchApi {
                 .setRecords(new StoredBatches(result.getBatches()));
     }
 
-    private void addHint(LeaderHint hint, PartitionData partition, FetchResponseData response) {
-        Node leader = endpoints.node(path.image().get(), hint.getLeaderId());
+    private void addHint(KafkaCall call, LeaderHint hint, PartitionData partition, FetchResponseData response) {
+        Node leader = endpoints.of(call).node(path.image().get(), hint.getLeaderId());
         if (leader == null) {
             return;
         }

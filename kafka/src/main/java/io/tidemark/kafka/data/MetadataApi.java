@@ -31,7 +31,6 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBrok
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
-import org.jspecify.annotations.Nullable;
 
 /** Metadata, from this broker's image. Thread-safe. */
 final class MetadataApi {
@@ -39,26 +38,27 @@ final class MetadataApi {
     private final Supplier<ClusterImage> images;
     private final Authorizer authorizer;
     private final KafkaEndpoints endpoints;
-    private final @Nullable AutoCreation autoCreation;
+    private final AutoCreation autoCreation;
 
     MetadataApi(BrokerContext broker, KafkaSettings settings, KafkaEndpoints endpoints) {
         this.images = broker.dataPath().image();
         this.authorizer = broker.dataPath().authorizer();
         this.endpoints = endpoints;
-        this.autoCreation = settings.autoCreateTopics() ? new AutoCreation(broker.admin()) : null;
+        this.autoCreation = new AutoCreation(broker.admin(), settings.autoCreateTopics());
     }
 
     CompletableFuture<MetadataResponseData> metadata(KafkaCall call, MetadataRequestData request) {
-        if (autoCreation == null || !request.allowAutoTopicCreation() || request.topics() == null) {
+        if (!request.allowAutoTopicCreation() || request.topics() == null) {
             return CompletableFuture.completedFuture(new Description(call, request).build());
         }
         List<String> names = request.topics().stream()
                 .map(MetadataRequestTopic::name)
                 .filter(Objects::nonNull)
                 .toList();
-        return autoCreation
-                .createMissing(call.context(), names)
-                .thenApplyAsync(created -> new Description(call, request).build(), call.executor());
+        CompletableFuture<?> creation = autoCreation.createMissing(call.context(), names);
+        return creation.isDone()
+                ? CompletableFuture.completedFuture(new Description(call, request).build())
+                : creation.thenApplyAsync(created -> new Description(call, request).build(), call.responseExecutor());
     }
 
     /** One response, from one image. */
@@ -75,7 +75,7 @@ final class MetadataApi {
         }
 
         MetadataResponseData build() {
-            for (Node node : endpoints.live(image)) {
+            for (Node node : endpoints.of(call).live(image)) {
                 live.add(node.id());
                 response.brokers()
                         .add(new MetadataResponseBroker()
@@ -88,7 +88,8 @@ final class MetadataApi {
             if (request.includeClusterAuthorizedOperations()) {
                 response.setClusterAuthorizedOperations(operations(Permission.Resource.CLUSTER, Authorizer.CLUSTER));
             }
-            return response.setClusterId(image.clusterId()).setControllerId(endpoints.controllerId(image));
+            return response.setClusterId(image.clusterId())
+                    .setControllerId(endpoints.of(call).controllerId(image));
         }
 
         /** The distinct topics to describe. Unknown ids go straight into the response. */
@@ -139,10 +140,7 @@ final class MetadataApi {
             }
             TopicImage topic = image.topic(name);
             if (topic == null) {
-                Errors error = TopicName.problem(name) == null
-                        ? Errors.UNKNOWN_TOPIC_OR_PARTITION
-                        : Errors.INVALID_TOPIC_EXCEPTION;
-                return described.setErrorCode(error.code());
+                return described.setErrorCode(absence(name).code());
             }
             for (PartitionImage partition : topic.partitions()) {
                 described
@@ -151,6 +149,13 @@ final class MetadataApi {
                                 .setPartitionIndex(described.partitions().size()));
             }
             return described.setTopicId(KafkaIds.toKafka(topic.topicId()));
+        }
+
+        private Errors absence(String name) {
+            if (request.allowAutoTopicCreation() && autoCreation.isDenied(call.context(), name)) {
+                return Errors.TOPIC_AUTHORIZATION_FAILED;
+            }
+            return TopicName.problem(name) == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_TOPIC_EXCEPTION;
         }
 
         private MetadataResponsePartition partition(PartitionImage partition) {

@@ -223,7 +223,7 @@ final class ProduceApi {
             LeaderHint hint = answer.getCurrentLeader();
             boolean hinted =
                     call.version() >= 10 && error == Errors.NOT_LEADER_OR_FOLLOWER && answer.hasCurrentLeader();
-            Node leader = hinted ? endpoints.node(path.image().get(), hint.getLeaderId()) : null;
+            Node leader = hinted ? endpoints.of(call).node(path.image().get(), hint.getLeaderId()) : null;
             if (leader == null) {
                 return;
             }

@@ -61,7 +61,7 @@ final class FindCoordinatorApi {
                             FindCoordinatorRequest.newBuilder().setGroupId(key).build())
                     .getCoordinator()
                     .getLeaderId();
-            Node node = endpoints.node(broker.metadata().image(), brokerId);
+            Node node = endpoints.of(call).node(broker.metadata().image(), brokerId);
             return node == null
                     ? failed(
                             Errors.COORDINATOR_NOT_AVAILABLE,

@@ -141,6 +141,11 @@ final class Exchange implements KafkaCall {
     }
 
     @Override
+    public String listener() {
+        return connection.listener();
+    }
+
+    @Override
     public short version() {
         return version;
     }

@@ -14,6 +14,7 @@ import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.transport.connection.Progress;
+import io.tidemark.kafka.KafkaProtocol;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.metadata.image.BrokerListeners;
@@ -22,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -123,11 +125,16 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             responses.close();
             states.values().forEach(KafkaCall.ConnectionState::close);
         });
-        channel.config().setRecvByteBufAllocator(frames.readSizes()).setAutoRead(true);
-        if (channel instanceof DuplexChannel socket && socket.isInputShutdown()) {
-            // The peer left while the protocol was loading.
-            channel.close();
+        channel.config().setRecvByteBufAllocator(frames.readSizes()).setAutoRead(!isInputShutdown());
+        if (isInputShutdown()) {
+            // The peer left while the protocol was loading. Its first bytes may still be replayed.
+            runAndAdvance(() -> inputEnded = true);
         }
+    }
+
+    /** Epoll may have dropped such a socket, and then closes it when reading resumes. */
+    private boolean isInputShutdown() {
+        return channel instanceof DuplexChannel socket && socket.isInputShutdown();
     }
 
     @Override
@@ -216,7 +223,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
                 channel.close();
             }
             // Reading continues during a long poll, to notice a peer that leaves.
-            channel.config().setAutoRead(!frames.hasBacklog());
+            channel.config().setAutoRead(!frames.hasBacklog() && !isInputShutdown());
         } catch (RuntimeException | LinkageError | OutOfMemoryError failed) {
             fail(failed);
         } finally {
@@ -340,6 +347,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         }
         closed = true;
         channel.close();
+    }
+
+    String listener() {
+        return Objects.requireNonNullElse(channel.attr(KafkaProtocol.LISTENER).get(), BrokerListeners.KAFKA);
     }
 
     ResponseErrors errors() {

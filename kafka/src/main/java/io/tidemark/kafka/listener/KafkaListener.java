@@ -7,6 +7,8 @@ import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.engine.broker.KafkaSettings;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.request.ByteRateQuota;
+import io.tidemark.engine.security.login.Peer;
+import io.tidemark.engine.transport.connection.KafkaRoute;
 import io.tidemark.engine.transport.login.Logins;
 import io.tidemark.engine.transport.login.TlsDetector;
 import io.tidemark.kafka.KafkaProtocol;
@@ -36,25 +38,30 @@ public final class KafkaListener implements KafkaProtocol {
             return channel -> new KafkaConnection(channel, table, memory, frameBytes, quota::throttleMs, null);
         }
         return channel -> {
+            Function<Peer, ChannelHandler> connection = peer -> new KafkaConnection(
+                    channel,
+                    table,
+                    memory,
+                    frameBytes,
+                    quota::throttleMs,
+                    new KafkaLogin(logins.authenticator(), logins.unauthenticated(), broker.clock(), channel, peer));
+            if (channel.hasAttr(LISTENER)) {
+                // The client port has already terminated TLS.
+                return connection.apply(Logins.peerOf(BrokerListeners.KAFKA, channel, KafkaRoute.tlsPeerOf(channel)));
+            }
             logins.unauthenticated().add(channel);
             return new TlsDetector(logins, BrokerListeners.KAFKA, peer -> {
                 if (!peer.encrypted()) {
                     logins.tls().onPlaintext(channel);
                 }
-                return new KafkaConnection(
-                        channel,
-                        table,
-                        memory,
-                        frameBytes,
-                        quota::throttleMs,
-                        new KafkaLogin(
-                                logins.authenticator(), logins.unauthenticated(), broker.clock(), channel, peer));
+                return connection.apply(peer);
             });
         };
     }
 
     private static List<KafkaApi> apis(BrokerContext broker, KafkaSettings settings) {
-        KafkaEndpoints endpoints = new KafkaEndpoints(broker.identity().brokerId(), settings.advertisedListener());
+        KafkaEndpoints endpoints =
+                new KafkaEndpoints(broker.identity().brokerId(), KafkaSettings.advertised(broker.config()));
         List<KafkaApi> apis = new ArrayList<>(DataApis.of(broker, settings, endpoints));
         apis.addAll(GroupApis.of(broker, endpoints));
         apis.addAll(AdminApis.of(broker, endpoints));

@@ -9,8 +9,11 @@ import java.util.TreeMap;
 
 /** The advertised addresses of a broker's listeners other than gRPC. They outlast a restart, until the broker changes them. */
 public final class BrokerListeners {
-    /** The name of the listener that speaks Kafka's protocol. */
+    /** The name of the listener that speaks only Kafka's protocol. */
     public static final String KAFKA = "kafka";
+
+    /** The name under which a broker advertises that its client port speaks Kafka's protocol too. */
+    public static final String CLIENT_PORT = "client-port";
 
     /** The brokers that have such listeners, by id. */
     public static final Table<Integer, BrokerListenersRecord> TABLE = Table.of(

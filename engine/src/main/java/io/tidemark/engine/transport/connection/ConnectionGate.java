@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
  * Admits connections. It sits in the listening channel's pipeline, reads each new connection's first frame on the accepting
  * thread to learn its {@link ConnectionKind}, and only then passes it to gRPC. Each kind has its own limit, so clients cannot
  * lock out other nodes. On a node with TLS, {@link TlsTermination} runs first and decides which kind a peer may claim.
+ * Kafka clients go to the listening channel's {@link KafkaRoute} instead.
  */
 // A failed channel operation closes its channel, and nothing else remains to be done.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -120,6 +121,7 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
         private final @Nullable TlsTermination tls;
         private final ByteBuf first = Unpooled.buffer();
         private @Nullable Future<?> timeout;
+        private @Nullable KafkaRoute kafka;
         private boolean decided;
 
         Arrival(ChannelHandlerContext listener, @Nullable TlsTermination tls) {
@@ -132,13 +134,7 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
             Channel connection = ctx.channel();
             if (!decided) {
                 countArriving(listener, 1);
-                if (tls == null) {
-                    timeout = ctx.executor()
-                            .schedule(
-                                    () -> handOver(connection, ConnectionKind.CLIENT),
-                                    FIRST_FRAME_MS,
-                                    TimeUnit.MILLISECONDS);
-                }
+                timeout = ctx.executor().schedule(() -> onSilence(connection), FIRST_FRAME_MS, TimeUnit.MILLISECONDS);
                 return;
             }
             ctx.pipeline().remove(this);
@@ -161,9 +157,17 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
             ByteBuf bytes = (ByteBuf) message;
             first.writeBytes(bytes);
             bytes.release();
-            ConnectionKind kind = announcedKind(first);
+            kafka = first.isReadable() && !decided ? KafkaRoute.of(listener.channel(), first) : null;
+            ConnectionKind kind = kafka == null ? announcedKind(first) : ConnectionKind.CLIENT;
             if (kind != null) {
                 handOver(ctx.channel(), kind);
+            }
+        }
+
+        private void onSilence(Channel connection) {
+            kafka = tls == null || tls.peer() != null ? KafkaRoute.of(listener.channel(), first) : null;
+            if (tls == null || kafka != null) {
+                handOver(connection, ConnectionKind.CLIENT);
             }
         }
 
@@ -174,6 +178,10 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
             ConnectionKind kind = tls == null ? announced : tls.admit(connection, announced);
             if (!limits.admit(connection, kind)) {
                 connection.close();
+                return;
+            }
+            if (kafka != null) {
+                kafka.take(connection, this, first, tls == null ? null : tls.peer());
                 return;
             }
             connection.attr(KIND).set(kind);

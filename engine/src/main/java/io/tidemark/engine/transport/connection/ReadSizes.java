@@ -4,8 +4,10 @@ package io.tidemark.engine.transport.connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Netty's adaptive read buffers for one connection, but short ones on demand. A short read serves a small request and reveals
@@ -21,12 +23,19 @@ final class ReadSizes extends AdaptiveRecvByteBufAllocator {
 
     private BooleanSupplier shortened = () -> false;
 
+    private @Nullable Handle replacement;
+
     ReadSizes() {
         maxMessagesPerRead(READS_PER_TURN);
     }
 
     void shortenWhile(BooleanSupplier condition) {
         shortened = condition;
+    }
+
+    /** A channel keeps the handle of its first read, so a later allocator takes effect only through this one. */
+    void follow(RecvByteBufAllocator sizes) {
+        replacement = sizes instanceof ReadSizes ? null : sizes.newHandle();
     }
 
     @Override
@@ -41,6 +50,9 @@ final class ReadSizes extends AdaptiveRecvByteBufAllocator {
 
         @Override
         public ByteBuf allocate(ByteBufAllocator allocator) {
+            if (replacement != null) {
+                return replacement.allocate(allocator);
+            }
             return shortened.getAsBoolean() ? allocator.ioBuffer(SHORT_BYTES) : super.allocate(allocator);
         }
 

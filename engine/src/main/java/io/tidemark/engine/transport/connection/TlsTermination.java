@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Terminates TLS for one gRPC connection, and passes the peer's identity to gRPC. The handshake runs on the accepting thread,
+ * Terminates TLS for one connection of the client port, and passes the peer's identity to gRPC. The handshake runs on the accepting thread,
  * before {@link ConnectionGate} admits the connection, so it delays neither shards nor heartbeats. All later handlers see
  * plaintext.
  */
@@ -79,6 +79,12 @@ final class TlsTermination extends ChannelInboundHandlerAdapter {
             tls.onPlaintext(connection);
         }
         return tls.mode().acceptsPlaintext() ? announced : ConnectionKind.CLIENT;
+    }
+
+    /** Null until a handshake has succeeded. */
+    @Nullable
+    TlsPeer peer() {
+        return peer;
     }
 
     @Override

@@ -53,7 +53,7 @@ public record Logins(NodeTls tls, Authenticator authenticator, WaitingConnection
     }
 
     /** Describes a connection; {@code tls} is null if it is plaintext. */
-    static Peer peerOf(String listener, Channel channel, @Nullable TlsPeer tls) {
+    public static Peer peerOf(String listener, Channel channel, @Nullable TlsPeer tls) {
         String address = channel.remoteAddress() instanceof InetSocketAddress inet
                 ? inet.getAddress().getHostAddress() + ":" + inet.getPort()
                 : "unknown:0";
