@@ -33,7 +33,10 @@ final class TopicCheckup {
 
     /** The topic's own values of the configs that the checkup reads. */
     static List<String> overrides(TopicDescription topic) {
-        return List.of(topic.getConfigsOrDefault(UNCLEAN_ELECTION, ""), topic.getConfigsOrDefault(DURABILITY, ""));
+        return List.of(
+                topic.getConfigsOrDefault(UNCLEAN_ELECTION, ""),
+                topic.getConfigsOrDefault(DURABILITY, ""),
+                topic.getConfigsOrDefault("flush.messages", ""));
     }
 
     List<Finding> run() {
@@ -47,6 +50,11 @@ final class TopicCheckup {
                     "has unclean.leader.election.enable=true: acknowledged records can be lost if all in-sync replicas fail",
                     "disable it unless availability matters more than durability");
         }
+        topic.getConfigNotesList()
+                .forEach(note -> add(
+                        FindingCode.TOPIC_CONFIG_NOT_APPLIED,
+                        "has a config that is not applied as set: " + note,
+                        "check that no application relies on it; 'tidemark topic alter NAME --remove KEY' removes it"));
         checkState();
         survives(replicas, minIsr);
         return findings;

@@ -82,7 +82,7 @@ public final class BatchSubset {
         return Math.toIntExact(bytes);
     }
 
-    private static int bodyBytes(ByteBuffer fields, long timestampDelta, int offsetDelta) {
+    static int bodyBytes(ByteBuffer fields, long timestampDelta, int offsetDelta) {
         return 1 + Varint.sizeOf(timestampDelta) + Varint.sizeOf(offsetDelta) + fields.remaining();
     }
 

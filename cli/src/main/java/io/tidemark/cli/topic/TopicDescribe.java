@@ -69,8 +69,10 @@ final class TopicDescribe implements Callable<Integer> {
                         topics.stream().map(topic -> TopicJson.of(topic, why)).toList();
                 session.terminal().json(Map.of("topics", described));
             } else {
-                topics.forEach(
-                        topic -> TopicText.lines(topic, why, output.isWide()).forEach(session.terminal()::line));
+                for (TopicDescription topic : topics) {
+                    TopicText.lines(topic, why, output.isWide()).forEach(session.terminal()::line);
+                    TopicText.configNotes(topic).forEach(session.terminal()::line);
+                }
             }
         }
         return ExitCode.OK;

@@ -21,6 +21,7 @@ record TopicJson(
         String name,
         String topicId,
         SortedMap<String, String> configs,
+        @Json.OmitNull @Nullable List<String> configNotes,
         List<Partition> partitions,
         @Json.OmitNull @Nullable Status status) {
     /** State and provenance; omitted for an ordinary topic. */
@@ -86,6 +87,7 @@ record TopicJson(
                 topic.getName(),
                 uuid(topic.getTopicId()),
                 new TreeMap<>(topic.getConfigsMap()),
+                topic.getConfigNotesCount() == 0 ? null : List.copyOf(topic.getConfigNotesList()),
                 partitions,
                 topic.hasStatus() ? Status.of(topic.getStatus()) : null);
     }

@@ -36,6 +36,13 @@ public final class TopicText {
                 .toList();
     }
 
+    /** One line for each config that has no effect or exceeds a limit. */
+    static List<String> configNotes(TopicDescription topic) {
+        return topic.getConfigNotesList().stream()
+                .map(note -> "Topic: " + topic.getName() + "  Config: " + Printable.inline(note))
+                .toList();
+    }
+
     private static String status(TopicStatus status) {
         String text = status.getCleanupHeld() ? "  Cleanup: held" : "";
         if (status.getState() == TopicState.TOPIC_STATE_UNSPECIFIED) {

@@ -130,7 +130,7 @@ final class ConfigKey {
             ALL.define("min.insync.replicas", "2", number(1, 32_767), "Default min.insync.replicas of new topics.");
     static final Setting<Long> MESSAGE_MAX_BYTES = ALL.define(
             "message.max.bytes",
-            "1048576",
+            "1048588",
             bytes(1_024, 64L << 20),
             "Maximum size of a record batch after compression. Default of the topic config" + " max.message.bytes.");
     static final Setting<Long> LOG_SEGMENT_BYTES = ALL.define(

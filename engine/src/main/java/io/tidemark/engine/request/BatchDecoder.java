@@ -2,6 +2,7 @@
 package io.tidemark.engine.request;
 
 import io.tidemark.record.BatchFault;
+import io.tidemark.record.BatchPolicy;
 import io.tidemark.record.BatchValidator;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.v1.ErrorCode;
@@ -37,6 +38,18 @@ final class BatchDecoder {
         }
     }
 
+    /** As the other, and applies the topic's policy to a valid batch. */
+    Decoded decode(ProduceRequest request, int maxBytes, boolean needsKeys, BatchPolicy policy) {
+        Decoded valid = decode(request, maxBytes, needsKeys);
+        try {
+            return valid.batch == null ? valid : outcome(policy.apply(valid.batch, wallMs.getAsLong(), maxBytes), null);
+        } catch (CorruptBatchException violation) {
+            return refused(violation.fault());
+        } catch (LinkageError unloadable) {
+            return refused(unloadable);
+        }
+    }
+
     /** @param needsKeys whether the topic is compacted, so that a record without a key has no place in it */
     Decoded decode(ProduceRequest request, int maxBytes, boolean needsKeys) {
         boolean hasBatch = !request.getBatch().isEmpty();
@@ -52,11 +65,15 @@ final class BatchDecoder {
         } catch (CorruptBatchException illegal) {
             return refused(illegal.fault());
         } catch (LinkageError unloadable) {
-            return Decoded.refused(
-                    ErrorCode.ERROR_CODE_UNSUPPORTED_COMPRESSION,
-                    "the node cannot load this codec's native library (" + unloadable.getMessage()
-                            + "); start it with a java.io.tmpdir that is writable and not mounted noexec");
+            return refused(unloadable);
         }
+    }
+
+    private static Decoded refused(LinkageError unloadable) {
+        return Decoded.refused(
+                ErrorCode.ERROR_CODE_UNSUPPORTED_COMPRESSION,
+                "the node cannot load this codec's native library (" + unloadable.getMessage()
+                        + "); start it with a java.io.tmpdir that is writable and not mounted noexec");
     }
 
     private Decoded admit(ByteBuffer batch, int maxBytes, boolean needsKeys) {

@@ -8,6 +8,7 @@ import io.tidemark.engine.runtime.HostInput;
 import io.tidemark.engine.runtime.PartitionShard;
 import io.tidemark.engine.runtime.ProducerIds;
 import io.tidemark.engine.runtime.TopicSettings;
+import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.RecordBatch;
@@ -155,8 +156,11 @@ public final class ProduceRequests {
                     ErrorCode.ERROR_CODE_INVALID_REQUEST, "timeout_ms must be 0 to " + TIMEOUT_LIMIT_MS));
             return;
         }
-        BatchDecoder.Decoded decoded =
-                decoder.decode(request, settings.maxMessageBytes(topic), settings.compaction(topic) != null);
+        BatchDecoder.Decoded decoded = decoder.decode(
+                request,
+                settings.maxMessageBytes(topic),
+                settings.compaction(topic) != null,
+                settings.batchPolicy(topic, context.listener().equals(BrokerListeners.KAFKA)));
         ByteBuffer batch = decoded.batch();
         if (batch == null) {
             answer.accept(ProduceCall.refused(decoded.error(), decoded.message()));

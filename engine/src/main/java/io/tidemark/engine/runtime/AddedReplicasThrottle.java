@@ -10,35 +10,39 @@ import java.util.function.Supplier;
 /**
  * Holds back what this broker takes in for replicas that a move adds to it. The limit stands in the partition's record and
  * goes with the move; a replica that is in sync is never held back. All such replicas of the broker share the smallest of
- * their limits. Thread-safe.
+ * their limits. {@link ConfiguredThrottles} apply in addition. Thread-safe.
  */
 final class AddedReplicasThrottle {
     private final int brokerId;
     private final Supplier<ClusterImage> image;
     private final ReplicationQuota quota = new ReplicationQuota();
+    private final ConfiguredThrottles configured;
     private ClusterImage lookedAt = ClusterImage.EMPTY;
     private long rateBytesPerS;
 
     AddedReplicasThrottle(int brokerId, Supplier<ClusterImage> image) {
         this.brokerId = brokerId;
         this.image = image;
+        this.configured = new ConfiguredThrottles(brokerId);
     }
 
     /** Milliseconds until the partition may be fetched; 0 for now. */
     long waitMs(PartitionKey key, long nowMs) {
         ClusterImage current = image.get();
+        long configuredMs = configured.waitMs(current, key, nowMs);
         if (!isThrottled(current, key)) {
-            return 0;
+            return configuredMs;
         }
         synchronized (this) {
             takeRate(current, nowMs);
-            return quota.waitMs(nowMs);
+            return Math.max(configuredMs, quota.waitMs(nowMs));
         }
     }
 
     /** Bytes of the partition came in. */
     void onTaken(PartitionKey key, long bytes, long nowMs) {
         ClusterImage current = image.get();
+        configured.onTaken(current, key, bytes, nowMs);
         if (bytes > 0 && isThrottled(current, key)) {
             synchronized (this) {
                 takeRate(current, nowMs);

@@ -4,8 +4,14 @@ package io.tidemark.engine.runtime;
 import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.RetentionPolicy;
+import io.tidemark.metadata.control.Durability;
+import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.record.BatchPolicy;
+import io.tidemark.record.Compression;
+import java.util.Locale;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TopicSettings {
     private static final long DELETE_RETENTION_MS = 24L * 3600 * 1000;
+    private static final long KAFKA_AFTER_MAX_MS = 3_600_000;
     private static final String MIN_DIRTY_SHARE = "0.5";
     /** Must hold the keys of the largest batch that {@code BatchValidator} admits to a compacted topic. */
     private static final int COMPACTION_MEMORY_BYTES = 32 << 20;
@@ -37,9 +44,12 @@ public final class TopicSettings {
     public LogConfig logConfig(TopicImage topic) {
         // Only sealed segments are compacted.
         CompactionPolicy compaction = compaction(topic);
+        long segmentBytes = number(topic, "segment.bytes", defaults.segmentBytes());
         long maxLagMs = compaction == null ? Long.MAX_VALUE : compaction.maxLagMs();
         return new LogConfig(
-                number(topic, "segment.bytes", defaults.segmentBytes()),
+                Math.max(
+                        Math.min(segmentBytes, TopicConfigs.SEGMENT_MIN_BYTES),
+                        number(topic, "internal.segment.bytes", segmentBytes)),
                 Math.min(number(topic, "segment.ms", defaults.segmentMs()), maxLagMs),
                 LogConfig.STORABLE_BATCH_BYTES);
     }
@@ -80,12 +90,39 @@ public final class TopicSettings {
 
     /** Its largest batch, bytes. */
     public int maxMessageBytes(TopicImage topic) {
-        return (int) number(topic, "max.message.bytes", defaults.maxMessageBytes());
+        return (int) Math.min(
+                number(topic, "max.message.bytes", defaults.maxMessageBytes()),
+                TopicConfigs.batchLimitBytes(defaults.maxMessageBytes()));
+    }
+
+    /** What it demands of a client's batch. Only Kafka clients get Kafka's default limit for timestamps in the future. */
+    public BatchPolicy batchPolicy(TopicImage topic, boolean fromKafkaClient) {
+        long beforeMaxMs = Long.MAX_VALUE;
+        long afterMaxMs = Long.MAX_VALUE;
+        if (!usesLogAppendTime(topic)) {
+            boolean hasDefault = fromKafkaClient && image.get().featureLevel() >= FeatureLevel.KAFKA_CONFIGS;
+            String either = "message.timestamp.difference.max.ms";
+            beforeMaxMs = number(topic, "message.timestamp.before.max.ms", number(topic, either, Long.MAX_VALUE));
+            afterMaxMs = number(
+                    topic,
+                    "message.timestamp.after.max.ms",
+                    number(topic, either, hasDefault ? KAFKA_AFTER_MAX_MS : Long.MAX_VALUE));
+        }
+        String codec = value(topic, "compression.type", "producer");
+        return new BatchPolicy(
+                beforeMaxMs,
+                afterMaxMs,
+                (int) number(topic, "max.decompressed.message.bytes", Integer.MAX_VALUE),
+                switch (codec) {
+                    case "producer" -> null;
+                    case "uncompressed" -> Compression.NONE;
+                    default -> Compression.valueOf(codec.toUpperCase(Locale.ROOT));
+                });
     }
 
     /** Whether a replica counts only what it has forced to disk. */
     public boolean isFlushed(TopicImage topic) {
-        return "flushed".equals(value(topic, "durability", "replicated"));
+        return TopicConfigs.of(topic.configs(), image.get().clusterConfigs()).durability() == Durability.FLUSHED;
     }
 
     /** Whether the leader replaces the producer's timestamps. */
@@ -94,7 +131,8 @@ public final class TopicSettings {
     }
 
     private long number(TopicImage topic, String key, long otherwise) {
-        return Long.parseLong(value(topic, key, Long.toString(otherwise)));
+        String text = value(topic, key, "");
+        return text.isEmpty() ? otherwise : Long.parseLong(text);
     }
 
     private String value(TopicImage topic, String key, String otherwise) {

@@ -89,7 +89,7 @@ class KafkaAdminTest {
     void refusesInvalidTopicsWithKafkasErrors() {
         fails(create("a b", Map.of()), Errors.INVALID_TOPIC_EXCEPTION);
         fails(create("bad", Map.of("no.such.key", "1")), Errors.INVALID_CONFIG);
-        fails(create("bad", Map.of("flush.messages", "1")), Errors.INVALID_CONFIG);
+        fails(create("bad", Map.of("flush.messages", "0")), Errors.INVALID_CONFIG);
         fails(ADMIN.createTopics(List.of(new NewTopic("bad", 0, (short) 1))).all(), Errors.INVALID_PARTITIONS);
         fails(ADMIN.createTopics(List.of(new NewTopic("bad", 1, (short) 2))).all(), Errors.INVALID_REPLICATION_FACTOR);
         fails(
@@ -121,7 +121,10 @@ class KafkaAdminTest {
                 assertThat(config(topic, "cleanup.policy").isDefault()).isNotEqualTo(validateOnly);
             }
         }
-        assertThat(config(topic, "durability").value()).isEqualTo("flushed");
+        try (var grpc = io.tidemark.client.admin.Admin.create(CLUSTER.clientConfig())) {
+            assertThat(grpc.describeTopics(List.of("tuned")).get(0).getConfigsMap())
+                    .isEqualTo(Map.of("durability", "flushed"));
+        }
 
         ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
         assertThat(config(broker, "num.partitions").source()).isEqualTo(ConfigSource.STATIC_BROKER_CONFIG);
@@ -140,7 +143,7 @@ class KafkaAdminTest {
                 .toList();
         ADMIN.incrementalAlterConfigs(Map.of(topic, all)).all().get();
         assertThat(config(topic, "min.insync.replicas").value()).isEqualTo("1");
-        assertThat(config(topic, "compression.type").value()).isEqualTo("producer");
+        assertThat(config(topic, "compression.type").value()).isEqualTo("zstd");
     }
 
     @Test

@@ -2,8 +2,11 @@
 package io.tidemark.kafka.admin;
 
 import io.tidemark.kafka.api.KafkaCall;
+import io.tidemark.metadata.control.KafkaTopicConfigs;
+import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.AlterConfigsRequest;
 import java.util.ArrayList;
@@ -92,59 +95,73 @@ final class AlterConfigsApis {
         boolean isEmpty = request.getSetCount() + request.getRemoveCount() == 0;
         return calls.requests()
                 .configs()
-                .alterConfigs(call.context(), request, validateOnly || isEmpty)
+                .alterKafkaConfigs(call.context(), request, validateOnly || isEmpty)
                 .thenApply(done -> Result.of(done.getError(), done.getErrorMessage()));
     }
 
     private AlterConfigsRequest translate(Edit edit) {
         AlterConfigsRequest.Builder request = AlterConfigsRequest.newBuilder().setTopic(edit.target.topic());
-        if (edit.target.isOneBroker()) {
-            edit.changes.forEach(AlterConfigsApis::requireDeletion);
-            return request.build();
-        }
         ClusterImage image = calls.image();
         TopicImage topic = image.topic(request.getTopic());
         Map<String, String> overrides = topic == null ? image.clusterConfigs() : topic.configs();
         Set<String> named = new HashSet<>();
+
         for (Change change : edit.changes) {
-            String name = edit.target.isTopic() ? change.name : KafkaConfigs.topicName(change.name);
+            String name = storedName(edit.target, change.name);
             if (!named.add(name) || change.operation == null) {
                 throw Errors.INVALID_REQUEST.exception(change.name + " needs exactly one valid operation");
-            } else if (change.operation != OpType.DELETE) {
-                String value = change.operation == OpType.SET
-                        ? change.value
-                        : editedList(name, change, TopicConfigs.of(overrides, image.clusterConfigs()));
-                KafkaConfigs.stored(name, value).ifPresent(stored -> request.putSet(name, stored));
-            } else if (!KafkaConfigs.isKafkaOnly(name)) {
-                request.addRemove(name);
+            } else if (change.operation == OpType.DELETE) {
+                // As in Kafka, deleting a config that cannot be set succeeds.
+                if (canHold(edit.target, name, image)) {
+                    request.addRemove(name);
+                }
+            } else if (edit.target.isOneBroker() && !ReplicationThrottles.isRate(name)) {
+                throw Errors.INVALID_CONFIG.exception(change.name + " cannot be changed on one running broker;"
+                        + " set the default for all brokers, or edit the broker's configuration and restart it");
+            } else {
+                String value = KafkaConfigs.required(change.name, change.value);
+                request.putSet(name, change.operation == OpType.SET ? value : editedList(name, change, overrides));
             }
         }
+
         if (edit.replacesAll) {
             // A tool written for Kafka must not reset configs that it cannot know, such as durability.
             overrides.keySet().stream()
-                    .filter(name -> KafkaConfigs.isShared(name) && !named.contains(name))
+                    .filter(name -> canHold(edit.target, name, image) && !KafkaConfigs.isTidemarkOnly(name))
+                    .filter(name -> !named.contains(name))
                     .forEach(request::addRemove);
         }
         return request.build();
     }
 
-    /** A broker has no dynamic configs, so deleting one succeeds. Kafka's reassignment tool always deletes its throttles. */
-    private static void requireDeletion(Change change) {
-        if (change.operation != OpType.DELETE) {
-            String advice = change.name.contains("throttled")
-                    ? KafkaConfigs.THROTTLE
-                    : "set the default for all brokers, or edit the broker's configuration and restart it";
-            throw Errors.INVALID_CONFIG.exception(change.name + " cannot be changed on one running broker; " + advice);
+    private static String storedName(ConfigTarget target, String name) {
+        if (target.isOneBroker()) {
+            return ReplicationThrottles.configName(target.brokerId(), name);
         }
+        return target.isTopic() ? name : KafkaConfigs.topicName(name);
     }
 
-    private static String editedList(String name, Change change, TopicConfigs current) {
-        if (!KafkaConfigs.isList(name) || change.value == null) {
-            throw Errors.INVALID_CONFIG.exception("cannot " + change.operation + " on " + name
-                    + ": that needs a value and applies only to cleanup.policy");
+    /** Whether the resource can have a config with this stored name. A single broker has only its throttles. */
+    private static boolean canHold(ConfigTarget target, String name, ClusterImage image) {
+        if (image.featureLevel() < FeatureLevel.KAFKA_CONFIGS) {
+            return !target.isOneBroker() && TopicConfigs.has(name);
         }
-        Set<String> items = new LinkedHashSet<>(KafkaConfigs.items(current.get(TopicConfigs.CLEANUP_POLICY)));
-        KafkaConfigs.items(change.value).forEach(change.operation == OpType.APPEND ? items::add : items::remove);
+        boolean isRate = !target.isTopic()
+                && ReplicationThrottles.RATES.stream().anyMatch(rate -> name.equals(storedName(target, rate)));
+        return isRate || (!target.isOneBroker() && KafkaTopicConfigs.isKnown(name));
+    }
+
+    private String editedList(String name, Change change, Map<String, String> overrides) {
+        if (!KafkaConfigs.isList(name)) {
+            throw Errors.INVALID_CONFIG.exception(
+                    "cannot " + change.operation + " on " + change.name + ": it is not a list");
+        }
+        String current = name.equals(TopicConfigs.CLEANUP_POLICY.name())
+                ? TopicConfigs.of(overrides, calls.image().clusterConfigs()).get(TopicConfigs.CLEANUP_POLICY)
+                : overrides.getOrDefault(name, "");
+        Set<String> items = new LinkedHashSet<>(KafkaConfigs.items(current));
+        KafkaConfigs.items(KafkaConfigs.required(name, change.value))
+                .forEach(change.operation == OpType.APPEND ? items::add : items::remove);
         return String.join(",", items);
     }
 }

@@ -2,19 +2,25 @@
 package io.tidemark.kafka.admin;
 
 import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.engine.broker.KafkaSettings;
 import io.tidemark.engine.broker.NodeConfig;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.RejectedRequestException;
 import io.tidemark.kafka.api.KafkaCall;
+import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
+import io.tidemark.metadata.image.BrokerListeners;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ConfigEntry;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /** DescribeConfigs. A config's synonyms are its values at each level, starting with the one in force. */
 final class ConfigDescriptions {
+    private static final String NO_LIMIT = String.valueOf(Long.MAX_VALUE);
+
     private final BrokerContext broker;
     private final AdminCalls calls;
 
@@ -51,8 +59,9 @@ final class ConfigDescriptions {
         wanted.forEach((target, resource) -> {
             DescribeConfigsResult result =
                     new DescribeConfigsResult().setResourceType(target.type()).setResourceName(target.name());
+            List<String> names = Objects.requireNonNullElse(resource.configurationKeys(), List.of());
             try {
-                result.setConfigs(select(configs(call, target), resource.configurationKeys(), request))
+                result.setConfigs(select(configs(call, target, names), names, request))
                         .setErrorMessage(null);
             } catch (ApiException | RejectedRequestException refused) {
                 Result failure = Result.refused(target.kind(), refused);
@@ -64,15 +73,15 @@ final class ConfigDescriptions {
     }
 
     private static List<DescribeConfigsResourceResult> select(
-            List<DescribeConfigsResourceResult> all, @Nullable List<String> names, DescribeConfigsRequestData request) {
+            List<DescribeConfigsResourceResult> all, List<String> names, DescribeConfigsRequestData request) {
         return all.stream()
-                .filter(config -> names == null || names.isEmpty() || names.contains(config.name()))
+                .filter(config -> names.isEmpty() || names.contains(config.name()))
                 .map(config -> request.includeSynonyms() ? config : config.setSynonyms(List.of()))
                 .map(config -> request.includeDocumentation() ? config : config.setDocumentation(null))
                 .toList();
     }
 
-    private List<DescribeConfigsResourceResult> configs(KafkaCall call, ConfigTarget target) {
+    private List<DescribeConfigsResourceResult> configs(KafkaCall call, ConfigTarget target, List<String> names) {
         String name = target.topic();
         if (target.isTopic()) {
             calls.authorizer().require(call.context(), Permission.TOPIC_DESCRIBE_CONFIGS, name);
@@ -80,37 +89,57 @@ final class ConfigDescriptions {
             if (topic == null) {
                 throw Errors.UNKNOWN_TOPIC_OR_PARTITION.exception("no topic \"" + name + "\"");
             }
-            return ofTopic(topic.configs(), topic.partitions().get(0).replicas().size());
+            return ofTopic(topic.configs(), topic.partitions().get(0).replicas().size(), names);
         }
         calls.authorizer().require(call.context(), Permission.CLUSTER_DESCRIBE_CONFIGS, Authorizer.CLUSTER);
         if (!target.isOneBroker()) {
-            return ofBroker().stream()
+            return ofBroker(call, false).stream()
                     .filter(config -> config.configSource() == ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG.id())
                     .toList();
         } else if (!target.name().equals(String.valueOf(broker.identity().brokerId()))) {
             throw Errors.INVALID_REQUEST.exception("this is broker "
                     + broker.identity().brokerId() + "; send the request to the broker that it names");
         }
-        return ofBroker();
+        return ofBroker(call, true);
     }
 
-    /** The configs of a topic with these overrides. */
-    List<DescribeConfigsResourceResult> ofTopic(Map<String, String> overrides, int replicaCount) {
+    /** The configs of a topic with these overrides. Those that Kafka lacks are included only if they are named. */
+    List<DescribeConfigsResourceResult> ofTopic(Map<String, String> overrides, int replicaCount, List<String> named) {
         SortedMap<String, DescribeConfigsResourceResult> configs = new TreeMap<>();
-        TopicConfigs.keys().forEach(key -> configs.put(key.name(), layered(key, overrides)));
-        // Tools write back what they read, and a minimum above the replica count would be refused.
-        configs.computeIfPresent(
-                TopicConfigs.MIN_IN_SYNC_REPLICAS.name(),
-                (name, minimum) -> minimum.setValue(String.valueOf(Math.min(
-                        replicaCount, TopicConfigs.MIN_IN_SYNC_REPLICAS.parser().apply(minimum.value())))));
-        KafkaConfigs.FIXED.forEach((name, fixed) -> configs.put(
-                name, entry(List.of(level(name, fixed.value(), ConfigSource.DEFAULT_CONFIG)), fixed.advice())));
+        KafkaConfigs.keys()
+                .filter(key -> !KafkaConfigs.isTidemarkOnly(key.name()) || named.contains(key.name()))
+                .forEach(key -> putIfListed(configs, key, layered(key, overrides)));
+        // The built-in default adapts to the topic. Below the feature level, a higher value could not be written back.
+        DescribeConfigsResourceResult minimum =
+                Objects.requireNonNull(configs.get(TopicConfigs.MIN_IN_SYNC_REPLICAS.name()));
+        if (isDefault(minimum) || calls.image().featureLevel() < FeatureLevel.KAFKA_CONFIGS) {
+            minimum.setValue(String.valueOf(Math.min(replicaCount, Integer.parseInt(minimum.value()))));
+        }
         return List.copyOf(configs.values());
     }
 
-    private List<DescribeConfigsResourceResult> ofBroker() {
+    private void putIfListed(
+            Map<String, DescribeConfigsResourceResult> configs,
+            TopicConfigKey<?> key,
+            DescribeConfigsResourceResult config) {
+        // Kafka's default limit applies from the feature level that can change it.
+        if (key.name().equals("message.timestamp.after.max.ms")
+                && calls.image().featureLevel() < FeatureLevel.KAFKA_CONFIGS) {
+            config.setValue(NO_LIMIT).synonyms().get(0).setValue(NO_LIMIT);
+        }
+        if (!KafkaConfigs.isUnlisted(key.name()) || !isDefault(config)) {
+            configs.put(config.name(), config);
+        }
+    }
+
+    private static boolean isDefault(DescribeConfigsResourceResult config) {
+        return config.configSource() == ConfigSource.DEFAULT_CONFIG.id();
+    }
+
+    private List<DescribeConfigsResourceResult> ofBroker(KafkaCall call, boolean withOwnRates) {
         SortedMap<String, DescribeConfigsResourceResult> configs = new TreeMap<>();
-        Map<String, String> settings = broker.config().effective();
+        Map<String, String> settings = new HashMap<>(broker.config().effective());
+        settings.putAll(listeners(call));
         for (NodeConfig.Key key : NodeConfig.keys()) {
             String value = settings.getOrDefault(key.name(), "");
             ConfigSource source =
@@ -120,8 +149,53 @@ final class ConfigDescriptions {
                     entry(List.of(level(key.name(), value, source)), key.documentation())
                             .setReadOnly(true));
         }
-        TopicConfigs.keys().forEach(key -> configs.put(KafkaConfigs.brokerName(key.name()), layered(key, null)));
+        KafkaConfigs.keys()
+                .filter(key -> !KafkaConfigs.isTopicOnly(key.name()))
+                .forEach(key -> putIfListed(configs, key, layered(key, null)));
+        for (String rate : ReplicationThrottles.RATES) {
+            List<DescribeConfigsSynonym> levels = rateLevels(rate, withOwnRates);
+            if (!levels.isEmpty()) {
+                configs.put(
+                        rate,
+                        entry(levels, "A replication throttle in bytes per second.")
+                                .setConfigType(ConfigType.LONG.id()));
+            }
+        }
         return List.copyOf(configs.values());
+    }
+
+    /** The listener that the request came through, in Kafka's spelling. */
+    private Map<String, String> listeners(KafkaCall call) {
+        KafkaSettings listener = Objects.requireNonNull(
+                call.listener().equals(BrokerListeners.KAFKA)
+                        ? KafkaSettings.of(broker.config())
+                        : KafkaSettings.ofClientPort(broker.config()));
+        String protocol = "PLAINTEXT://";
+        if (broker.loops().tls() != null) {
+            protocol = "true".equals(broker.config().effective().get("authentication.required"))
+                    ? "SASL_SSL://"
+                    : "SSL://";
+        }
+        return Map.of(
+                "listeners",
+                protocol + listener.listener().toString().replace("*", ""),
+                "advertised.listeners",
+                protocol + listener.advertisedListener());
+    }
+
+    private List<DescribeConfigsSynonym> rateLevels(String rate, boolean withOwn) {
+        Map<String, String> stored = calls.image().clusterConfigs();
+        String own =
+                stored.get(ReplicationThrottles.configName(broker.identity().brokerId(), rate));
+        String shared = stored.get(rate);
+        List<DescribeConfigsSynonym> levels = new ArrayList<>();
+        if (withOwn && own != null) {
+            levels.add(level(rate, own, ConfigSource.DYNAMIC_BROKER_CONFIG));
+        }
+        if (shared != null) {
+            levels.add(level(rate, shared, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG));
+        }
+        return levels;
     }
 
     /** A topic's config, or with null the broker's default for it. */

@@ -15,6 +15,14 @@ record ConfigTarget(byte type, String name) {
         return !isTopic() && !name.isEmpty();
     }
 
+    /** Throws unless the name is a broker id. */
+    int brokerId() {
+        if (!name.matches("[0-9]{1,9}")) {
+            throw Errors.INVALID_REQUEST.exception("a broker's resource name must be its id, or empty for all brokers");
+        }
+        return Integer.parseInt(name);
+    }
+
     Permission.Resource kind() {
         return isTopic() ? Permission.Resource.TOPIC : Permission.Resource.CLUSTER;
     }

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.kafka.admin;
 
+import io.tidemark.metadata.control.KafkaTopicConfigs;
+import io.tidemark.metadata.control.ReplicationThrottles;
+import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
@@ -12,48 +14,29 @@ import org.jspecify.annotations.Nullable;
 
 /** How Kafka's config names and values relate to Tidemark's topic configs. */
 final class KafkaConfigs {
-    private static final String NEVER = String.valueOf(Long.MAX_VALUE);
-    private static final String FSYNC = "use durability=flushed to fsync before acknowledging";
-    private static final String TIMESTAMPS =
-            "timestamps are not compared with the broker's clock; consider message.timestamp.type=LogAppendTime";
-    static final String THROTTLE = "use `tidemark partition reassign --throttle`";
-
-    /** A Kafka config of which only one value describes Tidemark. */
-    record Fixed(String value, String advice) {}
-
-    static final Map<String, Fixed> FIXED = Map.of(
-            "compression.type",
-                    new Fixed("producer", "batches are stored as sent; set compression.type on the producer"),
-            "flush.messages", new Fixed(NEVER, FSYNC),
-            "flush.ms", new Fixed(NEVER, FSYNC),
-            "message.timestamp.after.max.ms", new Fixed(NEVER, TIMESTAMPS),
-            "message.timestamp.before.max.ms", new Fixed(NEVER, TIMESTAMPS),
-            "message.timestamp.difference.max.ms", new Fixed(NEVER, TIMESTAMPS),
-            "remote.storage.enable", new Fixed("false", "there is no tiered storage"),
-            "leader.replication.throttled.replicas", new Fixed("", THROTTLE),
-            "follower.replication.throttled.replicas", new Fixed("", THROTTLE));
-
-    /** Accepted without effect: applications declare them with their topics, and readers see the same records. */
-    private static final Set<String> CODECS = Set.of("uncompressed", "gzip", "snappy", "lz4", "zstd");
-
-    /** These tune Kafka's files, or features that {@link #FIXED} keeps off. */
-    private static final Set<String> IGNORED = Set.of(
-            "compression.gzip.level",
-            "compression.lz4.level",
-            "compression.zstd.level",
-            "file.delete.delay.ms",
-            "index.interval.bytes",
-            "local.retention.bytes",
-            "local.retention.ms",
+    /** Kafka 4 has dropped these or keeps them internal, so they are described only where they are set. */
+    private static final Set<String> UNLISTED = Set.of(
+            "internal.segment.bytes",
             "message.downconversion.enable",
             "message.format.version",
-            "preallocate",
+            "message.timestamp.difference.max.ms");
+
+    /** Kafka refuses to create a topic with one of these, so tools that copy configs must not see them. */
+    private static final Set<String> TIDEMARK_ONLY = Set.of(
+            TopicConfigs.DURABILITY.name(),
+            TopicConfigs.DELETE_GRACE_MS.name(),
+            TopicConfigs.UNCLEAN_RECOVERY_STRATEGY.name());
+
+    /** These have no default among a broker's configs. */
+    private static final Set<String> TOPIC_ONLY = Set.of(
+            ReplicationThrottles.LEADER_REPLICAS,
+            ReplicationThrottles.FOLLOWER_REPLICAS,
+            "errors.deadletterqueue.group.enable",
             "remote.log.copy.disable",
             "remote.log.delete.on.disable",
-            "segment.index.bytes",
-            "segment.jitter.ms");
+            "remote.storage.enable");
 
-    /** Kafka's broker config for the default of each topic config that both systems have. */
+    /** Kafka's broker config for the default of each topic config, unless the names are the same. */
     private static final Map<String, String> BROKER_NAMES = Map.ofEntries(
             Map.entry("cleanup.policy", "log.cleanup.policy"),
             Map.entry("delete.retention.ms", "log.cleaner.delete.retention.ms"),
@@ -62,45 +45,60 @@ final class KafkaConfigs {
             Map.entry("message.timestamp.type", "log.message.timestamp.type"),
             Map.entry("min.cleanable.dirty.ratio", "log.cleaner.min.cleanable.ratio"),
             Map.entry("min.compaction.lag.ms", "log.cleaner.min.compaction.lag.ms"),
-            Map.entry("min.insync.replicas", "min.insync.replicas"),
+            Map.entry("file.delete.delay.ms", "log.segment.delete.delay.ms"),
+            Map.entry("flush.messages", "log.flush.interval.messages"),
+            Map.entry("flush.ms", "log.flush.interval.ms"),
+            Map.entry("index.interval.bytes", "log.index.interval.bytes"),
+            Map.entry("local.retention.bytes", "log.local.retention.bytes"),
+            Map.entry("local.retention.ms", "log.local.retention.ms"),
+            Map.entry("message.timestamp.after.max.ms", "log.message.timestamp.after.max.ms"),
+            Map.entry("message.timestamp.before.max.ms", "log.message.timestamp.before.max.ms"),
+            Map.entry("preallocate", "log.preallocate"),
+            Map.entry("remote.copy.lag.bytes", "log.remote.copy.lag.bytes"),
+            Map.entry("remote.copy.lag.ms", "log.remote.copy.lag.ms"),
+            Map.entry("segment.index.bytes", "log.index.size.max.bytes"),
+            Map.entry("segment.jitter.ms", "log.roll.jitter.ms"),
             Map.entry("retention.bytes", "log.retention.bytes"),
             Map.entry("retention.ms", "log.retention.ms"),
             Map.entry("segment.bytes", "log.segment.bytes"),
-            Map.entry("segment.ms", "log.roll.ms"),
-            Map.entry("unclean.leader.election.enable", "unclean.leader.election.enable"));
+            Map.entry("segment.ms", "log.roll.ms"));
 
     private KafkaConfigs() {}
 
-    /** The value to pass to the engine; empty if the config needs no action. Throws if Tidemark would not honour it. */
-    static Optional<String> stored(String name, @Nullable String value) {
+    static String required(String name, @Nullable String value) {
         if (value == null) {
             throw Errors.INVALID_CONFIG.exception(name + " needs a value");
         }
-        Fixed fixed = FIXED.get(name);
-        boolean isCodec = name.equals("compression.type") && CODECS.contains(value.strip());
-        if (fixed != null && !isCodec && !fixed.value.equalsIgnoreCase(value.strip())) {
-            throw Errors.INVALID_CONFIG.exception(name + " can only be \"" + fixed.value + "\": " + fixed.advice);
-        }
-        if (isKafkaOnly(name)) {
-            return Optional.empty();
-        }
-        return Optional.of(value.strip());
+        return value;
     }
 
-    static boolean isKafkaOnly(String name) {
-        return FIXED.containsKey(name) || IGNORED.contains(name);
+    /** Every config that a topic can have. */
+    static Stream<TopicConfigKey<?>> keys() {
+        return Stream.concat(TopicConfigs.keys().stream(), KafkaTopicConfigs.keys().stream());
     }
 
-    static boolean isShared(String name) {
-        return BROKER_NAMES.containsKey(name);
+    static boolean isTidemarkOnly(String name) {
+        return TIDEMARK_ONLY.contains(name);
+    }
+
+    static boolean isUnlisted(String name) {
+        return UNLISTED.contains(name);
+    }
+
+    static boolean isTopicOnly(String name) {
+        return TOPIC_ONLY.contains(name);
     }
 
     static boolean isList(String name) {
-        return name.equals(TopicConfigs.CLEANUP_POLICY.name());
+        return name.equals(TopicConfigs.CLEANUP_POLICY.name())
+                || name.equals(ReplicationThrottles.LEADER_REPLICAS)
+                || name.equals(ReplicationThrottles.FOLLOWER_REPLICAS);
     }
 
     static List<String> items(String list) {
-        return Stream.of(list.split(",", -1)).map(String::strip).distinct().toList();
+        return list.isBlank()
+                ? List.of()
+                : Stream.of(list.split(",", -1)).map(String::strip).distinct().toList();
     }
 
     static String brokerName(String topicConfig) {

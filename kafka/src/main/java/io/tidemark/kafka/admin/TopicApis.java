@@ -7,12 +7,14 @@ import io.tidemark.kafka.api.Entries;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaIds;
 import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.v1.CreatePartitionsRequest;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.DeleteTopicRequest;
 import io.tidemark.v1.ReplicaList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -72,7 +74,7 @@ final class TopicApis {
     }
 
     private CompletionStage<Result> create(KafkaCall call, CreatableTopic topic, boolean validateOnly) {
-        return topics.createTopic(
+        return topics.createKafkaTopic(
                         call.context(),
                         creation(topic).setValidateOnly(validateOnly).build())
                 .thenApply(done -> Result.of(done.getError(), done.getErrorMessage())
@@ -98,8 +100,7 @@ final class TopicApis {
             request.addAssignment(ReplicaList.newBuilder().addAllReplicas(replicas.brokerIds()));
         }
         for (CreatableTopicConfig config : topic.configs()) {
-            KafkaConfigs.stored(config.name(), config.value())
-                    .ifPresent(value -> request.putConfigs(config.name(), value));
+            request.putConfigs(config.name(), KafkaConfigs.required(config.name(), config.value()));
         }
         return request;
     }
@@ -123,7 +124,9 @@ final class TopicApis {
         }
         ClusterCommand.CreateTopic resolved =
                 topics.withDefaults(creation(topic).build());
-        for (DescribeConfigsResourceResult config : configs.ofTopic(resolved.configs(), resolved.replicationFactor())) {
+        Map<String, String> stored = KafkaTopicConfigs.stored(
+                KafkaTopicConfigs.forCommand(resolved.configs(), calls.image().featureLevel()));
+        for (DescribeConfigsResourceResult config : configs.ofTopic(stored, resolved.replicationFactor(), List.of())) {
             result.configs()
                     .add(new CreatableTopicConfigs()
                             .setName(config.name())

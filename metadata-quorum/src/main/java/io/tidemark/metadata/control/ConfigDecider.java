@@ -67,8 +67,10 @@ final class ConfigDecider {
             return cluster.noSuchTopic(topicId);
         }
         String value = change.value();
-        String problem =
-                TopicConfigs.problem(change.key(), value, cluster.before().featureLevel());
+        String problem = topicId == null && ReplicationThrottles.isRate(change.key())
+                ? ReplicationThrottles.problem(cluster.before(), change.key(), value)
+                : KafkaTopicConfigs.problemInCommand(
+                        change.key(), value, cluster.before().featureLevel());
         if (problem == null && topic != null) {
             problem = InSyncMinimum.problem(topic, change.key(), value);
         }
@@ -77,11 +79,12 @@ final class ConfigDecider {
 
     private void set(ConfigChange change) {
         UUID topicId = change.topicId();
+        String name = KafkaTopicConfigs.storedName(change.key());
         if (topicId == null) {
-            cluster.setClusterConfig(change.key(), change.value());
+            cluster.setClusterConfig(name, change.value());
             topics.addAll(cluster.before().topics().keySet());
         } else {
-            cluster.setTopicConfig(topicId, change.key(), change.value());
+            cluster.setTopicConfig(topicId, name, change.value());
             topics.add(topicId);
         }
     }

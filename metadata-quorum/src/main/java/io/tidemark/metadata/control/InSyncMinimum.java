@@ -41,7 +41,7 @@ final class InSyncMinimum {
     }
 
     /** Replicas of the partition that has the fewest once its moves have ended. */
-    private static int replicaCount(List<PartitionImage> partitions) {
+    static int replicaCount(List<PartitionImage> partitions) {
         return partitions.stream()
                 .mapToInt(partition ->
                         Reassignment.settled(new PartitionDraft(partition)).size())

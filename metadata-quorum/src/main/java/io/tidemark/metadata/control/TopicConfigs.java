@@ -25,9 +25,15 @@ import org.jspecify.annotations.Nullable;
  * {@link #keys} lists all there are, for checks and for the reference page.
  *
  * <p>The controller accepts canonical values only, and every voter must accept the same ones: a new config or a wider range
- * needs a feature level. Other spellings are converted by {@link #canonical} before a command is submitted.
+ * needs a feature level. Other spellings are converted by {@link #canonical} before a command is submitted. A topic may
+ * also hold the names and values of {@link KafkaTopicConfigs}.
  */
 public final class TopicConfigs {
+    /** The smallest size at which a log rolls, in bytes. */
+    public static final int SEGMENT_MIN_BYTES = 65_536;
+
+    private static final int BATCH_MAX_BYTES = 16_777_216;
+    private static final String FLUSH_MESSAGES = "flush.messages";
     private static final Settings SETTINGS = new Settings("unknown topic config %s");
     private static final SortedMap<String, TopicConfigKey<?>> BY_NAME = new TreeMap<>();
 
@@ -57,7 +63,7 @@ public final class TopicConfigs {
     public static final TopicConfigKey<Long> SEGMENT_BYTES = define(
             "segment.bytes",
             "1073741824",
-            bytes(65_536, Integer.MAX_VALUE),
+            bytes(SEGMENT_MIN_BYTES, Integer.MAX_VALUE),
             "Size at which the log rolls to a new segment. Retention deletes whole segments.");
 
     /** See {@link #segmentMs}. */
@@ -67,8 +73,8 @@ public final class TopicConfigs {
     /** See {@link #maxMessageBytes}. */
     public static final TopicConfigKey<Integer> MAX_MESSAGE_BYTES = define(
             "max.message.bytes",
-            "1048576",
-            bytes(1_024, 16_777_216).map(Long::intValue),
+            "1048588",
+            bytes(1_024, BATCH_MAX_BYTES).map(Long::intValue),
             "Maximum size of a record batch after compression.");
 
     /** How old records are removed. */
@@ -153,7 +159,7 @@ public final class TopicConfigs {
      * Set by the controller on a topic whose durability was changed to flushed, for good; not to be set by anybody. What its
      * replicas counted before need not be on their disks, and nobody can say when it is.
      */
-    static final String DURABILITY_SWITCHED = "durability.switched";
+    public static final String DURABILITY_SWITCHED = "durability.switched";
 
     static {
         SETTINGS.hint(
@@ -178,6 +184,11 @@ public final class TopicConfigs {
     /** All configs there are, in order of their names. */
     public static List<TopicConfigKey<?>> keys() {
         return List.copyOf(BY_NAME.values());
+    }
+
+    /** Whether this is the name of one of {@link #keys}. */
+    public static boolean has(String name) {
+        return BY_NAME.containsKey(name);
     }
 
     /** One line that says what is wrong with the config; null when it is legal. */
@@ -226,7 +237,10 @@ public final class TopicConfigs {
 
     /** The value of a config. */
     public <T> T get(TopicConfigKey<T> key) {
-        return key.parse(text(key));
+        Setting<?> wider = KafkaConfigKeys.ALL.named(key.name());
+        @SuppressWarnings("unchecked") // Kafka's range of a config has the type of ours.
+        T value = wider == null ? key.parse(text(key)) : (T) wider.parseCanonical(text(key));
+        return value;
     }
 
     /** Every config with the value in force, as text. */
@@ -237,12 +251,26 @@ public final class TopicConfigs {
     }
 
     private String text(TopicConfigKey<?> key) {
+        if (key.name().equals(DURABILITY.name()) && flushesEachMessage()) {
+            return "flushed";
+        }
         String own = topic.get(key.name());
         if (own != null) {
             return own;
         }
         String shared = cluster.get(key.name());
         return shared == null ? key.defaultText() : shared;
+    }
+
+    /** Kafka's spelling of {@code durability=flushed}. Either config of the topic overrides the cluster's default for it. */
+    private boolean flushesEachMessage() {
+        String inherited = topic.containsKey(DURABILITY.name()) ? null : cluster.get(FLUSH_MESSAGES);
+        return "1".equals(topic.getOrDefault(FLUSH_MESSAGES, inherited));
+    }
+
+    /** The largest batch that any topic accepts on a broker with this {@code message.max.bytes}. */
+    public static int batchLimitBytes(int nodeMaxMessageBytes) {
+        return Math.max(BATCH_MAX_BYTES, nodeMaxMessageBytes);
     }
 
     /** Configured minimum of in-sync replicas. The number that counts stands in each partition's record (guard G1). */

@@ -15,6 +15,7 @@ import io.tidemark.v1.TopicStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -80,8 +81,9 @@ final class TopicCreation {
                 ? ReplicaPlacement.place(
                         cluster.before(), cluster.entropy(), command.partitionCount(), command.replicationFactor())
                 : command.assignment();
+        SortedMap<String, String> configs = KafkaTopicConfigs.stored(command.configs());
         int configuredMinIsr =
-                TopicConfigs.of(command.configs(), cluster.clusterConfigs()).minInSyncReplicas();
+                TopicConfigs.of(configs, cluster.clusterConfigs()).minInSyncReplicas();
         List<PartitionImage> partitions = new ArrayList<>();
         for (List<Integer> replicas : assignment) {
             PartitionImage partition = NewPartitions.of(cluster, replicas, configuredMinIsr);
@@ -92,8 +94,7 @@ final class TopicCreation {
             }
             partitions.add(partition);
         }
-        cluster.add(
-                new TopicImage(command.topicId(), command.name(), partitions, command.configs()).withStatus(status));
+        cluster.add(new TopicImage(command.topicId(), command.name(), partitions, configs).withStatus(status));
         return created();
     }
 
@@ -129,7 +130,7 @@ final class TopicCreation {
 
     private @Nullable Decision refuseConfigs() {
         for (Map.Entry<String, String> config : command.configs().entrySet()) {
-            String problem = TopicConfigs.problem(
+            String problem = KafkaTopicConfigs.problemInCommand(
                     config.getKey(), config.getValue(), cluster.before().featureLevel());
             if (problem != null) {
                 return refuse(ErrorCode.ERROR_CODE_INVALID_CONFIG, problem);

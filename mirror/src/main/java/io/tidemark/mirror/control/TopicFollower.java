@@ -89,12 +89,16 @@ final class TopicFollower {
                 .setName(name)
                 .setPartitionCount(topic.partitions())
                 .setReplicationFactor(link.getSpec().getReplicationFactor())
-                .putAllConfigs(ConfigSync.of(source.configs(topic.name())).accepted())
+                .putAllConfigs(configsOf(topic).accepted())
                 .build();
         return new TopicStateCommands.Create(
                 new TopicStateRequests(target.broker().admin()).withDefaults(request, UUID.randomUUID()),
                 TopicSync.statusOf(link, topic),
                 link.getVersion());
+    }
+
+    private ConfigSync configsOf(SourceTopic topic) {
+        return ConfigSync.of(source.configs(topic.name()), target.image().featureLevel());
     }
 
     /** Updates the configs of the next chunk of topics, or of all before a switchover. */
@@ -103,10 +107,7 @@ final class TopicFollower {
         boolean all = chunks.isEmpty() || link.getPhase() == MIRROR_PHASE_DRAINING;
         for (List<TopicSync.Pair> chunk :
                 all ? chunks : List.of(chunks.get(Math.floorMod(rotation++, chunks.size())))) {
-            List<ConfigSync> configs = Tasks.map(
-                    pool,
-                    chunk,
-                    pair -> ConfigSync.of(source.configs(pair.source().name())));
+            List<ConfigSync> configs = Tasks.map(pool, chunk, pair -> configsOf(pair.source()));
             if (IntStream.range(0, chunk.size())
                     .anyMatch(
                             i -> !configs.get(i).changesOf(chunk.get(i).local()).isEmpty())) {

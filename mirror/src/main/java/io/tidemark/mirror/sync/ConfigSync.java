@@ -2,12 +2,17 @@
 package io.tidemark.mirror.sync;
 
 import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.metadata.control.KafkaTopicConfigs;
+import io.tidemark.metadata.control.ReplicationThrottles;
+import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -18,27 +23,54 @@ import java.util.TreeMap;
  * @param rejected one line for each known config whose value this cluster does not accept
  */
 public record ConfigSync(SortedMap<String, String> accepted, List<String> rejected) {
-    /** Filters a source topic's effective configs. The minimum ISR depends on the local replication factor. */
+    /** These describe the source's brokers. */
+    private static final Set<String> NOT_COPIED = Set.of(
+            TopicConfigs.MIN_IN_SYNC_REPLICAS.name(),
+            ReplicationThrottles.LEADER_REPLICAS,
+            ReplicationThrottles.FOLLOWER_REPLICAS,
+            "remote.storage.enable");
+
+    /** As {@link #of(Map, int)} for the latest feature level. */
     public static ConfigSync of(Map<String, String> effective) {
+        return of(effective, FeatureLevel.LATEST);
+    }
+
+    /** Filters a source topic's effective configs. The minimum ISR depends on the local replication factor. */
+    public static ConfigSync of(Map<String, String> effective, int featureLevel) {
         ConfigSync sync = new ConfigSync(new TreeMap<>(), new ArrayList<>());
         new TreeMap<>(effective).forEach((key, value) -> {
-            if (TopicConfigs.problem(key) == null && !key.equals(TopicConfigs.MIN_IN_SYNC_REPLICAS.name())) {
+            if (isCopied(key, value, featureLevel)) {
                 Map<String, String> one = Collections.singletonMap(key, value);
-                List<String> problems = TopicConfigs.problems(one);
+                List<String> problems = KafkaTopicConfigs.problems(one, featureLevel);
                 sync.rejected.addAll(problems);
                 if (problems.isEmpty()) {
-                    sync.accepted.putAll(TopicConfigs.canonical(one));
+                    sync.accepted.putAll(KafkaTopicConfigs.canonical(one));
                 }
             }
         });
         return sync;
     }
 
+    /** Kafka reports some twenty configs at their defaults, which are the same here. */
+    private static boolean isCopied(String key, String value, int featureLevel) {
+        TopicConfigKey<?> kafkaOnly = KafkaTopicConfigs.key(key);
+        return !NOT_COPIED.contains(key)
+                && (kafkaOnly == null
+                        ? TopicConfigs.has(key)
+                        : featureLevel >= FeatureLevel.KAFKA_CONFIGS && !value.equals(kafkaOnly.defaultText()));
+    }
+
     /** The changes that bring a topic up to date. */
     public List<ClusterCommand.ConfigChange> changesOf(TopicImage topic) {
-        return accepted.entrySet().stream()
-                .filter(config -> !config.getValue().equals(topic.configs().get(config.getKey())))
-                .map(config -> new ClusterCommand.ConfigChange(topic.topicId(), config.getKey(), config.getValue()))
-                .toList();
+        SortedMap<String, String> changed = new TreeMap<>(accepted);
+        changed.entrySet().removeAll(topic.configs().entrySet());
+        List<ClusterCommand.ConfigChange> changes = new ArrayList<>();
+        KafkaTopicConfigs.forCommand(changed, FeatureLevel.LATEST)
+                .forEach((key, value) -> changes.add(new ClusterCommand.ConfigChange(topic.topicId(), key, value)));
+        topic.configs().keySet().stream()
+                .filter(key ->
+                        KafkaTopicConfigs.key(key) != null && !NOT_COPIED.contains(key) && !accepted.containsKey(key))
+                .forEach(key -> changes.add(new ClusterCommand.ConfigChange(topic.topicId(), key, null)));
+        return changes;
     }
 }

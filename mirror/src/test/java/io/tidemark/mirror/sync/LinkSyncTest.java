@@ -79,6 +79,22 @@ class LinkSyncTest {
     }
 
     @Test
+    void kafkasOwnConfigsAreCopiedUnlessTheyHaveTheirDefaultsOrNameBrokers() {
+        Map<String, String> source = Map.of(
+                "retention.ms", "0",
+                "flush.messages", "1",
+                "segment.index.bytes", "10485760",
+                "leader.replication.throttled.replicas", "0:1");
+
+        assertThat(ConfigSync.of(source).accepted()).isEqualTo(Map.of("retention.ms", "0", "flush.messages", "1"));
+        assertThat(ConfigSync.of(source, 7).accepted()).isEmpty();
+        assertThat(ConfigSync.of(source, 7).rejected())
+                .singleElement()
+                .asString()
+                .contains("feature level 8");
+    }
+
+    @Test
     void anOffsetIsClampedAndZeroIsAnOffset() {
         assertThat(commits(25, DescribeGroupResponse.newBuilder(), MIRROR_PARTITION_STATE_COPYING))
                 .containsExactly(10L);

@@ -13,10 +13,12 @@ import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.control.ClusterController;
+import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.v1.ErrorCode;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -52,6 +54,10 @@ public record AdminBackend(
 
     int maxMessageBytes() {
         return nodeDefault(TopicConfigs.MAX_MESSAGE_BYTES);
+    }
+
+    List<String> kafkaConfigProblems(Map<String, String> configs) {
+        return KafkaTopicConfigs.problems(configs, metadata.image().featureLevel());
     }
 
     private int nodeDefault(TopicConfigKey<Integer> key) {

@@ -8,6 +8,9 @@ import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.TopicAccess;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
+import io.tidemark.metadata.control.Durability;
+import io.tidemark.metadata.control.KafkaTopicConfigs;
+import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClusterImage;
@@ -22,8 +25,12 @@ import io.tidemark.v1.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and changes topic configs; an empty topic name means the cluster defaults. See {@link AdminRequests}. */
@@ -36,7 +43,7 @@ public final class ConfigRequests {
         this.authorizer = backend.authorizer();
     }
 
-    /** Returns the value in force on this broker, and its source, for every config. */
+    /** Returns the value in force on this broker, and its source, for every config. Kafka's own are listed if they are set. */
     public DescribeConfigsResponse describeConfigs(RequestContext context, DescribeConfigsRequest request) {
         String name = request.getTopic();
         authorize(context, name, Permission.TOPIC_DESCRIBE_CONFIGS, Permission.CLUSTER_DESCRIBE_CONFIGS);
@@ -48,9 +55,17 @@ public final class ConfigRequests {
                     .setErrorMessage("no topic \"" + name + "\"")
                     .build();
         }
+        Map<String, String> overrides = topic == null ? null : topic.configs();
+        SortedMap<String, ConfigEntry> entries = new TreeMap<>();
         TopicConfigs.keys()
-                .forEach(key -> response.addEntries(
-                        levels(key, topic == null ? null : topic.configs()).get(0)));
+                .forEach(key -> entries.put(key.name(), levels(key, overrides).get(0)));
+        for (TopicConfigKey<?> key : KafkaTopicConfigs.keys()) {
+            ConfigEntry inForce = levels(key, overrides).get(0);
+            if (inForce.getSource() != ConfigSource.CONFIG_SOURCE_DEFAULT) {
+                entries.put(key.name(), inForce);
+            }
+        }
+        response.addAllEntries(entries.values());
         return response.build();
     }
 
@@ -72,7 +87,28 @@ public final class ConfigRequests {
             addLevel(levels, key, backend.nodeConfigs().get(key.name()), ConfigSource.CONFIG_SOURCE_NODE);
         }
         addLevel(levels, key, key.defaultText(), ConfigSource.CONFIG_SOURCE_DEFAULT);
+        if (key.equals(TopicConfigs.DURABILITY)) {
+            addImpliedDurability(levels, overrides == null ? Map.of() : overrides);
+        }
         return levels;
+    }
+
+    private void addImpliedDurability(List<ConfigEntry> levels, Map<String, String> overrides) {
+        boolean isFlushed =
+                TopicConfigs.of(overrides, backend.metadata().image().clusterConfigs())
+                                .durability()
+                        == Durability.FLUSHED;
+        if (isFlushed && !levels.get(0).getValue().equals("flushed")) {
+            ConfigSource source = overrides.containsKey("flush.messages")
+                    ? ConfigSource.CONFIG_SOURCE_TOPIC
+                    : ConfigSource.CONFIG_SOURCE_CLUSTER;
+            levels.add(
+                    0,
+                    levels.get(0).toBuilder()
+                            .setValue("flushed")
+                            .setSource(source)
+                            .build());
+        }
     }
 
     private static void addLevel(
@@ -95,22 +131,62 @@ public final class ConfigRequests {
     /** Sets and removes configs, or only validates the request. */
     public CompletionStage<AlterConfigsResponse> alterConfigs(
             RequestContext context, AlterConfigsRequest request, boolean validateOnly) {
+        return alterConfigs(context, request, validateOnly, this::nativeValues);
+    }
+
+    /** As {@link #alterConfigs}, with the configs that Kafka accepts and the rates of {@link ReplicationThrottles}. */
+    public CompletionStage<AlterConfigsResponse> alterKafkaConfigs(
+            RequestContext context, AlterConfigsRequest request, boolean validateOnly) {
+        return alterConfigs(context, request, validateOnly, this::kafkaValues);
+    }
+
+    /** The values for the command, unless there are problems. */
+    private record Values(Map<String, String> configs, List<String> problems) {}
+
+    private Values nativeValues(AlterConfigsRequest request) {
+        return new Values(TopicConfigs.canonical(request.getSetMap()), TopicConfigs.problems(request.getSetMap()));
+    }
+
+    private Values kafkaValues(AlterConfigsRequest request) {
+        ClusterImage image = backend.metadata().image();
+        Map<String, String> topicConfigs = new TreeMap<>();
+        Map<String, String> configs = new TreeMap<>();
+        List<String> problems = new ArrayList<>();
+        request.getSetMap().forEach((name, value) -> {
+            if (request.getTopic().isEmpty() && ReplicationThrottles.isRate(name)) {
+                configs.put(name, value.strip());
+                Optional.ofNullable(ReplicationThrottles.problem(image, name, value.strip()))
+                        .ifPresent(problems::add);
+            } else {
+                topicConfigs.put(name, value);
+            }
+        });
+        problems.addAll(KafkaTopicConfigs.problems(topicConfigs, image.featureLevel()));
+        configs.putAll(KafkaTopicConfigs.forCommand(topicConfigs, image.featureLevel()));
+        return new Values(configs, problems);
+    }
+
+    private CompletionStage<AlterConfigsResponse> alterConfigs(
+            RequestContext context,
+            AlterConfigsRequest request,
+            boolean validateOnly,
+            Function<AlterConfigsRequest, Values> rules) {
         authorizeChange(context, request.getTopic());
         ControlLimits.check(
                 (long) request.getSetCount() + request.getRemoveCount(), ControlLimits.CONFIGS_MAX, "configs");
-        return backend.audited(context, request, alter(request, validateOnly), validateOnly)
+        return backend.audited(context, request, alter(request, rules.apply(request), validateOnly), validateOnly)
                 .thenApply(answer -> AlterConfigsResponse.newBuilder()
                         .setError(answer.error())
                         .setErrorMessage(answer.message())
                         .build());
     }
 
-    private CompletionStage<CommandAnswer> alter(AlterConfigsRequest request, boolean validateOnly) {
+    private CompletionStage<CommandAnswer> alter(AlterConfigsRequest request, Values values, boolean validateOnly) {
         TopicImage topic = backend.metadata().image().topic(request.getTopic());
         if (topic == null && !request.getTopic().isEmpty()) {
             return AdminBackend.noSuchTopic(request.getTopic());
         }
-        List<String> problems = new ArrayList<>(TopicConfigs.problems(request.getSetMap()));
+        List<String> problems = new ArrayList<>(values.problems);
         String policy = TopicConfigs.CLEANUP_POLICY.name();
         if (TopicAccess.isInternal(request.getTopic())
                 && (request.containsSet(policy) || request.getRemoveList().contains(policy))) {
@@ -122,8 +198,7 @@ public final class ConfigRequests {
         }
         UUID topicId = topic == null ? null : topic.topicId();
         List<ClusterCommand.ConfigChange> changes = new ArrayList<>();
-        TopicConfigs.canonical(request.getSetMap())
-                .forEach((key, value) -> changes.add(new ClusterCommand.ConfigChange(topicId, key, value)));
+        values.configs.forEach((key, value) -> changes.add(new ClusterCommand.ConfigChange(topicId, key, value)));
         request.getRemoveList().forEach(key -> changes.add(new ClusterCommand.ConfigChange(topicId, key, null)));
         return backend.submit(new ClusterCommand.AlterConfigs(changes), validateOnly);
     }

@@ -28,8 +28,8 @@ final class Descriptions {
     private Descriptions() {}
 
     /** With which of its partitions are among those whose replicas lie in fewer racks than they could. */
-    static TopicDescription of(TopicImage topic, List<PartitionKey> rackBroken) {
-        TopicDescription.Builder description = of(topic).toBuilder();
+    static TopicDescription of(TopicImage topic, List<PartitionKey> rackBroken, List<String> configNotes) {
+        TopicDescription.Builder description = of(topic).toBuilder().addAllConfigNotes(configNotes);
         for (PartitionKey partition : rackBroken) {
             if (partition.topicId().equals(topic.topicId())) {
                 description.addRackBroken(partition.partition());

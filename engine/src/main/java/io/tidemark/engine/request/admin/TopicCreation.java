@@ -2,6 +2,7 @@
 package io.tidemark.engine.request.admin;
 
 import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.ReplicaList;
@@ -22,6 +23,19 @@ final class TopicCreation {
 
     ClusterCommand toCommand(CreateTopicRequest request) {
         return toCommand(request, UUID.randomUUID());
+    }
+
+    /** As {@link #toCommand}, with the configs under Kafka's rules. */
+    ClusterCommand.CreateTopic toKafkaCommand(CreateTopicRequest request, UUID topicId) {
+        ClusterCommand.CreateTopic plain = toCommand(request, topicId);
+        return new ClusterCommand.CreateTopic(
+                plain.name(),
+                topicId,
+                plain.partitionCount(),
+                plain.replicationFactor(),
+                KafkaTopicConfigs.forCommand(
+                        plain.configs(), parts.metadata().image().featureLevel()),
+                plain.assignment());
     }
 
     ClusterCommand.CreateTopic toCommand(CreateTopicRequest request, UUID topicId) {

@@ -10,6 +10,7 @@ import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.TopicAccess;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
+import io.tidemark.metadata.control.ConfigNotes;
 import io.tidemark.metadata.control.RackSpread;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClusterImage;
@@ -33,6 +34,7 @@ import io.tidemark.v1.UndeleteTopicRequest;
 import io.tidemark.v1.UndeleteTopicResponse;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
@@ -58,18 +60,38 @@ public final class TopicRequests {
 
     /** Creates a topic, or only validates the request. */
     public CompletionStage<CreateTopicResponse> createTopic(RequestContext context, CreateTopicRequest request) {
-        return createTopic(context, request, () -> creation.toCommand(request), CompletableFuture::completedFuture);
+        return createTopic(
+                context,
+                request,
+                TopicConfigs::problems,
+                () -> creation.toCommand(request),
+                CompletableFuture::completedFuture);
+    }
+
+    /** As {@link #createTopic(RequestContext, CreateTopicRequest)}, with the configs that Kafka accepts. */
+    public CompletionStage<CreateTopicResponse> createKafkaTopic(RequestContext context, CreateTopicRequest request) {
+        return createTopic(
+                context,
+                request,
+                backend::kafkaConfigProblems,
+                () -> creation.toKafkaCommand(request, UUID.randomUUID()),
+                CompletableFuture::completedFuture);
     }
 
     CompletionStage<CreateTopicResponse> createTopic(
             RequestContext context,
             CreateTopicRequest request,
+            Function<Map<String, String>, List<String>> configProblems,
             Supplier<ClusterCommand> command,
             Function<CommandAnswer, CompletionStage<CommandAnswer>> revise) {
         authorizer.require(context, Permission.TOPIC_CREATE, request.getName());
         ControlLimits.check(request.getConfigsCount(), ControlLimits.CONFIGS_MAX, "configs");
         return backend.audited(
-                        context, request, create(request, command).thenCompose(revise), request.getValidateOnly())
+                        context,
+                        request,
+                        create(request, configProblems.apply(request.getConfigsMap()), command)
+                                .thenCompose(revise),
+                        request.getValidateOnly())
                 .thenApply(answer -> {
                     CreateTopicResponse.Builder response = CreateTopicResponse.newBuilder()
                             .setError(answer.error())
@@ -85,13 +107,13 @@ public final class TopicRequests {
                 });
     }
 
-    private CompletionStage<CommandAnswer> create(CreateTopicRequest request, Supplier<ClusterCommand> command) {
+    private CompletionStage<CommandAnswer> create(
+            CreateTopicRequest request, List<String> problems, Supplier<ClusterCommand> command) {
         if (TopicAccess.isInternal(request.getName())) {
             return AdminBackend.refuse(
                     ErrorCode.ERROR_CODE_INVALID_TOPIC_NAME,
                     request.getName() + " is created automatically for the first consumer group");
         }
-        List<String> problems = TopicConfigs.problems(request.getConfigsMap());
         if (!problems.isEmpty()) {
             return ConfigRequests.refuse(problems);
         }
@@ -221,7 +243,8 @@ public final class TopicRequests {
             } else {
                 repeated += seen.add(name) ? 0 : topic.partitions().size();
                 ControlLimits.check(repeated, ControlLimits.ENTRIES_MAX, "partitions in repeated topics");
-                response.addTopics(Descriptions.of(topic, rackBroken));
+                response.addTopics(Descriptions.of(
+                        topic, rackBroken, ConfigNotes.of(topic, image.clusterConfigs(), backend.maxMessageBytes())));
             }
         }
         return response.build();

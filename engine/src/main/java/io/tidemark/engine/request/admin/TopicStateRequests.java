@@ -14,6 +14,7 @@ import io.tidemark.engine.request.TopicAccess;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
@@ -62,10 +63,15 @@ public final class TopicStateRequests {
         long mark = UUID.nameUUIDFromBytes(token.toString().getBytes(StandardCharsets.UTF_8))
                 .getMostSignificantBits();
         UUID id = new UUID(mark, UUID.randomUUID().getLeastSignificantBits());
+        // A backup holds the controller's mark of its source, which says nothing about a new topic.
+        CreateTopicRequest topic = request.getTopic().toBuilder()
+                .removeConfigs(TopicConfigs.DURABILITY_SWITCHED)
+                .build();
         return topics.createTopic(
                 context,
-                request.getTopic(),
-                () -> new TopicStateCommands.Create(withDefaults(request.getTopic(), id), request.getStatus(), 0),
+                topic,
+                backend::kafkaConfigProblems,
+                () -> new TopicStateCommands.Create(withDefaults(topic, id), request.getStatus(), 0),
                 answer -> acceptRetry(answer, request.getTopic().getName(), mark));
     }
 
@@ -81,9 +87,9 @@ public final class TopicStateRequests {
         });
     }
 
-    /** Completes a request with this broker's defaults, such as the replication factor. */
+    /** Completes a request with this broker's defaults, such as the replication factor. Its configs follow Kafka's rules. */
     public ClusterCommand.CreateTopic withDefaults(CreateTopicRequest request, UUID topicId) {
-        return creation.toCommand(request, topicId);
+        return creation.toKafkaCommand(request, topicId);
     }
 
     /** Changes topics, all or none. A rename also needs Read and Delete on the old name, and Create and Write on the new. */

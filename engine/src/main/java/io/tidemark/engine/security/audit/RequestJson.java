@@ -9,7 +9,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
-import io.tidemark.metadata.control.TopicConfigs;
+import io.tidemark.metadata.control.KafkaTopicConfigs;
+import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.image.Uuids;
 import java.util.List;
 
@@ -56,7 +57,8 @@ final class RequestJson {
     private static boolean isMisplacedSecret(Message message, FieldDescriptor field) {
         if (message instanceof MapEntry<?, ?> config) {
             return field.getName().equals("value")
-                    && TopicConfigs.keys().stream().noneMatch(key -> key.name().equals(config.getKey()));
+                    && !KafkaTopicConfigs.isKnown(String.valueOf(config.getKey()))
+                    && !ReplicationThrottles.isRate(String.valueOf(config.getKey()));
         }
         return field.getName().equals("source")
                 && message.getField(field) instanceof String address

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.metadata.control;
+
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.record.BatchRecords;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Names the configs of a topic that were accepted under Kafka's rules, but have no effect or exceed a limit. */
+public final class ConfigNotes {
+    private ConfigNotes() {}
+
+    /**
+     * Returns one line for each such config, set on the topic or as a cluster default.
+     *
+     * @param nodeMaxMessageBytes the broker's {@code message.max.bytes}
+     */
+    public static List<String> of(TopicImage topic, Map<String, String> clusterConfigs, int nodeMaxMessageBytes) {
+        SortedMap<String, String> configs = new TreeMap<>(clusterConfigs);
+        // As a default, the minimum is meant to be capped.
+        configs.remove(TopicConfigs.MIN_IN_SYNC_REPLICAS.name());
+        configs.putAll(topic.configs());
+
+        List<String> notes = new ArrayList<>();
+        configs.forEach((name, value) -> {
+            TopicConfigKey<?> kafkaOnly = KafkaTopicConfigs.key(name);
+            if (kafkaOnly != null && value.equals(kafkaOnly.defaultText())) {
+                return;
+            }
+            String reason = reasonForNoEffect(name, value, TopicConfigs.of(topic.configs(), clusterConfigs));
+            String note = reason == null ? excess(name, value, topic, nodeMaxMessageBytes) : "has no effect: " + reason;
+            if (note != null) {
+                notes.add(name + "=" + value + " " + note);
+            }
+        });
+        return notes;
+    }
+
+    private static @Nullable String reasonForNoEffect(String name, String value, TopicConfigs configs) {
+        return switch (name) {
+            case "flush.messages" -> value.equals("1") ? null : KafkaConfigKeys.reasonForNoEffect("flush.ms");
+            case "durability" ->
+                value.equals("replicated") && configs.durability() == Durability.FLUSHED
+                        ? "flush.messages=1 means durability=flushed"
+                        : null;
+            default -> KafkaConfigKeys.reasonForNoEffect(name);
+        };
+    }
+
+    private static @Nullable String excess(String name, String value, TopicImage topic, int nodeMaxMessageBytes) {
+        return switch (name) {
+            case "min.insync.replicas" ->
+                above(value, InSyncMinimum.replicaCount(topic.partitions()), "the replication factor");
+            case "max.message.bytes" ->
+                above(value, TopicConfigs.batchLimitBytes(nodeMaxMessageBytes), "the brokers' limit for a batch");
+            case "max.decompressed.message.bytes" ->
+                above(value, BatchRecords.DECOMPRESSED_MAX_BYTES, "the brokers' limit for a decompressed batch");
+            case "internal.segment.bytes" ->
+                Long.parseLong(value) < TopicConfigs.SEGMENT_MIN_BYTES
+                        ? "is below the smallest segment size; " + TopicConfigs.SEGMENT_MIN_BYTES + " applies"
+                        : null;
+            default -> null;
+        };
+    }
+
+    private static @Nullable String above(String value, int limit, String what) {
+        return Long.parseLong(value) > limit ? "exceeds " + what + "; at most " + limit + " applies" : null;
+    }
+}

@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.metadata.control;
+
+import static io.tidemark.config.ValueType.BOOLEAN;
+import static io.tidemark.config.ValueType.bytes;
+import static io.tidemark.config.ValueType.millis;
+import static io.tidemark.config.ValueType.number;
+import static io.tidemark.config.ValueType.oneOf;
+
+import io.tidemark.config.Setting;
+import io.tidemark.config.Settings;
+import io.tidemark.config.ValueType;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Kafka 4.4's topic configs, as far as their names or their ranges differ from those of {@link TopicConfigs}. */
+final class KafkaConfigKeys {
+    static final Settings ALL = new Settings("unknown topic config %s");
+
+    private static final Map<String, String> WITHOUT_EFFECT = new HashMap<>();
+    private static final long MAX = Long.MAX_VALUE;
+    private static final int INT_MAX = Integer.MAX_VALUE;
+    private static final String NEVER = String.valueOf(MAX);
+    private static final String NO_TIERS = "there is no tiered storage";
+    private static final String OWN_FILES = "it tunes Kafka's log files";
+    private static final String LEVELS = "brokers compress at Kafka's default levels";
+    private static final String OLD_FORMATS = "only message format 2 is supported";
+
+    static {
+        widen("min.insync.replicas", integer(1, INT_MAX));
+        widen("retention.ms", millis(-1, MAX));
+        widen("retention.bytes", bytes(Long.MIN_VALUE, MAX));
+        widen("max.message.bytes", bytes(0, INT_MAX).map(Long::intValue));
+        widen("cleanup.policy", policies());
+        widen(
+                "min.cleanable.dirty.ratio",
+                new ValueType<>(
+                        ValueType.RATIO.description(),
+                        text -> Double.valueOf(text).toString(),
+                        ValueType.RATIO.parser()));
+    }
+
+    static {
+        ALL.define(
+                "compression.type",
+                "producer",
+                oneOf("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"),
+                "The codec of stored batches. The leader recompresses batches that arrive with another.");
+        ALL.define("flush.messages", NEVER, number(1, MAX), "1 means durability=flushed. Other values have no effect.");
+        ALL.define(
+                "message.timestamp.after.max.ms",
+                "3600000",
+                number(0, MAX),
+                "How far a record's timestamp may be ahead of the leader's clock.");
+        ALL.define(
+                "message.timestamp.before.max.ms",
+                NEVER,
+                number(0, MAX),
+                "How far a record's timestamp may be behind the leader's clock.");
+        ALL.define(
+                "message.timestamp.difference.max.ms",
+                NEVER,
+                number(0, MAX),
+                "Kafka 3's limit for timestamps in both directions.");
+        ALL.define(
+                "max.decompressed.message.bytes",
+                String.valueOf(INT_MAX - 8),
+                integer(1, INT_MAX - 8),
+                "Maximum size of one record of a compressed batch.");
+        ALL.define(
+                "internal.segment.bytes",
+                "1073741824",
+                integer(Integer.MIN_VALUE, INT_MAX),
+                "Overrides segment.bytes.");
+        ALL.define(
+                ReplicationThrottles.LEADER_REPLICAS,
+                "",
+                ReplicationThrottles.REPLICAS,
+                "The leaders whose traffic to out-of-sync replicas is throttled.");
+        ALL.define(
+                ReplicationThrottles.FOLLOWER_REPLICAS,
+                "",
+                ReplicationThrottles.REPLICAS,
+                "The followers that are throttled while they are out of sync.");
+        ALL.define(
+                "remote.storage.enable",
+                "false",
+                BOOLEAN.map(on -> require(!on, on)).describedAs("false, because " + NO_TIERS),
+                "Always false.");
+    }
+
+    static {
+        ignore("flush.ms", NEVER, number(0, MAX), "only flush.messages=1 or durability=flushed forces an fsync");
+        ignore(
+                "compression.gzip.level",
+                "-1",
+                integer(-1, 9).map(level -> require(level != 0, level)).describedAs("1 to 9, or -1"),
+                LEVELS);
+        ignore("compression.lz4.level", "9", integer(1, 17), LEVELS);
+        ignore("compression.zstd.level", "3", integer(-131_072, 22), LEVELS);
+        ignore("errors.deadletterqueue.group.enable", "false", BOOLEAN, "there are no share groups");
+        ignore("file.delete.delay.ms", "60000", number(0, MAX), OWN_FILES);
+        ignore("index.interval.bytes", "4096", integer(0, INT_MAX), OWN_FILES);
+        ignore("preallocate", "false", BOOLEAN, OWN_FILES);
+        ignore("segment.index.bytes", "10485760", integer(4, INT_MAX), OWN_FILES);
+        ignore("segment.jitter.ms", "0", number(0, MAX), OWN_FILES);
+        ignore("local.retention.bytes", "-2", number(-2, MAX), NO_TIERS);
+        ignore("local.retention.ms", "-2", number(-2, MAX), NO_TIERS);
+        ignore("remote.copy.lag.bytes", "-1", number(-1, MAX), NO_TIERS);
+        ignore("remote.copy.lag.ms", "0", number(-1, MAX), NO_TIERS);
+        ignore("remote.log.copy.disable", "false", BOOLEAN, NO_TIERS);
+        ignore("remote.log.delete.on.disable", "false", BOOLEAN, NO_TIERS);
+        ignore("message.downconversion.enable", "true", BOOLEAN, OLD_FORMATS);
+        ignore(
+                "message.format.version",
+                "3.0-IV1",
+                ValueType.TEXT
+                        .map(text -> require(text.matches("[\\w.-]{1,32}"), text))
+                        .describedAs("a Kafka version"),
+                OLD_FORMATS);
+    }
+
+    private KafkaConfigKeys() {}
+
+    /** Why no value of this config has an effect; null if some have. */
+    static @Nullable String reasonForNoEffect(String name) {
+        return WITHOUT_EFFECT.get(name);
+    }
+
+    private static void widen(String name, ValueType<?> type) {
+        Setting<?> unused = ALL.define(name, null, type, "");
+    }
+
+    private static void ignore(String name, String defaultText, ValueType<?> type, String reason) {
+        Setting<?> unused = ALL.define(name, defaultText, type, "Has no effect: " + reason + ".");
+        WITHOUT_EFFECT.put(name, reason);
+    }
+
+    private static ValueType<Integer> integer(int min, int max) {
+        return number(min, max).map(Long::intValue);
+    }
+
+    private static ValueType<String> policies() {
+        List<String> valid = List.of("", "delete", "compact", "compact,delete", "delete,compact");
+        return new ValueType<String>("", KafkaConfigKeys::list, text -> require(valid.contains(text), text))
+                .describedAs("a list of delete and compact, which may be empty");
+    }
+
+    /** A list without blanks and repeated items. */
+    static String list(String text) {
+        return Stream.of(text.split(",", -1)).map(String::strip).distinct().collect(Collectors.joining(","));
+    }
+
+    static <T> T require(boolean valid, T value) {
+        if (!valid) {
+            throw new IllegalArgumentException("is not allowed");
+        }
+        return value;
+    }
+}

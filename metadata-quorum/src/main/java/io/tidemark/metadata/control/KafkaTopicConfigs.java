@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.metadata.control;
+
+import io.tidemark.config.Setting;
+import io.tidemark.metadata.image.FeatureLevel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Topic configs under Kafka's rules, which allow more names and values than {@link TopicConfigs}. They apply to Kafka's admin
+ * requests, and to mirrors and restores, which copy what those requests have set.
+ *
+ * <p>A command marks each config that needs these rules with a prefix of its name. The controller removes the prefix, so a topic
+ * stores Kafka's name and value.
+ */
+public final class KafkaTopicConfigs {
+    private static final String MARK = "kafka:";
+
+    private static final SortedMap<String, TopicConfigKey<?>> KAFKA_ONLY = new TreeMap<>();
+
+    static {
+        for (Setting<?> setting : KafkaConfigKeys.ALL.all()) {
+            if (setting.defaultText() != null) {
+                KAFKA_ONLY.put(setting.name(), keyOf(setting));
+            }
+        }
+    }
+
+    private KafkaTopicConfigs() {}
+
+    private static <T> TopicConfigKey<T> keyOf(Setting<T> setting) {
+        return new TopicConfigKey<>(
+                setting.name(),
+                Objects.requireNonNull(setting.defaultText()),
+                setting.type().description(),
+                setting.documentation(),
+                setting.type().parser());
+    }
+
+    /** The configs that native calls cannot set, in order of their names. */
+    public static List<TopicConfigKey<?>> keys() {
+        return List.copyOf(KAFKA_ONLY.values());
+    }
+
+    /** One of {@link #keys}; null for any other name. */
+    public static @Nullable TopicConfigKey<?> key(String name) {
+        return KAFKA_ONLY.get(name);
+    }
+
+    /** Whether a topic can have this config, under either rules. */
+    public static boolean isKnown(String name) {
+        return KAFKA_ONLY.containsKey(name) || TopicConfigs.has(name);
+    }
+
+    /** Returns one line for each config of user input that a cluster at this feature level does not accept. */
+    public static List<String> problems(Map<String, String> input, int featureLevel) {
+        List<String> problems = new ArrayList<>();
+        canonical(input).forEach((name, value) -> {
+            Map<String, String> one = Map.of(name, value);
+            List<String> invalid = KafkaConfigKeys.ALL.named(name) == null
+                    ? TopicConfigs.problems(one)
+                    : KafkaConfigKeys.ALL.problems(one);
+            problems.addAll(invalid);
+            if (invalid.isEmpty()
+                    && featureLevel < FeatureLevel.KAFKA_CONFIGS
+                    && !isNative(name, value)
+                    && !isDroppedBeforeItsLevel(name, value)) {
+                problems.add(needsLevel("this value of " + name));
+            }
+        });
+        return problems;
+    }
+
+    /** Returns user input in the form that is stored, which is also how Kafka describes it. */
+    public static SortedMap<String, String> canonical(Map<String, String> input) {
+        return KafkaConfigKeys.ALL.canonical(TopicConfigs.canonical(input));
+    }
+
+    /** Returns the configs for a command, given user input without {@link #problems}. */
+    public static SortedMap<String, String> forCommand(Map<String, String> input, int featureLevel) {
+        boolean hasLevel = featureLevel >= FeatureLevel.KAFKA_CONFIGS;
+        SortedMap<String, String> configs = new TreeMap<>();
+        canonical(input).forEach((name, value) -> {
+            // Kafka accepts a minimum above the replication factor.
+            boolean isMinimum = name.equals(TopicConfigs.MIN_IN_SYNC_REPLICAS.name());
+            if (isNative(name, value) && !(isMinimum && hasLevel)) {
+                configs.put(name, value);
+            } else if (hasLevel || !isDroppedBeforeItsLevel(name, value)) {
+                configs.put(MARK + name, value);
+            }
+        });
+        return configs;
+    }
+
+    /** Returns the configs of a command as a topic stores them. */
+    public static SortedMap<String, String> stored(Map<String, String> commandConfigs) {
+        SortedMap<String, String> configs = new TreeMap<>();
+        new TreeMap<>(commandConfigs).forEach((name, value) -> configs.put(storedName(name), value));
+        return configs;
+    }
+
+    static String storedName(String commandName) {
+        return commandName.startsWith(MARK) ? commandName.substring(MARK.length()) : commandName;
+    }
+
+    /** The controller's check of one config in a command; null if it is valid. A null value removes the config. */
+    static @Nullable String problemInCommand(String commandName, @Nullable String value, int featureLevel) {
+        Setting<?> setting = KafkaConfigKeys.ALL.named(storedName(commandName));
+        if (featureLevel < FeatureLevel.KAFKA_CONFIGS
+                || setting == null
+                || (value != null && !commandName.startsWith(MARK))) {
+            return TopicConfigs.problem(commandName, value, featureLevel);
+        }
+        try {
+            Object unused = value == null ? null : setting.parseCanonical(value);
+            return null;
+        } catch (IllegalArgumentException invalid) {
+            return invalid.getMessage();
+        }
+    }
+
+    static String needsLevel(String what) {
+        return what + " needs feature level " + FeatureLevel.KAFKA_CONFIGS
+                + "; upgrade all nodes and run `tidemark features upgrade`";
+    }
+
+    private static boolean isNative(String name, String value) {
+        return TopicConfigs.has(name) && TopicConfigs.problem(name, value) == null;
+    }
+
+    /** What release 0.2.0 accepted without storing it must stay acceptable during an upgrade. */
+    private static boolean isDroppedBeforeItsLevel(String name, String value) {
+        TopicConfigKey<?> key = KAFKA_ONLY.get(name);
+        if (name.startsWith("flush.") || name.startsWith("message.timestamp.")) {
+            return key != null && value.equals(String.valueOf(Long.MAX_VALUE));
+        }
+        return key != null
+                && (value.equals(key.defaultText())
+                        || name.equals("compression.type")
+                        || KafkaConfigKeys.reasonForNoEffect(name) != null);
+    }
+}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.metadata.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.metadata.image.FeatureLevel;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class KafkaTopicConfigsTest {
+    private static final int LEVEL = FeatureLevel.KAFKA_CONFIGS;
+
+    private static Map<String, String> config(String text) {
+        int equals = text.indexOf('=');
+        return Map.of(text.substring(0, equals), text.substring(equals + 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "retention.ms=0",
+                "retention.bytes=0",
+                "retention.bytes=-7",
+                "max.message.bytes=0",
+                "max.message.bytes=2147483647",
+                "min.insync.replicas=2147483647",
+                "cleanup.policy=",
+                "flush.messages=1",
+                "flush.ms=1000",
+                "message.timestamp.after.max.ms=3600000",
+                "leader.replication.throttled.replicas=0:1,1:2"
+            })
+    void kafkasValuesNeedTheLevelAndTheMark(String text) {
+        Map<String, String> config = config(text);
+
+        assertThat(KafkaTopicConfigs.problems(config, LEVEL)).isEmpty();
+        assertThat(KafkaTopicConfigs.problems(config, LEVEL - 1))
+                .singleElement()
+                .asString()
+                .contains("feature level 8");
+        assertThat(TopicConfigs.problems(config)).as("native calls").hasSize(1);
+
+        Map<String, String> command = KafkaTopicConfigs.forCommand(config, LEVEL);
+        assertThat(KafkaTopicConfigs.stored(command)).isEqualTo(config);
+        command.forEach((name, value) -> {
+            assertThat(KafkaTopicConfigs.problemInCommand(name, value, LEVEL)).isNull();
+            assertThat(KafkaTopicConfigs.problemInCommand(name, value, LEVEL - 1))
+                    .as("older voters refuse it")
+                    .isNotNull();
+        });
+        TopicConfigs stored = TopicConfigs.of(config, Map.of());
+        assertThat(TopicConfigs.keys())
+                .allSatisfy(key -> assertThat(stored.get(key)).isNotNull());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "retention.ms=-2",
+                "max.message.bytes=2147483648",
+                "cleanup.policy=delete,",
+                "flush.messages=0",
+                "compression.type=brotli",
+                "compression.gzip.level=0",
+                "segment.index.bytes=3",
+                "preallocate=yes",
+                "remote.storage.enable=true",
+                "follower.replication.throttled.replicas=*,0:1",
+                "kafka:retention.ms=0"
+            })
+    void otherValuesAreRefused(String text) {
+        Map<String, String> config = config(text);
+
+        assertThat(KafkaTopicConfigs.problems(config, LEVEL)).hasSize(1);
+        KafkaTopicConfigs.forCommand(config, LEVEL)
+                .forEach((name, value) -> assertThat(KafkaTopicConfigs.problemInCommand(name, value, LEVEL))
+                        .isNotNull());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "compression.type=lz4",
+                "segment.index.bytes=1024",
+                "flush.ms=9223372036854775807",
+                "message.timestamp.after.max.ms=9223372036854775807",
+                "remote.storage.enable=false",
+                "leader.replication.throttled.replicas="
+            })
+    void whatTheLastReleaseIgnoredStaysAcceptedBelowTheLevel(String text) {
+        assertThat(KafkaTopicConfigs.problems(config(text), LEVEL - 1)).isEmpty();
+        assertThat(KafkaTopicConfigs.forCommand(config(text), LEVEL - 1)).isEmpty();
+    }
+
+    @Test
+    void flushingEachMessageMeansFlushedUnlessTheTopicOverridesTheDefault() {
+        Map<String, String> each = config("flush.messages=1");
+
+        assertThat(TopicConfigs.of(each, Map.of()).durability()).isEqualTo(Durability.FLUSHED);
+        assertThat(TopicConfigs.of(Map.of(), each).durability()).isEqualTo(Durability.FLUSHED);
+        assertThat(TopicConfigs.of(config("flush.messages=2"), each).durability())
+                .isEqualTo(Durability.REPLICATED);
+        assertThat(TopicConfigs.of(config("durability=replicated"), each).durability())
+                .isEqualTo(Durability.REPLICATED);
+    }
+}
