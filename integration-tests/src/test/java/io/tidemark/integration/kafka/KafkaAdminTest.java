@@ -38,6 +38,7 @@ import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -156,6 +157,21 @@ class KafkaAdminTest {
                     socket.call(8, request, new MetadataResponseData()).topics().find("absent");
             assertThat(topic.errorCode()).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
             assertThat(topic.topicAuthorizedOperations()).isPositive();
+        }
+    }
+
+    @Test
+    void reportsAMetadataVersionAndServesTheNewestMetadataRequest() throws Exception {
+        assertThat(ADMIN.describeFeatures().featureMetadata().get().finalizedFeatures())
+                .hasEntrySatisfying("metadata.version", range -> assertThat(range.maxVersionLevel())
+                        .isEqualTo((short) 25));
+        try (KafkaSocket socket = new KafkaSocket(CLUSTER.kafkaBootstrap())) {
+            assertThat(socket.call(
+                                    ApiKeys.METADATA.latestVersion(),
+                                    KafkaSocket.metadataRequest("absent"),
+                                    new MetadataResponseData())
+                            .brokers())
+                    .hasSize(1);
         }
     }
 

@@ -25,7 +25,7 @@ public final class DataApis {
         FetchApi fetch = new FetchApi(broker, settings, endpoints);
         OffsetApis offsets = new OffsetApis(broker.dataPath());
         return List.of(
-                KafkaApi.of(ApiKeys.METADATA, 0, 12, MetadataRequestData.class, metadata::metadata),
+                KafkaApi.of(ApiKeys.METADATA, 0, 13, MetadataRequestData.class, metadata::metadata),
                 KafkaApi.of(ApiKeys.PRODUCE, 3, 11, ProduceRequestData.class, produce::produce),
                 KafkaApi.of(ApiKeys.INIT_PRODUCER_ID, 0, 4, InitProducerIdRequestData.class, produce::initProducerId),
                 KafkaApi.of(ApiKeys.FETCH, 4, 16, FetchRequestData.class, fetch::fetch),

@@ -4,17 +4,27 @@ package io.tidemark.kafka.listener;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.kafka.api.KafkaApi;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
+import org.apache.kafka.common.message.ApiVersionsResponseData.FinalizedFeatureKey;
+import org.apache.kafka.common.message.ApiVersionsResponseData.SupportedFeatureKey;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The APIs that the listener serves, and ApiVersions, which lists them. Immutable. */
 final class ApiTable {
+    /**
+     * Tools derive Kafka's version from {@code metadata.version}. Level 25 is Kafka 4.0; later ones announce features such as share
+     * groups. {@code group.version} 1 is the consumer protocol of KIP-848.
+     */
+    private static final SortedMap<String, Short> FEATURES =
+            new TreeMap<>(Map.of("metadata.version", (short) 25, "group.version", (short) 1));
+
     private final SortedMap<Short, KafkaApi> apis = new TreeMap<>();
     private final ResponseErrors errors;
 
@@ -59,7 +69,23 @@ final class ApiTable {
                             .setMinVersion(min)
                             .setMaxVersion(api.maxVersion()));
         }
+        if (error == Errors.NONE) {
+            FEATURES.forEach((name, level) -> addFeature(response.setFinalizedFeaturesEpoch(0), name, level));
+        }
         return response;
+    }
+
+    private static void addFeature(ApiVersionsResponseData response, String name, short level) {
+        response.supportedFeatures()
+                .add(new SupportedFeatureKey()
+                        .setName(name)
+                        .setMinVersion(level)
+                        .setMaxVersion(level));
+        response.finalizedFeatures()
+                .add(new FinalizedFeatureKey()
+                        .setName(name)
+                        .setMinVersionLevel(level)
+                        .setMaxVersionLevel(level));
     }
 
     ResponseErrors errors() {
