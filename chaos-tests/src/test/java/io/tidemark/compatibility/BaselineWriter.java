@@ -14,19 +14,21 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Records the baseline from the built checkout of a release, given as the argument. It runs on that release's classes,
- * so it uses released APIs only. {@code build/record-baseline} starts it.
+ * Records the baseline of the last release from its built checkout, given as the argument. It runs on that release's
+ * classes, so it uses released APIs only. {@code build/record-baseline} starts it.
  */
 public final class BaselineWriter {
     private BaselineWriter() {}
 
     public static void main(String[] arguments) throws Exception {
         Path checkout = Path.of(arguments[0]).toAbsolutePath();
-        Files.createDirectories(Surface.BASELINE);
+        Files.createDirectories(Release.LAST.file(""));
         JavaApi.of(checkout).save("java-api");
         Declarations.proto(checkout).save("proto");
         Declarations.commands().save("commands");
         Declarations.settings().save("settings");
+        Declarations.metrics().save("metrics");
+        JsonKeys.printed(checkout).save("json-keys");
         Path directory = Files.createTempDirectory("baseline");
         try {
             writeData(checkout.resolve("cli/target/tidemark"), directory);
@@ -35,23 +37,26 @@ public final class BaselineWriter {
         }
     }
 
+    /** The source's directory is archived after a graceful shutdown, and the target's after {@code kill -9}. */
     private static void writeData(Path home, Path directory) throws Exception {
-        try (SingleNode node = new SingleNode(home, directory)) {
-            SampleData.createTopics(node);
-            SampleData.append(node, 1);
-            Files.write(Surface.BASELINE.resolve("clean.txt"), SampleData.contents(node));
-            node.stopGracefully();
+        try (SampleSites sites = new SampleSites(home, directory)) {
+            sites.create();
+            sites.append(1);
+            sites.source().stopGracefully();
+            sites.target().stopGracefully();
         }
-        takeSnapshot(directory.resolve("data"));
-        archive(directory, "clean");
-        try (SingleNode node = new SingleNode(home, directory)) {
-            SampleData.append(node, 2);
-            Files.write(Surface.BASELINE.resolve("killed.txt"), SampleData.contents(node));
+        takeSnapshot(directory.resolve("source/data"));
+        takeSnapshot(directory.resolve("target/data"));
+        try (SampleSites sites = new SampleSites(home, directory)) {
+            sites.append(2);
+            Files.write(Release.LAST.file("records.txt"), SampleData.contents(sites.source()));
+            Files.write(Release.LAST.file("groups-and-access.txt"), sites.groupsAndAccess());
+            sites.source().stopGracefully();
         }
-        archive(directory, "killed");
-        try (SingleNode node = new SingleNode(home, directory)) {
-            SampleData.contents(node);
-            Outputs.of(node).save("outputs");
+        archive(directory);
+        try (SampleSites sites = new SampleSites(home, directory)) {
+            sites.append(3);
+            SiteOutputs.of(sites).save("outputs");
         }
     }
 
@@ -65,14 +70,17 @@ public final class BaselineWriter {
         }
     }
 
-    private static void archive(Path directory, String name) throws IOException {
+    private static void archive(Path directory) throws IOException {
         Shell.run(
                 "tar",
                 "--sparse",
                 "-czf",
-                Surface.BASELINE.resolve(name + ".tar.gz").toString(),
+                Release.LAST.file("sites.tar.gz").toString(),
                 "-C",
                 directory.toString(),
-                "data");
+                "source/data",
+                "source/repository",
+                "source/encrypted",
+                "target/data");
     }
 }

@@ -9,13 +9,14 @@ import com.google.protobuf.GeneratedFile;
 import io.tidemark.cli.InProcess;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.engine.broker.NodeConfig;
+import io.tidemark.engine.observe.Metric;
 import io.tidemark.metadata.control.TopicConfigs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** The surfaces that need no running node: proto definitions, commands and settings. */
+/** The surfaces that need no running node: proto definitions, commands, settings and metrics. */
 final class Declarations {
     private Declarations() {}
 
@@ -82,6 +83,15 @@ final class Declarations {
             }
         });
         command.subcommands().forEach((word, child) -> addCommand(surface, name + " " + word, child.getCommandSpec()));
+    }
+
+    static Surface metrics() {
+        Surface surface = new Surface();
+        for (Metric metric : Metric.values()) {
+            surface.of(metric.exportedName()).add("is a " + metric.type());
+            surface.of(metric.exportedName()).addAll(metric.labels());
+        }
+        return surface;
     }
 
     static Surface settings() {

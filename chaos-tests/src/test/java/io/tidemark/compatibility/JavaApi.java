@@ -6,6 +6,8 @@ import java.lang.reflect.Executable;
 import java.lang.reflect.Member;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,31 +19,61 @@ import java.util.stream.Stream;
 
 /** The public and protected signatures of the libraries. Generated classes are covered by their proto definitions. */
 final class JavaApi {
-    private static final List<String> MODULES = List.of("proto", "metadata-quorum", "engine", "client", "testkit");
+    private static final List<String> MODULES = List.of(
+            "proto",
+            "pki",
+            "tls",
+            "metadata-quorum",
+            "engine",
+            "client",
+            "diagnostics",
+            "console",
+            "backup",
+            "backup-stores",
+            "mirror",
+            "kafka",
+            "testkit");
 
     private JavaApi() {}
 
     static Surface of(Path checkout) throws IOException, ClassNotFoundException {
         Surface surface = new Surface();
-        for (String module : MODULES) {
-            for (Class<?> type : classes(checkout, module)) {
-                if (isExported(type) && !type.getPackageName().equals("io.tidemark.v1")) {
-                    describe(type, surface.of(type.getName()));
+        try (URLClassLoader loader = withStores(checkout)) {
+            for (String module : MODULES) {
+                for (Class<?> type : classes(checkout, module, loader)) {
+                    if (isExported(type) && !type.getPackageName().equals("io.tidemark.v1")) {
+                        describe(type, surface.of(type.getName()));
+                    }
                 }
             }
         }
         return surface;
     }
 
+    /** The cloud stores are on no module's class path, so they are loaded from the distribution. */
+    private static URLClassLoader withStores(Path checkout) throws IOException {
+        List<URL> jars = new ArrayList<>();
+        try (Stream<Path> files = Files.list(checkout.resolve("cli/target/tidemark/lib/stores"))) {
+            for (Path jar : files.toList()) {
+                jars.add(jar.toUri().toURL());
+            }
+        }
+        return new URLClassLoader(jars.toArray(URL[]::new), JavaApi.class.getClassLoader());
+    }
+
     static List<Class<?>> classes(Path checkout, String module) throws IOException, ClassNotFoundException {
+        return classes(checkout, module, JavaApi.class.getClassLoader());
+    }
+
+    private static List<Class<?>> classes(Path checkout, String module, ClassLoader loader)
+            throws IOException, ClassNotFoundException {
         Path root = checkout.resolve(module).resolve("target/classes");
         List<Class<?>> classes = new ArrayList<>();
         try (Stream<Path> files = Files.walk(root)) {
             for (String file :
                     files.map(path -> root.relativize(path).toString()).toList()) {
                 if (file.endsWith(".class")) {
-                    classes.add(Class.forName(
-                            file.replace(".class", "").replace('/', '.'), false, JavaApi.class.getClassLoader()));
+                    classes.add(Class.forName(file.replace(".class", "").replace('/', '.'), false, loader));
                 }
             }
         }

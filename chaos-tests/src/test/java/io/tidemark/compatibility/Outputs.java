@@ -9,6 +9,8 @@ import io.tidemark.chaos.process.ProcessCluster;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The JSON keys, HTTP routes and metrics of a node that runs on the released data. */
 final class Outputs {
@@ -49,30 +51,47 @@ final class Outputs {
     private Outputs() {}
 
     /** Changes the node's topics and groups, and stops it. */
-    static Surface of(SingleNode node) {
+    static Surface addTo(Surface surface, SingleNode node) {
         ProcessCluster.await("the node is healthy", SingleNode.LIMIT, () -> JsonParser.parseString(
                         node.run("cluster health -o json"))
                 .getAsJsonObject()
                 .get("healthy")
                 .getAsBoolean());
-        Surface surface = new Surface();
-        COMMANDS.forEach(command -> addJson(surface.of(command), node.run(command + " -o json")));
+        addCommands(surface, node, COMMANDS);
         surface.of("GET /ready").add(node.get("/ready").orElseThrow().strip());
         addJson(surface.of("GET /state"), node.get("/state").orElseThrow());
-        node.get("/metrics")
-                .orElseThrow()
-                .lines()
-                .filter(line -> line.startsWith("tidemark_"))
-                .forEach(line -> {
-                    Set<String> labels = surface.of("metric " + line.split("[{ ]", 2)[0]);
-                    LABEL.matcher(line).results().forEach(label -> labels.add(label.group(1)));
-                });
+        addMetrics(surface, node.get("/metrics").orElseThrow());
         node.stopGracefully();
         addJson(surface.of("log verify"), node.run("log verify DIR/data -o json"));
         return surface;
     }
 
-    private static void addJson(Set<String> paths, String documents) {
+    static void addCommands(Surface surface, SingleNode node, List<String> commands) {
+        commands.forEach(command -> addJson(surface.of(command), node.run(command + " -o json")));
+    }
+
+    static void addMetrics(Surface surface, String page) {
+        page.lines().filter(line -> line.startsWith("tidemark_")).forEach(line -> {
+            Set<String> labels = surface.of("metric " + line.split("[{ ]", 2)[0]);
+            LABEL.matcher(line).results().forEach(label -> labels.add(label.group(1)));
+        });
+    }
+
+    /** Each value of a document with its path, so that a document with more keys has a superset of the lines. */
+    static Stream<String> values(JsonElement value) {
+        if (value.isJsonObject()) {
+            return value.getAsJsonObject().asMap().entrySet().stream()
+                    .flatMap(entry -> values(entry.getValue()).map(rest -> "." + entry.getKey() + rest));
+        }
+        if (value.isJsonArray()) {
+            return IntStream.range(0, value.getAsJsonArray().size())
+                    .boxed()
+                    .flatMap(i -> values(value.getAsJsonArray().get(i)).map(rest -> "[" + i + "]" + rest));
+        }
+        return Stream.of(" = " + value);
+    }
+
+    static void addJson(Set<String> paths, String documents) {
         new JsonStreamParser(documents).forEachRemaining(document -> addPaths(paths, "$", document));
     }
 

@@ -4,18 +4,21 @@ package io.tidemark.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.chaos.process.Shell;
+import io.tidemark.cli.InProcess;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Data directories written by the release open intact, and a node on them produces the released outputs. */
+/** Data directories written by the releases open intact, and a node on them produces the released outputs. */
 @Timeout(300)
 class ReleasedDataTest {
     private static final Path HOME = Path.of(System.getProperty("tidemark.home"));
@@ -23,10 +26,10 @@ class ReleasedDataTest {
     @ParameterizedTest
     @ValueSource(strings = {"clean", "killed"})
     void servesEveryRecordAndAcceptsMore(String name, @TempDir Path directory) throws IOException {
-        Shell.run("tar", "-xzf", Surface.BASELINE.resolve(name + ".tar.gz").toString(), "-C", directory.toString());
-        List<String> expected = Files.readAllLines(Surface.BASELINE.resolve(name + ".txt"));
+        Release.V0_1_0.unpack(name, directory);
+        List<String> expected = Release.V0_1_0.lines(name);
 
-        try (SingleNode node = new SingleNode(HOME, directory);
+        try (SingleNode node = new SingleNode(HOME, directory, List.of("cluster.id=released"));
                 Producer producer = Producer.create(node.config())) {
             assertThat(SampleData.contents(node)).containsExactlyElementsOf(expected);
             assertThat(producer.send(ProducerRecord.of("plain", null, new byte[1]))
@@ -36,9 +39,65 @@ class ReleasedDataTest {
                             .filter(line -> line.startsWith("plain "))
                             .count());
             if (name.equals("killed")) {
-                assertThat(Surface.released("outputs").breaksIn(Outputs.of(node)))
+                assertThat(Release.V0_1_0.surface("outputs").breaksIn(Outputs.addTo(new Surface(), node)))
                         .isEmpty();
             }
+        }
+    }
+
+    @Test
+    void groupsAccessRulesBackupsAndTheMirrorLinkOpenAndContinue(@TempDir Path directory) throws IOException {
+        Release release = Release.V0_2_0;
+        release.unpack("sites", directory);
+
+        try (SampleSites sites = new SampleSites(HOME, directory)) {
+            assertThat(SampleData.contents(sites.source())).isEqualTo(release.lines("records"));
+            assertThat(SampleData.contents(sites.target())).isEqualTo(release.lines("records"));
+            assertThat(sites.groupsAndAccess()).containsSubsequence(release.lines("groups-and-access"));
+
+            sites.append(3);
+
+            assertThat(release.surface("outputs").breaksIn(SiteOutputs.of(sites)))
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void repositoriesRestoreIntoANewCluster(@TempDir Path directory) throws IOException {
+        Release.V0_2_0.unpack("sites", directory);
+        Path site = directory.resolve("source");
+        Shell.run("rm", "-r", site.resolve("data").toString());
+        Files.writeString(site.resolve("password"), SampleSites.PASSWORD);
+
+        try (SingleNode node = new SingleNode(HOME, site, List.of("cluster.id=new"))) {
+            for (String repository : SampleSites.REPOSITORIES) {
+                node.run("backup restore --replace --yes " + repository);
+
+                assertThat(SampleData.contents(node)).isEqualTo(Release.V0_2_0.lines("records"));
+            }
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void passwordsAndAclsApplyOnceTheNodeIsSecured(@TempDir Path directory) throws IOException {
+        Release.V0_2_0.unpack("sites", directory);
+        Path site = directory.resolve("source");
+        Files.writeString(site.resolve("password"), SampleSites.PASSWORD);
+        InProcess.run(List.of("cert", "init", "--dir", site.toString()));
+        InProcess.run(List.of("cert", "node", "1", "--host", "127.0.0.1", "--dir", site.toString()));
+        List<String> settings = List.of(
+                "cluster.id=source",
+                "ssl.certificate.location=" + site.resolve("node-1.pem"),
+                "ssl.ca.location=" + site.resolve("node-ca.crt"),
+                "authorizer.mode=enforce",
+                "super.users=User:admin");
+
+        try (SingleNode node = new SingleNode(HOME, site, settings)) {
+            String topics = node.run("topic list --client-config ssl.ca.location=DIR/node-ca.crt"
+                    + " --client-config sasl.username=alice --client-config sasl.password.file=DIR/password");
+
+            assertThat(topics).contains("plain").doesNotContain("compacted", "trimmed");
         }
     }
 }

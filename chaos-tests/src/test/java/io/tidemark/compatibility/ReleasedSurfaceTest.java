@@ -4,61 +4,54 @@ package io.tidemark.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Nothing that a program written against the release can name has disappeared. */
+/** Nothing that a program written against a release can name has disappeared. */
 class ReleasedSurfaceTest {
     private static final Path CHECKOUT = Path.of("..");
 
-    /** A result with one key is a map; all others are records. */
-    private static final Pattern ONLY_KEY = Pattern.compile("Map\\.of\\(\\s*\"(\\w+)\",");
-
-    @Test
-    void javaSignaturesRemain() throws Exception {
-        assertThat(Surface.released("java-api").breaksIn(JavaApi.of(CHECKOUT))).isEmpty();
+    @ParameterizedTest
+    @EnumSource
+    void javaSignaturesRemain(Release release) throws Exception {
+        assertThat(release.surface("java-api").breaksIn(JavaApi.of(CHECKOUT))).isEmpty();
     }
 
-    @Test
-    void protoFieldsAndMethodsRemain() throws Exception {
-        assertThat(Surface.released("proto").breaksIn(Declarations.proto(CHECKOUT)))
+    @ParameterizedTest
+    @EnumSource
+    void protoFieldsAndMethodsRemain(Release release) throws Exception {
+        assertThat(release.surface("proto").breaksIn(Declarations.proto(CHECKOUT)))
                 .isEmpty();
     }
 
-    @Test
-    void commandsAndFlagsRemain() throws IOException {
-        assertThat(Surface.released("commands").breaksIn(Declarations.commands()))
+    @ParameterizedTest
+    @EnumSource
+    void commandsAndFlagsRemain(Release release) throws IOException {
+        assertThat(release.surface("commands").breaksIn(Declarations.commands()))
                 .isEmpty();
     }
 
-    @Test
-    void settingsRemain() throws IOException {
-        assertThat(Surface.released("settings").breaksIn(Declarations.settings()))
+    @ParameterizedTest
+    @EnumSource
+    void settingsRemain(Release release) throws IOException {
+        assertThat(release.surface("settings").breaksIn(Declarations.settings()))
                 .isEmpty();
     }
 
     /** Covers the keys that one healthy node does not print, such as those of the demo or of a lagging replica. */
-    @Test
-    void everyJsonKeyIsStillDeclared() throws Exception {
-        Surface current = new Surface();
-        for (String module : List.of("cli", "engine")) {
-            JavaApi.classes(CHECKOUT, module).stream()
-                    .filter(Class::isRecord)
-                    .flatMap(type -> Stream.of(type.getRecordComponents()))
-                    .forEach(component -> current.of(module).add(component.getName()));
-        }
-        try (Stream<Path> files = Files.walk(CHECKOUT.resolve("cli/src/main/java"))) {
-            for (Path source : files.filter(Files::isRegularFile).toList()) {
-                ONLY_KEY.matcher(Files.readString(source)).results().forEach(key -> current.of("cli")
-                        .add(key.group(1)));
-            }
-        }
+    @ParameterizedTest
+    @EnumSource
+    void everyJsonKeyIsStillDeclared(Release release) throws Exception {
+        assertThat(release.surface("json-keys").breaksIn(JsonKeys.declared(CHECKOUT)))
+                .isEmpty();
+    }
 
-        assertThat(Surface.released("json-keys").breaksIn(current)).isEmpty();
+    @Test
+    void metricsRemain() throws IOException {
+        assertThat(Release.LAST.surface("metrics").breaksIn(Declarations.metrics()))
+                .isEmpty();
     }
 
     @Test

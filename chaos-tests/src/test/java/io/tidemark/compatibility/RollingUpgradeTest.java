@@ -27,27 +27,27 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** A cluster of the release is upgraded node by node under load. {@code build/install-release} builds the release. */
+/** A cluster of each release is upgraded node by node under load. {@code build/install-release} builds them. */
 @Tag("full")
 @Timeout(900)
 class RollingUpgradeTest {
     private static final Path CURRENT = Path.of(System.getProperty("tidemark.home"));
-    private static final Path RELEASE =
-            Path.of("../target/release/cli/target/tidemark").toAbsolutePath();
     private static final String TOPIC = "orders";
     private static final int PARTITIONS = 3;
 
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicBoolean done = new AtomicBoolean();
 
-    @Test
-    void noWriteFailsAndNoRecordIsLost(@TempDir Path directory) throws IOException {
-        assertThat(RELEASE).as("the release; run build/install-release").isDirectory();
-        Path home = Files.createSymbolicLink(directory.resolve("home"), RELEASE);
+    @ParameterizedTest
+    @EnumSource
+    void noWriteFailsAndNoRecordIsLost(Release release, @TempDir Path directory) throws IOException {
+        assertThat(release.home()).as("the release; run build/install-release").isDirectory();
+        Path home = Files.createSymbolicLink(directory.resolve("home"), release.home());
         ClusterSetup setup = new ClusterSetup(home, directory, 3, Storage.PLAIN, List.of(), false, Map.of());
         try (ProcessCluster cluster = ProcessCluster.start(setup, new LoopbackNetwork());
                 Admin admin = Admin.create(cluster.config())) {
@@ -57,7 +57,7 @@ class RollingUpgradeTest {
 
             restart(cluster, 1, CURRENT, writer);
             // Until the feature level is raised, a node can go back.
-            restart(cluster, 1, RELEASE, writer);
+            restart(cluster, 1, release.home(), writer);
             for (int node : cluster.nodeIds()) {
                 restart(cluster, node, CURRENT, writer);
             }

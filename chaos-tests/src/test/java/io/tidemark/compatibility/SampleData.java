@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the data of the released directories, and lists what a node serves of it. */
 final class SampleData {
-    private static final List<String> TOPICS = List.of("plain", "compacted", "trimmed");
+    static final List<String> TOPICS = List.of("plain", "compacted", "trimmed");
     private static final String FOREVER = "3000000000000";
     private static final int RECORDS_PER_CODEC = 12;
 

@@ -15,6 +15,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -23,23 +24,31 @@ import java.util.stream.Stream;
 final class SingleNode implements AutoCloseable {
     static final Duration LIMIT = Duration.ofMinutes(2);
 
-    private final List<Integer> ports = FreePorts.take(3);
+    private final List<Integer> ports = FreePorts.take(4);
     private final HttpClient http = HttpClient.newHttpClient();
+    private final Path home;
     private final Path directory;
     private final Process process;
 
-    /** Starts on {@code directory/data}, which is formatted if it does not exist, and waits for readiness. */
-    SingleNode(Path home, Path directory) throws IOException {
+    /**
+     * Starts on {@code directory/data}, which is formatted if it does not exist, and waits for readiness.
+     *
+     * @param settings added to the configuration; they include {@code cluster.id}
+     */
+    SingleNode(Path home, Path directory, List<String> settings) throws IOException {
+        this.home = home;
         this.directory = directory;
         Path config = Files.write(
                 directory.resolve("node.properties"),
                 List.of(
                         "node.id=1",
-                        "cluster.id=released",
+                        String.join("\n", settings),
                         "broker.rack=a",
                         "log.dirs=" + directory.resolve("data"),
                         "listeners=" + address(0),
                         "metrics.listener=" + address(1),
+                        "kafka.listener=" + kafkaAddress(),
+                        "group.initial.rebalance.delay.ms=0",
                         "controller.quorum.voters=1@" + address(2) + ":" + ports.get(0),
                         "offsets.topic.num.partitions=1",
                         "offsets.retention.minutes=" + Integer.MAX_VALUE,
@@ -68,13 +77,29 @@ final class SingleNode implements AutoCloseable {
         return "127.0.0.1:" + ports.get(port);
     }
 
+    static String freeAddress() {
+        return "127.0.0.1:" + FreePorts.take(1).get(0);
+    }
+
+    String address() {
+        return address(0);
+    }
+
+    String kafkaAddress() {
+        return address(3);
+    }
+
     ClientConfig config() {
         return ClientConfig.of(address(0));
     }
 
     /** The body of a page, if its status is 200. */
     Optional<String> get(String route) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address(1) + route))
+        return get(address(1), route);
+    }
+
+    Optional<String> get(String address, String route) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address + route))
                 .timeout(LIMIT)
                 .build();
         return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
@@ -85,13 +110,27 @@ final class SingleNode implements AutoCloseable {
 
     /** Runs a command, in which {@code DIR} stands for the node's directory, and returns its output. */
     String run(String command) {
-        boolean offline = command.matches("(format|log|config print|cluster new-id).*");
-        List<String> words = Stream.of((command + (offline ? "" : " --bootstrap-server " + address(0))).split(" "))
-                .map(word -> word.replace("DIR", directory.toString()))
-                .toList();
-        InProcess result = InProcess.run(words);
+        InProcess result = InProcess.run(words(command));
         assertThat(result.exitCode()).as("%s: %s", command, result.err()).isIn(0, 3);
         return result.out();
+    }
+
+    /** Starts a command in its own process, which the caller ends. */
+    Process spawn(String command) throws IOException {
+        List<String> line =
+                new ArrayList<>(List.of("bash", home.resolve("tidemark").toString()));
+        line.addAll(words(command));
+        return new ProcessBuilder(line)
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("command.log").toFile())
+                .start();
+    }
+
+    private List<String> words(String command) {
+        boolean offline = command.matches("(format|log|cert|config print|cluster new-id|backup (list|verify|prune)).*");
+        return Stream.of((command + (offline ? "" : " --bootstrap-server " + address(0))).split(" "))
+                .map(word -> word.replace("DIR", directory.toString()))
+                .toList();
     }
 
     void stopGracefully() {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -15,8 +14,6 @@ import java.util.TreeSet;
 
 /** What programs can depend on: for each owner, such as a type or a command, its members. */
 final class Surface {
-    static final Path BASELINE = Path.of("src/test/resources/compatibility");
-
     /** Prefix of members that callers must provide, so that adding one to a released owner breaks them. */
     static final String REQUIRED = "requires ";
 
@@ -45,10 +42,6 @@ final class Surface {
         return breaks;
     }
 
-    static Surface released(String name) throws IOException {
-        return parse(Files.readString(BASELINE.resolve(name + ".txt")));
-    }
-
     /** Reads owners, each followed by its indented members. */
     static Surface parse(String text) {
         Surface surface = new Surface();
@@ -70,6 +63,6 @@ final class Surface {
             lines.add(owner);
             members.forEach(member -> lines.add("  " + member));
         });
-        Files.write(BASELINE.resolve(name + ".txt"), lines);
+        Files.write(Release.LAST.file(name + ".txt"), lines);
     }
 }

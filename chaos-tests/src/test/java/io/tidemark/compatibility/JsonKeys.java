@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.compatibility;
+
+import java.io.IOException;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The names of JSON keys, read from the code. They cover the keys that a healthy node does not print. */
+final class JsonKeys {
+    /** A result with one key is a map; all others are records. */
+    private static final Pattern ONLY_KEY = Pattern.compile("Map\\.of\\(\\s*\"(\\w+)\",");
+
+    private static final Pattern MENTIONS_JSON = Pattern.compile("(?i)json");
+
+    private JsonKeys() {}
+
+    /** Every name that the build could print. */
+    static Surface declared(Path checkout) throws IOException, ClassNotFoundException {
+        Surface surface = mapKeys(checkout);
+        for (String module : List.of("cli", "engine")) {
+            Set<Type> seen = new HashSet<>();
+            JavaApi.classes(checkout, module).forEach(type -> addComponents(type, seen, surface.of(module)));
+        }
+        return surface;
+    }
+
+    /** The names in the records of commands that have JSON output. Records of the libraries are part of the Java API. */
+    static Surface printed(Path checkout) throws IOException, ClassNotFoundException {
+        Surface surface = mapKeys(checkout);
+        Set<Type> seen = new HashSet<>();
+        for (Class<?> type : JavaApi.classes(checkout, "cli")) {
+            String file = type.getNestHost().getName().replace('.', '/') + ".java";
+            if (type.isRecord()
+                    && MENTIONS_JSON
+                            .matcher(Files.readString(sources(checkout).resolve(file)))
+                            .find()) {
+                addComponents(type, seen, surface.of("cli"));
+            }
+        }
+        return surface;
+    }
+
+    private static void addComponents(Type type, Set<Type> seen, Set<String> names) {
+        if (type instanceof ParameterizedType generic) {
+            Stream.of(generic.getActualTypeArguments()).forEach(argument -> addComponents(argument, seen, names));
+        } else if (type instanceof Class<?> record && record.isRecord() && seen.add(type)) {
+            for (RecordComponent component : record.getRecordComponents()) {
+                names.add(component.getName());
+                addComponents(component.getGenericType(), seen, names);
+            }
+        }
+    }
+
+    private static Surface mapKeys(Path checkout) throws IOException {
+        Surface surface = new Surface();
+        try (Stream<Path> files = Files.walk(sources(checkout))) {
+            for (Path source : files.filter(Files::isRegularFile).toList()) {
+                ONLY_KEY.matcher(Files.readString(source)).results().forEach(key -> surface.of("cli")
+                        .add(key.group(1)));
+            }
+        }
+        return surface;
+    }
+
+    private static Path sources(Path checkout) {
+        return checkout.resolve("cli/src/main/java");
+    }
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.chaos.process.ProcessCluster;
+import io.tidemark.client.consumer.Consumer;
+import io.tidemark.client.consumer.GroupConsumer;
+import io.tidemark.client.producer.Producer;
+import io.tidemark.console.source.ClusterSource;
+import io.tidemark.console.view.Routes;
+import java.io.IOException;
+import java.util.List;
+
+/** Adds the outputs of backup, mirror, security, the console and the clients to those of one node. */
+final class SiteOutputs {
+    private static final List<String> SOURCE_COMMANDS = List.of(
+            "backup run --take-over --repo DIR/repository",
+            "backup list --repo DIR/repository",
+            "backup verify --repo DIR/repository",
+            "backup restore --repo DIR/repository --topic plain --rename plain=copy --dry-run",
+            "backup restore --repo DIR/repository --topic plain --rename plain=copy --yes",
+            "backup restore-acls --repo DIR/repository --yes",
+            "backup prune --repo DIR/repository --keep 30000d --yes",
+            "drill restore --repo DIR/repository --topic plain",
+            "topic offsets plain",
+            "topic release copy",
+            "topic hold copy",
+            "topic set-state copy read-only",
+            "topic rename copy renamed",
+            "group describe source-classic",
+            "group describe source-consumer",
+            "user create bob --password-file DIR/password",
+            "user set-password bob --password-file DIR/password",
+            "user list",
+            "user delete bob --yes",
+            "user whoami",
+            "acl add --user bob --producer --topic plain",
+            "acl list",
+            "acl remove --user bob --topic plain --yes",
+            "quota set --default --produce 1GB/s",
+            "quota list",
+            "quota delete --default",
+            "cert init --dir DIR/issued",
+            "cert node 1 --host localhost --dir DIR/issued",
+            "cert user bob --dir DIR/issued",
+            "cert renew --dir DIR/issued DIR/issued/user-bob.pem",
+            "cert show --dir DIR/issued");
+
+    private static final List<String> TARGET_COMMANDS = List.of(
+            "mirror list",
+            "mirror describe dr",
+            "mirror alter dr --throttle 60MB/s",
+            "mirror switchover dr --dry-run",
+            "mirror pause dr",
+            "mirror resume dr",
+            "mirror failover dr --no-fence --yes",
+            "mirror failback dr --dry-run",
+            "mirror delete dr --yes");
+
+    private SiteOutputs() {}
+
+    /** Changes both clusters, and stops the source. */
+    static Surface of(SampleSites sites) throws IOException {
+        Surface surface = new Surface();
+        sites.resumeLink();
+        ProcessCluster.await(
+                "the mirror has a recovery point",
+                SingleNode.LIMIT,
+                () -> sites.target().get("/metrics").orElseThrow().contains("tidemark_mirror_recovery_point_seconds{"));
+        Outputs.addCommands(surface, sites.target(), TARGET_COMMANDS);
+        Outputs.addCommands(surface, sites.source(), SOURCE_COMMANDS);
+        addClients(surface, sites.source());
+        addBackupMetrics(surface, sites.source());
+        try (ClusterSource cluster = new ClusterSource(sites.source().config())) {
+            surface.of("console routes").addAll(Routes.of(cluster).keySet());
+        }
+        surface.of("GET /in-sync")
+                .add(sites.source().get("/in-sync").orElseThrow().strip());
+        return Outputs.addTo(surface, sites.source());
+    }
+
+    private static void addClients(Surface surface, SingleNode node) {
+        try (Producer producer = Producer.create(node.config());
+                Consumer consumer = Consumer.create(node.config());
+                GroupConsumer member = GroupConsumer.create(node.config().with("group.id", "metrics"))) {
+            surface.of("producer metrics").addAll(producer.metrics().keySet());
+            surface.of("consumer metrics").addAll(consumer.metrics().keySet());
+            surface.of("group consumer metrics").addAll(member.metrics().keySet());
+        }
+    }
+
+    private static void addBackupMetrics(Surface surface, SingleNode node) throws IOException {
+        String address = SingleNode.freeAddress();
+        Process backup = node.spawn("backup run --follow --take-over --repo DIR/repository --metrics " + address);
+        try {
+            ProcessCluster.await(
+                    "the backup is ready",
+                    SingleNode.LIMIT,
+                    () -> !backup.isAlive() || node.get(address, "/ready").isPresent());
+            assertThat(backup.isAlive()).as("the backup runs").isTrue();
+            Outputs.addMetrics(surface, node.get(address, "/metrics").orElseThrow());
+            Outputs.addJson(
+                    surface.of("backup GET /state"), node.get(address, "/state").orElseThrow());
+        } finally {
+            backup.destroyForcibly().onExit().join();
+        }
+    }
+}
