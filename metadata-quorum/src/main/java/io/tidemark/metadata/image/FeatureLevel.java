@@ -35,7 +35,7 @@ public final class FeatureLevel {
     /** The ids of recent drills are kept, so that a retried request cannot create a canary topic twice. */
     public static final int USED_DRILL_IDS = 7;
 
-    /** Producer ids that are unique across clusters, and producer state that expires across restarts. */
+    /** Producer ids that do not repeat in another cluster, or in a copy of this one. */
     public static final int PRODUCER_STATE = 8;
 
     /** The highest level that this software supports. */

@@ -11,6 +11,7 @@ import io.tidemark.metadata.command.ClusterCommand.FormatCluster;
 import io.tidemark.metadata.command.ClusterCommand.NoOp;
 import io.tidemark.metadata.command.ClusterCommand.UnfenceBroker;
 import io.tidemark.metadata.command.CommandContext;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -50,8 +51,8 @@ class ClusterControllerTest {
     }
 
     @Test
-    void producerIdsAreHandedOutOnceFromTheClustersStart() {
-        cluster.ok(new FormatCluster("alpha", 4_711));
+    void producerIdsAreConsecutiveBelowTheirFeatureLevel() {
+        cluster.ok(new FormatCluster("alpha", 4_711, FeatureLevel.PRODUCER_STATE - 1));
 
         assertThat(cluster.ok(new AllocateProducerIds(1_000)).firstProducerId()).isEqualTo(4_711);
         assertThat(cluster.ok(new AllocateProducerIds(1)).firstProducerId()).isEqualTo(5_711);

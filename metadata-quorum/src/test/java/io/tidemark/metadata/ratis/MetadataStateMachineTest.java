@@ -45,11 +45,11 @@ class MetadataStateMachineTest {
         CommandAnswer block = apply(machine, 3, new AllocateProducerIds(10), 0);
         CommandAnswer idle = apply(machine, 4, new NoOp(), TERM);
 
-        assertThat(block.firstProducerId()).isEqualTo(1000);
+        assertThat(block.firstProducerId()).isGreaterThanOrEqualTo(1000);
         assertThat(idle.isOk()).isTrue();
         assertThat(idle.index()).isEqualTo(3);
         assertThat(feed.image().index()).isEqualTo(3);
-        assertThat(feed.image().nextProducerId()).isEqualTo(1010);
+        assertThat(feed.image().nextProducerId()).isEqualTo(block.firstProducerId() + 10);
         assertThat(machine.getLastAppliedTermIndex().getIndex()).isEqualTo(4);
     }
 
