@@ -12,6 +12,8 @@ final class PendingBatch {
     final long deadlineMs;
 
     BatchIdentity identity = BatchIdentity.NONE;
+    /** Counts the batches that got a sequence before this one. */
+    long ordinal;
     /** The open attempt; -1 when it waits for the next. */
     long attemptId = NONE;
     /** Stream and leader epoch of the last attempt. */

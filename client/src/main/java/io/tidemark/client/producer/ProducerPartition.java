@@ -34,6 +34,7 @@ final class ProducerPartition {
 
     private ProducerRoute route = ProducerRoute.NONE;
     private long lastAttemptId;
+    private long openedBatches;
     private String lastProblem = "no leader is known";
     private String staleReason = "";
 
@@ -158,7 +159,13 @@ final class ProducerPartition {
     /** Whether a batch that is made now could be sent now: until then it may as well grow. */
     boolean hasRoom() {
         boolean isSettling = sequences.isStale() && !open.isEmpty();
-        return unsent.isEmpty() && open.size() < limits.maxInFlight() && !isSettling;
+        return unsent.isEmpty() && !isWindowFull() && !isSettling;
+    }
+
+    /** The leader recognizes a retry only among the last five batches, so settled batches behind an open one count too. */
+    private boolean isWindowFull() {
+        long used = limits.isIdempotent() && !open.isEmpty() ? openedBatches - open.get(0).ordinal : open.size();
+        return used >= limits.maxInFlight();
     }
 
     boolean wantsProducerId() {
@@ -179,7 +186,7 @@ final class ProducerPartition {
     }
 
     private boolean mayOpenAnother(Consumer<ProducerEffect> out) {
-        if (unsent.isEmpty() || open.size() >= limits.maxInFlight()) {
+        if (unsent.isEmpty() || isWindowFull()) {
             return false;
         }
         if (!limits.isIdempotent()) {
@@ -195,6 +202,7 @@ final class ProducerPartition {
     private SendBatch openNext() {
         PendingBatch batch = unsent.removeFirst();
         batch.identity = limits.isIdempotent() ? sequences.next(batch.recordCount) : BatchIdentity.NONE;
+        batch.ordinal = openedBatches++;
         open.add(batch);
         return send(batch);
     }

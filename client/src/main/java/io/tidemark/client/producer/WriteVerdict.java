@@ -7,7 +7,7 @@ import io.tidemark.v1.ErrorCode;
 enum WriteVerdict {
     /** It is in the log. */
     WRITTEN,
-    /** It was in the log before, the offset is not known any more. */
+    /** From a node before 0.3.0: written, offset unknown. True for this client, which never reuses a sequence. */
     WRITTEN_BEFORE,
     /** This attempt wrote nothing; another may. */
     REFUSED_FOR_NOW,

@@ -99,6 +99,19 @@ class ProducerPartitionTest {
         }
 
         @Test
+        void neverPushesAnOpenBatchOutOfTheLeadersWindow() {
+            ready(6);
+            SendBatch first = send(0);
+            for (int i = 1; i < 5; i++) {
+                partition.onReply(send(0).attemptId(), OK, 0, effects::add);
+            }
+
+            assertThat(next(0)).isNull();
+            partition.onReply(first.attemptId(), OK, 0, effects::add);
+            assertThat(send(0).batchId()).isEqualTo(6);
+        }
+
+        @Test
         void waitsForAProducerId() {
             connect(3, 1);
             queueBatches(1);
