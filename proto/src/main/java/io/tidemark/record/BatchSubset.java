@@ -2,7 +2,12 @@
 package io.tidemark.record;
 
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /**
  * Makes batches that lost records to compaction: the same offsets, producer and leader epoch, fewer records. As in Kafka
@@ -34,6 +39,38 @@ public final class BatchSubset {
      */
     public static ByteBuffer of(ByteBuffer batch, List<RecordView> kept, long deleteHorizonMs) {
         return rebuild(batch, kept, deleteHorizonMs);
+    }
+
+    /**
+     * Whether each record of {@code subset} has the key, value and headers of the record at the same place in {@code batch}.
+     * Timestamps, codecs and base offsets may differ. At most one of the two is decompressed at a time.
+     */
+    public static boolean isSubset(ByteBuffer subset, ByteBuffer batch) {
+        if (RecordBatch.codecId(subset) == RecordBatch.codecId(batch)
+                && BatchRecords.encodedRecords(subset).equals(BatchRecords.encodedRecords(batch))) {
+            return true;
+        }
+        BitSet places = new BitSet();
+        byte[] expected = digest(subset, place -> {
+            places.set(place);
+            return true;
+        });
+        return Arrays.equals(expected, digest(batch, places::get));
+    }
+
+    private static byte[] digest(ByteBuffer batch, IntPredicate includesPlace) {
+        MessageDigest digest;
+        try {
+            digest = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException required) {
+            throw new IllegalStateException("every Java platform has SHA-256", required);
+        }
+        for (RecordView record : BatchRecords.of(batch)) {
+            if (includesPlace.test((int) (record.offset() - RecordBatch.baseOffset(batch)))) {
+                digest.update(record.fields());
+            }
+        }
+        return digest.digest();
     }
 
     /** As {@link #of}, reading only the header of {@code batch} and holding one record at a time. */

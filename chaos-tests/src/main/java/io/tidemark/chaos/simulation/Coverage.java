@@ -39,7 +39,6 @@ final class Coverage {
             "NOT_ENOUGH_REPLICAS_AFTER_APPEND",
             "REQUEST_TIMED_OUT",
             "OUT_OF_ORDER_SEQUENCE",
-            "DUPLICATE_SEQUENCE",
             "UNKNOWN_PRODUCER_ID",
             "INVALID_PRODUCER_EPOCH",
             "OVERLOADED",

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What every replica knows of producers is what its log says, also of what was deleted; and who has the same committed
- * knows the same, however it came by its log. Compaction takes batches from the middle of a log: the last of a producer, by
- * which its next is judged, stays.
+ * knows the same, however it came by its log. That holds for compacted logs too, which keep the headers of the last five
+ * batches of each producer.
  */
 final class ProducersFollowTheLog implements Invariant {
     @Override
@@ -31,7 +31,7 @@ final class ProducersFollowTheLog implements Invariant {
 
     private record Held(int broker, long highWatermark, ScannedLog log) {}
 
-    private record Last(short producerEpoch, Batch batch) {}
+    private record Window(short producerEpoch, List<Batch> batches) {}
 
     @Override
     public @Nullable String onCluster(Stage stage) {
@@ -53,7 +53,7 @@ final class ProducersFollowTheLog implements Invariant {
                 ScannedLog scanned = stage.oracle().truth(host.key()).scanned(log);
                 List<Snapshot> said = scanned.producers();
                 long compactedEnd = stage.oracle().truth(host.key()).originals().compactedEndOffset();
-                if (!areSame(said, host.producers(), compactedEnd > 0)) {
+                if (!windows(said).equals(windows(host.producers()))) {
                     return "broker " + machine.node() + " " + host.label() + " knows " + host.producers()
                             + ", its log says " + said;
                 }
@@ -96,29 +96,16 @@ final class ProducersFollowTheLog implements Invariant {
         return one.highWatermark != other.highWatermark || committed(one).equals(committed(other));
     }
 
-    private static Map<Long, Last> committed(Held held) {
-        return lastBatches(held.log.producersBelow(held.highWatermark));
+    private static Map<Long, Window> committed(Held held) {
+        return windows(held.log.producersBelow(held.highWatermark));
     }
 
-    private static boolean areSame(List<Snapshot> one, List<Snapshot> other, boolean compacted) {
-        return compacted
-                ? lastBatches(one).equals(lastBatches(other))
-                : byId(one).equals(byId(other));
-    }
-
-    private static Map<Long, Last> lastBatches(List<Snapshot> producers) {
-        Map<Long, Last> last = new TreeMap<>();
+    private static Map<Long, Window> windows(List<Snapshot> producers) {
+        Map<Long, Window> windows = new TreeMap<>();
         for (Snapshot producer : producers) {
-            List<Batch> batches = producer.batches();
-            last.put(producer.producerId(), new Last(producer.producerEpoch(), batches.get(batches.size() - 1)));
+            windows.put(producer.producerId(), new Window(producer.producerEpoch(), producer.batches()));
         }
-        return last;
-    }
-
-    private static SortedMap<Long, Snapshot> byId(List<Snapshot> producers) {
-        SortedMap<Long, Snapshot> sorted = new TreeMap<>();
-        producers.forEach(producer -> sorted.put(producer.producerId(), producer));
-        return sorted;
+        return windows;
     }
 
     private static boolean knowsAllProducers(PartitionLog log) {

@@ -204,7 +204,10 @@ public final class Node {
 
     private BrokerRole brokerRole() throws StartupException {
         try {
-            ChronicleLogStore logs = ChronicleLogStore.open(directory.path().resolve("topics"), ProducerFold::new);
+            long expiryMs = config.number(ConfigKey.PRODUCER_ID_EXPIRATION_MS);
+            ChronicleLogStore logs = ChronicleLogStore.open(
+                    directory.path().resolve("topics"),
+                    () -> new ProducerFold(expiryMs, Clock.system().wallMs()));
             StrayLogs.report(directory.path());
             BrokerRole role = new BrokerRole(
                     config,

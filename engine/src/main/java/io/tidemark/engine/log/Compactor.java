@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * then it filters all batches below where that ended.
  *
  * <p>Offsets stay covered without a gap, by batches without records where need be: whoever copies the log sees every offset
- * go by, and the leader epochs begin where they began. The last batch of a producer keeps its header, for its sequence.
+ * go by, and the leader epochs begin where they began. The batches in the producer state keep their headers, so that a copy of the log recognizes their retries.
  * Records without a key are never removed. Offsets at which tombstones have expired stay marked for followers (see
  * {@link CompactedBatches}). One thread.
  */
@@ -35,7 +36,10 @@ public final class Compactor {
     /** Tombstones expire only where an earlier pass has removed the values that they delete. */
     private final long expiryEndOffset;
 
+    private final @Nullable Predicate<ByteBuffer> neededHeaders;
+    /** Used only without {@link #neededHeaders}. */
     private final Map<Long, Long> lastBatches = new HashMap<>();
+
     private final List<RecordView> kept = new ArrayList<>();
     private long mappedEndOffset;
     private long nextHorizonMs = Long.MAX_VALUE;
@@ -52,6 +56,18 @@ public final class Compactor {
 
     /** For a compaction that ends at {@code upperOffset}: it takes no more memory than that many records need. */
     public Compactor(CompactionPolicy policy, long dirtyOffset, long upperOffset, long nowMs) {
+        this(policy, dirtyOffset, upperOffset, nowMs, null);
+    }
+
+    /**
+     * For a log with producer state.
+     *
+     * @param producers the state after a committed offset, at or above the batches that are filtered. If null, a producer
+     *     keeps the header of its last new batch, or all its headers if it has no new batch.
+     */
+    public Compactor(
+            CompactionPolicy policy, long dirtyOffset, long upperOffset, long nowMs, @Nullable LogFold producers) {
+        this.neededHeaders = producers == null ? null : producers.neededHeaders();
         long records = Math.min(Integer.MAX_VALUE, Math.max(0, upperOffset - dirtyOffset));
         long neededBytes = KeyOffsets.bytesFor((records + 1) * (1 + KEYS_PER_PRODUCER));
         this.policy = policy;
@@ -63,8 +79,8 @@ public final class Compactor {
 
     /** Looks at a batch that is new; false when there is no memory for it, and so for none after it. */
     public boolean map(ByteBuffer batch) throws IOException {
-        int producers = KEYS_PER_PRODUCER * (lastBatches.size() + 1);
-        if (!keys.hasRoomFor(RecordBatch.count(batch) + producers)) {
+        int producerKeys = KEYS_PER_PRODUCER * (lastBatches.size() + 1);
+        if (!keys.hasRoomFor(RecordBatch.count(batch) + producerKeys)) {
             return false;
         }
         try {
@@ -79,7 +95,7 @@ public final class Compactor {
         } catch (CorruptBatchException e) {
             throw new DamagedLogException("batch at offset " + RecordBatch.baseOffset(batch) + " is corrupt", e);
         }
-        if (RecordBatch.producerId(batch) != RecordBatch.NO_PRODUCER_ID) {
+        if (neededHeaders == null && RecordBatch.producerId(batch) != RecordBatch.NO_PRODUCER_ID) {
             lastBatches.put(RecordBatch.producerId(batch), RecordBatch.baseOffset(batch));
         }
         mappedEndOffset = RecordBatch.endOffset(batch);
@@ -139,7 +155,7 @@ public final class Compactor {
         if (deletes && RecordBatch.endOffset(batch) <= policy.keepTombstonesFrom()) {
             nextHorizonMs = Math.min(nextHorizonMs, horizonAfterMs);
         }
-        if (kept.isEmpty() && !isLastOfProducer(batch)) {
+        if (kept.isEmpty() && !needsHeader(batch)) {
             return expired
                     ? CompactedBatches.placeholder(
                             RecordBatch.baseOffset(batch),
@@ -165,10 +181,14 @@ public final class Compactor {
         return key != null && keys.lastOffset(key) > record.offset();
     }
 
-    private boolean isLastOfProducer(ByteBuffer batch) {
+    private boolean needsHeader(ByteBuffer batch) {
         long producerId = RecordBatch.producerId(batch);
         long baseOffset = RecordBatch.baseOffset(batch);
-        return producerId != RecordBatch.NO_PRODUCER_ID
-                && lastBatches.getOrDefault(producerId, baseOffset) == baseOffset;
+        if (producerId == RecordBatch.NO_PRODUCER_ID) {
+            return false;
+        }
+        return neededHeaders == null
+                ? lastBatches.getOrDefault(producerId, baseOffset) == baseOffset
+                : neededHeaders.test(batch);
     }
 }

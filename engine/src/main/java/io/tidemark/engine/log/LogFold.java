@@ -2,6 +2,8 @@
 package io.tidemark.engine.log;
 
 import java.nio.ByteBuffer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A value that is a function of the log's batches in order of offset, such as what is known of its producers. The log saves
@@ -15,8 +17,26 @@ public interface LogFold {
     /** Becomes what {@link #save} was called on. */
     void restore(ByteBuffer saved);
 
+    /** As {@link #restore(ByteBuffer)}, for a value whose batches all arrived by a time, in epoch milliseconds. */
+    default void restore(ByteBuffer saved, long arrivedByMs) {
+        restore(saved);
+    }
+
     /** Takes the next batch that was not imported; the buffer is valid only during the call. */
     void onBatch(ByteBuffer batch);
+
+    /** As {@link #onBatch(ByteBuffer)}, with the batch's arrival time in epoch milliseconds. The log calls this one. */
+    default void onBatch(ByteBuffer batch, long arrivalMs) {
+        onBatch(batch);
+    }
+
+    /**
+     * The batches whose headers compaction must keep, so that a copy of the log has this value; null if the value says
+     * nothing about producers.
+     */
+    default @Nullable Predicate<ByteBuffer> neededHeaders() {
+        return null;
+    }
 
     /** The value as bytes. */
     ByteBuffer save();

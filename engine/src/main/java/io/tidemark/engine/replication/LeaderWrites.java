@@ -147,10 +147,6 @@ final class LeaderWrites {
     }
 
     private void complete(PendingProduce produce, int holders, boolean flushed, Effects out) {
-        if (produce.baseOffset() < 0) {
-            fail(produce, ReplicaError.DUPLICATE_SEQUENCE, out);
-            return;
-        }
         out.emit(new Effect.CompleteProduce(
                 produce.replyToken(),
                 produce.baseOffset(),

@@ -69,7 +69,7 @@ public final class PartitionReplica {
         });
     }
 
-    /** Sets the wall clock for the following inputs, in epoch milliseconds. Only arrival times depend on it. */
+    /** Sets the wall clock for the following inputs, in epoch milliseconds. Arrival times and the age of producers depend on it. */
     public void onWallClock(long wallMs) {
         log.arrivals().setWallMs(wallMs);
     }
@@ -253,7 +253,7 @@ public final class PartitionReplica {
     /** Time passed: deadlines, lag, retries. */
     public void onTick(long nowMs, Effects out) {
         guarded(out, () -> {
-            log.producers().expire(nowMs, config.producerExpiryMs());
+            log.producers().expire(nowMs, log.arrivals().wallMs(), config.producerExpiryMs());
             if (leader != null) {
                 leader.onTick(nowMs, out);
             } else if (follower != null) {
@@ -306,6 +306,11 @@ public final class PartitionReplica {
     /** What it knows of producers, in order of their last writes: a function of the log but for expiry (guard G41). */
     public List<ProducerStates.Snapshot> producers() {
         return log.producers().snapshots();
+    }
+
+    /** How long an idle producer's state is kept, in milliseconds. */
+    public long producerExpiryMs() {
+        return config.producerExpiryMs();
     }
 
     /** The number of producers with state here. */

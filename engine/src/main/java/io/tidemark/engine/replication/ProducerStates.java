@@ -3,10 +3,10 @@ package io.tidemark.engine.replication;
 
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * the log but for expiry: followers and recovery only {@link #replay}, the leader asks first.
  */
 public final class ProducerStates {
+    private static final long UNKNOWN_TIME = -1;
     private static final int SEQUENCE_MASK = Integer.MAX_VALUE;
-    private static final int HALF_RANGE = 1 << 30;
 
     /** In order of the last write, so that expiry looks only at the front. */
     private final Map<Long, ProducerWindow> windows = new LinkedHashMap<>();
@@ -39,16 +39,25 @@ public final class ProducerStates {
      * One producer, as stored in snapshots.
      *
      * @param batches its last batches, 1 to 5, oldest first
+     * @param lastArrivalMs arrival time of its last batch, in epoch milliseconds; -1 if unknown
      */
-    public record Snapshot(long producerId, short producerEpoch, List<Batch> batches) {}
+    public record Snapshot(long producerId, short producerEpoch, List<Batch> batches, long lastArrivalMs) {
+        /** A producer whose last arrival time is unknown. */
+        public Snapshot(long producerId, short producerEpoch, List<Batch> batches) {
+            this(producerId, producerEpoch, batches, UNKNOWN_TIME);
+        }
+    }
 
     /** The states that a list of {@link #snapshots} stands for. */
     public static ProducerStates of(List<Snapshot> snapshots) {
         ProducerStates states = new ProducerStates();
-        for (Snapshot snapshot : snapshots) {
-            states.put(ProducerWindow.of(snapshot));
-        }
+        snapshots.forEach(states::add);
         return states;
+    }
+
+    /** Adds a producer as the one that wrote last. */
+    public void add(Snapshot producer) {
+        put(ProducerWindow.of(producer));
     }
 
     /** Marks these states as not {@link #isWhole whole}. */
@@ -64,11 +73,18 @@ public final class ProducerStates {
 
     /** Every producer, in order of its last write. */
     public List<Snapshot> snapshots() {
-        List<Snapshot> snapshots = new ArrayList<>(windows.size());
-        for (ProducerWindow window : windows.values()) {
-            snapshots.add(window.snapshot());
-        }
-        return List.copyOf(snapshots);
+        return stream().toList();
+    }
+
+    /** As {@link #snapshots}, without holding a copy of them all. */
+    public Stream<Snapshot> stream() {
+        return windows.values().stream().map(ProducerWindow::snapshot);
+    }
+
+    /** Whether a batch of the log is one of the last five of a producer. */
+    public boolean remembers(ByteBuffer batch) {
+        ProducerWindow window = windows.get(RecordBatch.producerId(batch));
+        return window != null && window.holds(RecordBatch.baseOffset(batch));
     }
 
     /** States of their own with the same content. */
@@ -94,7 +110,12 @@ public final class ProducerStates {
 
     /** Takes a batch that is in the log; no validation. Batches without a producer id are ignored. */
     public void replay(ByteBuffer batch) {
-        append(batch, ProducerWindow.NOT_TIMED);
+        replay(batch, UNKNOWN_TIME);
+    }
+
+    /** As {@link #replay(ByteBuffer)}, with the batch's arrival time in epoch milliseconds; negative if unknown. */
+    public void replay(ByteBuffer batch, long arrivalMs) {
+        append(batch, ProducerWindow.NOT_TIMED, arrivalMs);
     }
 
     /** Judges a batch that a client wants to append (guards G11, G40). */
@@ -127,7 +148,7 @@ public final class ProducerStates {
      * @return what {@link #restore} needs to undo it: the producer's window before; null when there was none
      */
     @Nullable
-    ProducerWindow append(ByteBuffer batch, long nowMs) {
+    ProducerWindow append(ByteBuffer batch, long writeMs, long arrivalMs) {
         if (!isSequenced(batch)) {
             return null;
         }
@@ -138,10 +159,11 @@ public final class ProducerStates {
         short producerEpoch = RecordBatch.producerEpoch(batch);
         ProducerWindow before = windows.get(producerId);
         boolean continues = before != null && before.producerEpoch == producerEpoch;
+        long knownMs = Math.max(UNKNOWN_TIME, arrivalMs);
         put(
                 continues && before != null
-                        ? before.with(taken, nowMs)
-                        : ProducerWindow.first(producerId, producerEpoch, taken, nowMs));
+                        ? before.with(taken, writeMs, knownMs)
+                        : ProducerWindow.first(producerId, producerEpoch, taken, writeMs, knownMs));
         return before;
     }
 
@@ -159,15 +181,27 @@ public final class ProducerStates {
         return RecordBatch.producerId(batch) != RecordBatch.NO_PRODUCER_ID && RecordBatch.baseSequence(batch) >= 0;
     }
 
-    /** Forgets producers whose last write is {@code expiryMs} ago; what was folded from the log counts from now on. */
-    void expire(long nowMs, long expiryMs) {
+    /** Forgets producers whose last write is {@code expiryMs} ago. For replayed state that is its arrival time. */
+    void expire(long nowMs, long wallMs, long expiryMs) {
         if (hasNotTimed) {
             windows.replaceAll((producerId, window) ->
-                    window.lastWriteMs == ProducerWindow.NOT_TIMED ? window.timedAt(nowMs) : window);
+                    window.lastWriteMs == ProducerWindow.NOT_TIMED ? window.timedAt(nowMs, wallMs) : window);
             hasNotTimed = false;
         }
         var oldestFirst = windows.values().iterator();
         while (oldestFirst.hasNext() && nowMs - oldestFirst.next().lastWriteMs >= expiryMs) {
+            oldestFirst.remove();
+        }
+    }
+
+    /** Forgets replayed producers whose last batch arrived at or before a time, in epoch milliseconds. */
+    public void expireArrivedBy(long timeMs) {
+        var oldestFirst = windows.values().iterator();
+        while (oldestFirst.hasNext()) {
+            long arrivalMs = oldestFirst.next().arrivalMs;
+            if (arrivalMs == UNKNOWN_TIME || arrivalMs > timeMs) {
+                return;
+            }
             oldestFirst.remove();
         }
     }
@@ -180,12 +214,6 @@ public final class ProducerStates {
     /** How many steps lead from {@code first} to {@code last}. */
     static int sequencesBetween(int first, int last) {
         return (last - first) & SEQUENCE_MASK;
-    }
-
-    /** Whether {@code sequence} lies less than half the range before {@code other}. */
-    static boolean isBefore(int sequence, int other) {
-        int distance = sequencesBetween(sequence, other);
-        return distance > 0 && distance < HALF_RANGE;
     }
 
     private void put(ProducerWindow window) {

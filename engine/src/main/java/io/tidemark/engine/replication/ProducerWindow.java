@@ -17,14 +17,18 @@ final class ProducerWindow {
 
     final long producerId;
     final short producerEpoch;
+    /** On the shard's monotonic clock, so that a step of the wall clock expires nothing in a running replica. */
     final long lastWriteMs;
+    /** Arrival time of the last batch, in epoch milliseconds; negative if unknown. */
+    final long arrivalMs;
     /** Per batch two words: first and last sequence, base offset. */
     private final long[] batches;
 
-    private ProducerWindow(long producerId, short producerEpoch, long lastWriteMs, long[] batches) {
+    private ProducerWindow(long producerId, short producerEpoch, long lastWriteMs, long arrivalMs, long[] batches) {
         this.producerId = producerId;
         this.producerEpoch = producerEpoch;
         this.lastWriteMs = lastWriteMs;
+        this.arrivalMs = arrivalMs;
         this.batches = batches;
     }
 
@@ -35,27 +39,34 @@ final class ProducerWindow {
             batches[at++] = packed(batch.firstSequence(), batch.lastSequence());
             batches[at++] = batch.baseOffset();
         }
-        return new ProducerWindow(snapshot.producerId(), snapshot.producerEpoch(), NOT_TIMED, batches);
+        return new ProducerWindow(
+                snapshot.producerId(), snapshot.producerEpoch(), NOT_TIMED, snapshot.lastArrivalMs(), batches);
     }
 
-    static ProducerWindow first(long producerId, short producerEpoch, ProducerStates.Batch batch, long nowMs) {
+    static ProducerWindow first(
+            long producerId, short producerEpoch, ProducerStates.Batch batch, long writeMs, long arrivalMs) {
         long[] batches = {packed(batch.firstSequence(), batch.lastSequence()), batch.baseOffset()};
-        return new ProducerWindow(producerId, producerEpoch, nowMs, batches);
+        return new ProducerWindow(producerId, producerEpoch, writeMs, arrivalMs, batches);
     }
 
     /** The window after one more batch of the same producer epoch. */
-    ProducerWindow with(ProducerStates.Batch batch, long nowMs) {
+    ProducerWindow with(ProducerStates.Batch batch, long writeMs, long nextArrivalMs) {
         boolean full = size() == CAPACITY;
         int kept = full ? batches.length - WORDS_PER_BATCH : batches.length;
         long[] next = new long[kept + WORDS_PER_BATCH];
         System.arraycopy(batches, batches.length - kept, next, 0, kept);
         next[kept] = packed(batch.firstSequence(), batch.lastSequence());
         next[kept + 1] = batch.baseOffset();
-        return new ProducerWindow(producerId, producerEpoch, nowMs, next);
+        return new ProducerWindow(producerId, producerEpoch, writeMs, nextArrivalMs, next);
     }
 
-    ProducerWindow timedAt(long nowMs) {
-        return new ProducerWindow(producerId, producerEpoch, nowMs, batches);
+    ProducerWindow timedAt(long nowMs, long wallMs) {
+        return new ProducerWindow(producerId, producerEpoch, writeTimeMs(arrivalMs, nowMs, wallMs), arrivalMs, batches);
+    }
+
+    /** An arrival time on the monotonic clock; now if it is unknown or in the future. */
+    static long writeTimeMs(long arrivalMs, long nowMs, long wallMs) {
+        return arrivalMs < 0 ? nowMs : nowMs - Math.max(0, wallMs - arrivalMs);
     }
 
     /** Judges a batch of the same producer epoch. */
@@ -68,20 +79,18 @@ final class ProducerWindow {
             if (firstSequenceOf(i) == firstSequence && lastSequenceOf(i) == lastSequence) {
                 return SequenceCheck.duplicate(baseOffsetOf(i), endOffsetOf(i));
             }
-            if (i > 0 && liesInGapBefore(i, firstSequence, lastSequence)) {
-                return SequenceCheck.olderThanWindow(baseOffsetOf(i));
-            }
         }
-        if (forgetsBatches() && ProducerStates.isBefore(lastSequence, firstSequenceOf(0))) {
-            return SequenceCheck.olderThanWindow(baseOffsetOf(0));
-        }
+        // A lower sequence proves nothing: the client may have restarted its sequence with new records.
         return SequenceCheck.rejected(ReplicaError.OUT_OF_ORDER_SEQUENCE);
     }
 
-    /** A window rebuilt from a compacted log has gaps. The sequences in a gap were written and then compacted away. */
-    private boolean liesInGapBefore(int index, int firstSequence, int lastSequence) {
-        return ProducerStates.isBefore(lastSequenceOf(index - 1), firstSequence)
-                && ProducerStates.isBefore(lastSequence, firstSequenceOf(index));
+    boolean holds(long baseOffset) {
+        for (int i = 0; i < size(); i++) {
+            if (baseOffsetOf(i) == baseOffset) {
+                return true;
+            }
+        }
+        return false;
     }
 
     ProducerStates.Snapshot snapshot() {
@@ -89,12 +98,7 @@ final class ProducerWindow {
         for (int i = 0; i < size(); i++) {
             all.add(new ProducerStates.Batch(firstSequenceOf(i), lastSequenceOf(i), baseOffsetOf(i)));
         }
-        return new ProducerStates.Snapshot(producerId, producerEpoch, List.copyOf(all));
-    }
-
-    /** Whether batches of this epoch were written that the window does not hold. */
-    private boolean forgetsBatches() {
-        return size() == CAPACITY || firstSequenceOf(0) != 0;
+        return new ProducerStates.Snapshot(producerId, producerEpoch, List.copyOf(all), arrivalMs);
     }
 
     private int size() {

@@ -147,9 +147,12 @@ final class ReplicaLog {
         // Another cluster's producer id could equal a local one, whose writes would then pass for duplicates.
         boolean isTracked = !ArrivalStamp.isImported(stamp) && ProducerStates.isSequenced(batch);
         long producerId = isTracked ? RecordBatch.producerId(batch) : RecordBatch.NO_PRODUCER_ID;
-        ProducerWindow before = isTracked ? producers.append(batch, nowMs) : null;
+        long arrivalMs = ArrivalStamp.timeMs(stamp);
+        // A follower that copies old batches must not revive their producers.
+        long writeMs = ProducerWindow.writeTimeMs(arrivalMs, nowMs, arrivals.wallMs());
+        ProducerWindow before = isTracked ? producers.append(batch, writeMs, arrivalMs) : null;
         inFlight.addLast(new InFlightAppend(baseOffset, endOffset, producerId, before, beginsEpoch, arrivals.lastMs()));
-        arrivals.setLastMs(Math.max(arrivals.lastMs(), ArrivalStamp.timeMs(stamp)));
+        arrivals.setLastMs(Math.max(arrivals.lastMs(), arrivalMs));
         recordSizes.add(RecordBatch.sizeBytes(batch), endOffset - baseOffset);
         nextOffset = endOffset;
         out.emit(new Effect.AppendBatch(baseOffset, endOffset, baseOffset, batch, stamp));

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param error why it must be rejected; null when it may be appended or is a duplicate
  * @param isDuplicate whether it is in the log already
- * @param baseOffset for a duplicate: offset of its first record; -1 when it is older than what is remembered
+ * @param baseOffset for a duplicate: offset of its first record
  * @param endOffset for a duplicate: offset below which it lies whole
  */
 record SequenceCheck(@Nullable ReplicaError error, boolean isDuplicate, long baseOffset, long endOffset) {
@@ -24,9 +24,5 @@ record SequenceCheck(@Nullable ReplicaError error, boolean isDuplicate, long bas
 
     static SequenceCheck duplicate(long baseOffset, long endOffset) {
         return new SequenceCheck(null, true, baseOffset, endOffset);
-    }
-
-    static SequenceCheck olderThanWindow(long windowBaseOffset) {
-        return new SequenceCheck(null, true, -1, windowBaseOffset);
     }
 }

@@ -54,6 +54,10 @@ final class ErrorCodes {
         if (code == ErrorCode.ERROR_CODE_TOPIC_NOT_WRITABLE) {
             return name + ": the topic is read-only, a mirror or being restored; describe it to see its state";
         }
+        if (code == ErrorCode.ERROR_CODE_OUT_OF_ORDER_SEQUENCE) {
+            return name + ": the batch is neither the producer's next nor a retry of one of its last five;"
+                    + " continue under a new producer epoch or id";
+        }
         if (code == ErrorCode.ERROR_CODE_IMPORT_FENCED) {
             return name + ": the topic's state or owner does not allow this import; describe the topic to see them";
         }

@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 /** One write under way: turns its outcome into the response. */
 final class ProduceCall implements ProduceReply {
     private final PartitionKey key;
+    private final ByteBuffer batch;
     private final TopicAccess topics;
     private final EngineMetrics metrics;
     private final MemoryPool.Lease lease;
@@ -25,11 +26,13 @@ final class ProduceCall implements ProduceReply {
 
     ProduceCall(
             PartitionKey key,
+            ByteBuffer batch,
             TopicAccess topics,
             EngineMetrics metrics,
             MemoryPool.Lease lease,
             Consumer<ProduceResponse> answer) {
         this.key = key;
+        this.batch = batch;
         this.topics = topics;
         this.metrics = metrics;
         this.lease = lease;
@@ -37,9 +40,14 @@ final class ProduceCall implements ProduceReply {
     }
 
     /** Runs on the shard, so that timestamps follow the log's order and a batch refused as OVERLOADED can be resubmitted. */
-    void stamp(ByteBuffer batch, long wallMs) {
+    void stamp(long wallMs) {
         RecordBatch.setLogAppendTime(batch, wallMs);
         logAppendTimeMs = wallMs;
+    }
+
+    @Override
+    public ByteBuffer batch() {
+        return batch;
     }
 
     @Override

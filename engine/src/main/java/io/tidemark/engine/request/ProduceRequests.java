@@ -169,7 +169,7 @@ public final class ProduceRequests {
         }
         path.metrics().produced(batch.remaining());
         Consumer<ProduceResponse> charged = charge(context, batch.remaining(), answer);
-        if (!submit(topic, key, request, batch, new ProduceCall(key, topics, path.metrics(), lease, charged))) {
+        if (!submit(topic, key, request, batch, new ProduceCall(key, batch, topics, path.metrics(), lease, charged))) {
             lease.release();
             overloaded(charged, DataPath.SHARD_FULL);
         }
@@ -206,7 +206,7 @@ public final class ProduceRequests {
         HostInput input = (host, nowMs) -> {
             if (shard.producerQuota().admits(host, batch, path.memory().limits(), nowMs)) {
                 if (stamps) {
-                    call.stamp(batch, clock.wallMs());
+                    call.stamp(clock.wallMs());
                 }
                 host.produce(
                         call, token -> new ProduceInput(token, batch, acks, leaderEpoch, nowMs + timeoutMs), nowMs);

@@ -103,6 +103,9 @@ public final class ReplicaWire {
                     .setLastSequence(batch.lastSequence())
                     .setBaseOffset(batch.baseOffset()));
         }
+        if (producer.lastArrivalMs() >= 0) {
+            known.setLastArrivalMs(producer.lastArrivalMs());
+        }
         return known.build();
     }
 
@@ -114,7 +117,10 @@ public final class ReplicaWire {
                             batch.getFirstSequence(), batch.getLastSequence(), batch.getBaseOffset()))
                     .toList();
             snapshots.add(new ProducerStates.Snapshot(
-                    producer.getProducerId(), (short) producer.getProducerEpoch(), batches));
+                    producer.getProducerId(),
+                    (short) producer.getProducerEpoch(),
+                    batches,
+                    producer.hasLastArrivalMs() ? producer.getLastArrivalMs() : -1));
         }
         return List.copyOf(snapshots);
     }

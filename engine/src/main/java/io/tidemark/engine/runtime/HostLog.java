@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +44,8 @@ final class HostLog {
     private final LogCuts cuts = new LogCuts();
     private final LogFaults faults;
     private final HostReads reads;
+    private final DuplicateCheck duplicates;
+    private final Supplier<ProducerFold> folds;
     private long unforcedBytes;
     private boolean refusing;
     private @Nullable Cut waitingCut;
@@ -57,17 +60,23 @@ final class HostLog {
         ReplicaInput carryOut() throws IOException;
     }
 
-    HostLog(PartitionKey key, PartitionLog log, HostPorts ports, PartitionShard shard) {
+    HostLog(PartitionKey key, PartitionLog log, HostPorts ports, PartitionShard shard, long producerExpiryMs) {
         this.key = key;
         this.log = log;
         this.ports = ports;
         this.faults = new LogFaults(key, log, shard);
-        this.reads = new HostReads(log, cuts, faults, shard, ports.reads());
+        this.folds = () -> new ProducerFold(producerExpiryMs, shard.wallMs());
+        this.reads = new HostReads(log, cuts, faults, shard, ports.reads(), folds);
+        this.duplicates = new DuplicateCheck(log, cuts, faults, shard, ports.reads());
         this.unforcedBytes = Integer.toUnsignedLong(key.hashCode() * SPREAD) % WRITEBACK_BYTES;
     }
 
     HostReads reads() {
         return reads;
+    }
+
+    DuplicateCheck duplicates() {
+        return duplicates;
     }
 
     PartitionLog port() {
@@ -138,7 +147,7 @@ final class HostLog {
         return cut(() -> {
             long endOffset = log.truncateTo(truncationPoint(effect.endOffset()), effect.leaderEpoch());
             reads.onCut(endOffset);
-            ProducerStates producers = LogRecovery.producersOf(log);
+            ProducerStates producers = LogRecovery.producersOf(log, folds.get());
             return truncated(log.logStartOffset(), endOffset, producers);
         });
     }
@@ -158,7 +167,8 @@ final class HostLog {
             List<ProducerStates.Snapshot> known = effect.producers();
             log.restartAt(offset, known == null ? null : ProducerFold.of(known).save());
             reads.onRestart(offset);
-            ProducerStates producers = known == null ? LogRecovery.producersOf(log) : ProducerStates.of(known);
+            ProducerStates producers =
+                    known == null ? LogRecovery.producersOf(log, folds.get()) : ProducerStates.of(known);
             return truncated(offset, offset, producers);
         });
     }

@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * Reads of a partition's log and their answers. What was written lately is read on the shard's thread, which owns this; what
@@ -29,17 +30,25 @@ final class HostReads {
     private final LogFaults faults;
     private final PartitionShard shard;
     private final Executor coldReads;
+    private final Supplier<ProducerFold> folds;
     private final RecentBatches recent = new RecentBatches();
     private long appendedBytes;
     private long hotFromOffset;
     private long nextHotFromOffset;
 
-    HostReads(PartitionLog log, LogCuts cuts, LogFaults faults, PartitionShard shard, Executor coldReads) {
+    HostReads(
+            PartitionLog log,
+            LogCuts cuts,
+            LogFaults faults,
+            PartitionShard shard,
+            Executor coldReads,
+            Supplier<ProducerFold> folds) {
         this.log = log;
         this.cuts = cuts;
         this.faults = faults;
         this.shard = shard;
         this.coldReads = coldReads;
+        this.folds = folds;
         this.hotFromOffset = log.logEndOffset();
         this.nextHotFromOffset = hotFromOffset;
     }
@@ -156,7 +165,7 @@ final class HostReads {
     }
 
     private void foldForRestart(Effect.AnswerOutOfRange effect, ReadReply reply, int cutsBefore) {
-        ProducerFold fold = new ProducerFold();
+        ProducerFold fold = folds.get();
         try {
             log.fold(fold, effect.restartOffset());
         } catch (OffsetOutOfRangeException trimmedFurther) {

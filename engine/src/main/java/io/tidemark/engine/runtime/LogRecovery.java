@@ -16,7 +16,7 @@ final class LogRecovery {
     private LogRecovery() {}
 
     /** The whole log, with the last remembered high watermark as a hint: the core bounds it (guard G15). */
-    static RecoveredLog recover(PartitionLog log, long highWatermarkHint) throws IOException {
+    static RecoveredLog recover(PartitionLog log, long highWatermarkHint, ProducerFold fold) throws IOException {
         EpochHistory epochs = new EpochHistory();
         for (EpochStart start : log.epochs()) {
             epochs.assign(start.leaderEpoch(), start.startOffset());
@@ -28,11 +28,10 @@ final class LogRecovery {
                 // Only committed records are compacted.
                 Math.max(highWatermarkHint, log.compactedEndOffset()),
                 epochs,
-                producersOf(log));
+                producersOf(log, fold));
     }
 
-    static ProducerStates producersOf(PartitionLog log) throws IOException {
-        ProducerFold fold = new ProducerFold();
+    static ProducerStates producersOf(PartitionLog log, ProducerFold fold) throws IOException {
         boolean whole = log.fold(fold);
         return whole ? fold.states() : fold.states().asPartOfAll();
     }

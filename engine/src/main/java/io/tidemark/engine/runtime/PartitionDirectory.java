@@ -210,9 +210,10 @@ public final class PartitionDirectory {
         }
         try {
             PartitionLog log = logs.take(key, topic);
+            ReplicationConfig config = configs.apply(topic);
+            ProducerFold producers = new ProducerFold(config.producerExpiryMs(), clock.wallMs());
             PartitionReplica replica = new PartitionReplica(
-                    LogRecovery.recover(log, ports.highWatermarks().hint(key, log.logEndOffset())),
-                    configs.apply(topic));
+                    LogRecovery.recover(log, ports.highWatermarks().hint(key, log.logEndOffset()), producers), config);
             replica.onLastArrival(LogRecovery.lastArrivalMs(log));
             PartitionShard shard = shardFor(key);
             PartitionHost host = new PartitionHost(key, topic.name(), replica, log, ports, shard);

@@ -69,7 +69,7 @@ public final class PartitionHost implements EffectHandler {
         this.topic = topic;
 
         this.replica = replica;
-        this.log = new HostLog(key, log, ports, shard);
+        this.log = new HostLog(key, log, ports, shard, replica.producerExpiryMs());
         this.ports = ports;
         this.shard = shard;
     }
@@ -443,7 +443,7 @@ public final class PartitionHost implements EffectHandler {
     public void completeProduce(Effect.CompleteProduce effect) {
         ProduceReply reply = replies.take(effect.replyToken(), ProduceReply.class);
         if (reply != null) {
-            reply.completed(effect);
+            log.duplicates().complete(effect, reply, replica.leaderEpoch());
         }
     }
 

@@ -2,9 +2,16 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.replication.Effect;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Takes the outcome of a write. */
 public interface ProduceReply extends Reply {
     /** The batch is as durable as was asked for. */
     void completed(Effect.CompleteProduce result);
+
+    /** The client's batch, which is compared with the original before it is reported as a duplicate; null for an import. */
+    default @Nullable ByteBuffer batch() {
+        return null;
+    }
 }

@@ -8,21 +8,48 @@ import io.tidemark.engine.replication.ProducerStates.Snapshot;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** What is known of the producers of a log, as the log saves it (guard G41: a cache, never the truth). */
+/**
+ * The producer state of a log, as the log saves it (guard G41: a cache, never the truth). It holds every producer that has not
+ * expired, so the leader's {@link ProducerQuota} bounds it.
+ *
+ * <p>A snapshot lists the producers, and then their arrival times. Releases before 0.3.0 neither write nor read the times, so
+ * either version opens the other's snapshots.
+ */
 public final class ProducerFold implements LogFold {
-    /** Those that wrote last; without a bound each segment's save would hold every producer that ever was. */
-    static final int MAX_PRODUCERS = 10_000;
+    private static final Logger LOG = LoggerFactory.getLogger(ProducerFold.class);
+
+    /** At up to 150 bytes each, so many fit the largest message that a follower accepts. */
+    private static final int TRANSFERRED_MAX = 400_000;
 
     private static final byte VERSION = 1;
     private static final int HEAD_BYTES = 1 + Integer.BYTES;
     private static final int PRODUCER_BYTES = Long.BYTES + Short.BYTES + 1;
     private static final int BATCH_BYTES = 2 * Integer.BYTES + Long.BYTES;
+    private static final long UNKNOWN_TIME = -1;
 
+    private final long expiryMs;
+    private final long wallMs;
     private ProducerStates states = new ProducerStates();
 
-    /** No producers. */
-    public ProducerFold() {}
+    /** No producers, and none ever expires. */
+    public ProducerFold() {
+        this(Long.MAX_VALUE, 0);
+    }
+
+    /**
+     * No producers.
+     *
+     * @param expiryMs a producer is dropped this long after its last batch arrived
+     * @param wallMs the current time, in epoch milliseconds
+     */
+    public ProducerFold(long expiryMs, long wallMs) {
+        this.expiryMs = expiryMs;
+        this.wallMs = Math.max(0, wallMs);
+    }
 
     /** What a list of snapshots says. */
     static ProducerFold of(List<Snapshot> snapshots) {
@@ -31,14 +58,22 @@ public final class ProducerFold implements LogFold {
         return fold;
     }
 
+    /** The producers that have not expired by now. */
     ProducerStates states() {
+        states.expireArrivedBy(wallMs - expiryMs);
         return states;
     }
 
-    /** Those that wrote last, in order of their last writes: what is saved, or handed to a replica that begins anew. */
+    /** The producers for a follower that resets its log, in order of their last writes: the last 400,000 at most. */
     public List<Snapshot> newest() {
-        List<Snapshot> all = states.snapshots();
-        return all.subList(Math.max(0, all.size() - MAX_PRODUCERS), all.size());
+        int surplus = Math.max(0, states().size() - TRANSFERRED_MAX);
+        if (surplus > 0) {
+            LOG.warn(
+                    "A follower gets no state of the {} oldest producers of a partition, and would store their retries"
+                            + " again; reuse producers or lower producer.id.expiration.ms",
+                    surplus);
+        }
+        return states.stream().skip(surplus).toList();
     }
 
     @Override
@@ -48,49 +83,78 @@ public final class ProducerFold implements LogFold {
 
     @Override
     public void onBatch(ByteBuffer batch) {
-        states.replay(batch);
+        onBatch(batch, UNKNOWN_TIME);
+    }
+
+    /** Expires as the leader did when the batch arrived, so a replay never holds more producers than the leader held. */
+    @Override
+    public void onBatch(ByteBuffer batch, long arrivalMs) {
+        if (arrivalMs >= 0) {
+            states.expireArrivedBy(Math.min(arrivalMs, wallMs) - expiryMs);
+        }
+        states.replay(batch, arrivalMs);
+    }
+
+    @Override
+    public Predicate<ByteBuffer> neededHeaders() {
+        return states()::remembers;
     }
 
     @Override
     public ByteBuffer save() {
-        List<Snapshot> snapshots = newest();
-        int sizeBytes = HEAD_BYTES;
-        for (Snapshot snapshot : snapshots) {
-            sizeBytes += PRODUCER_BYTES + snapshot.batches().size() * BATCH_BYTES;
-        }
-        ByteBuffer out = ByteBuffer.allocate(sizeBytes);
-        out.put(VERSION).putInt(snapshots.size());
-        for (Snapshot snapshot : snapshots) {
-            out.putLong(snapshot.producerId()).putShort(snapshot.producerEpoch());
-            out.put((byte) snapshot.batches().size());
-            for (Batch batch : snapshot.batches()) {
+        int count = states().size();
+        int timesAt = HEAD_BYTES
+                + states.stream()
+                        .mapToInt(
+                                producer -> PRODUCER_BYTES + producer.batches().size() * BATCH_BYTES)
+                        .sum();
+        ByteBuffer out = ByteBuffer.allocate(timesAt + count * Long.BYTES);
+        ByteBuffer times = out.duplicate().position(timesAt);
+        out.put(VERSION).putInt(count);
+        states.stream().forEachOrdered(producer -> {
+            out.putLong(producer.producerId()).putShort(producer.producerEpoch());
+            out.put((byte) producer.batches().size());
+            for (Batch batch : producer.batches()) {
                 out.putInt(batch.firstSequence()).putInt(batch.lastSequence()).putLong(batch.baseOffset());
             }
-        }
-        return out.flip();
+            times.putLong(producer.lastArrivalMs());
+        });
+        return out.rewind();
     }
 
     @Override
     public void restore(ByteBuffer saved) {
+        restore(saved, UNKNOWN_TIME);
+    }
+
+    /** A producer that was saved without a time gets the latest one that it can have. */
+    @Override
+    public void restore(ByteBuffer saved, long arrivedByMs) {
         ByteBuffer in = saved.duplicate();
         byte version = in.get();
         if (version != VERSION) {
             throw new IllegalArgumentException("unsupported producer state snapshot version " + version);
         }
-        List<Snapshot> snapshots = new ArrayList<>();
-        for (int left = in.getInt(); left > 0; left--) {
-            snapshots.add(producer(in));
+        int count = in.getInt();
+        ByteBuffer times = in.duplicate();
+        for (int i = 0; i < count; i++) {
+            int batches = times.get(times.position() + PRODUCER_BYTES - 1);
+            times.position(times.position() + PRODUCER_BYTES + batches * BATCH_BYTES);
         }
-        states = ProducerStates.of(snapshots);
+        clear();
+        for (int i = 0; i < count; i++) {
+            long arrivalMs = times.hasRemaining() ? times.getLong() : UNKNOWN_TIME;
+            states.add(producer(in, arrivalMs < 0 ? Math.max(UNKNOWN_TIME, arrivedByMs) : arrivalMs));
+        }
     }
 
-    private static Snapshot producer(ByteBuffer in) {
+    private static Snapshot producer(ByteBuffer in, long arrivalMs) {
         long producerId = in.getLong();
         short producerEpoch = in.getShort();
         List<Batch> batches = new ArrayList<>();
         for (int left = in.get(); left > 0; left--) {
             batches.add(new Batch(in.getInt(), in.getInt(), in.getLong()));
         }
-        return new Snapshot(producerId, producerEpoch, batches);
+        return new Snapshot(producerId, producerEpoch, batches, arrivalMs);
     }
 }

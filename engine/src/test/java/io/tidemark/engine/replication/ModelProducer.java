@@ -44,8 +44,6 @@ final class ModelProducer {
         if (isNext && isForgotten) {
             producerEpoch++;
             nextSequence = 0;
-        } else if (isNext && error == ReplicaError.DUPLICATE_SEQUENCE) {
-            onDone(token);
         }
     }
 

@@ -26,7 +26,7 @@ class ProducerStatesTest {
     }
 
     private void write(int epoch, int sequence, int count) {
-        states.append(Batches.at(batch(epoch, sequence, count), nextOffset, 1), 0);
+        states.append(Batches.at(batch(epoch, sequence, count), nextOffset, 1), 0, -1);
         nextOffset += count;
     }
 
@@ -42,12 +42,12 @@ class ProducerStatesTest {
         }
 
         @Test
-        void retryOfABatchThatWasCompactedAwayIsADuplicate() {
+        void sequenceInAGapOfTheWindowIsOutOfOrder() {
             write(0, 0, 2);
             nextOffset += 4;
             write(0, 6, 2);
 
-            assertThat(check(0, 2, 2)).isEqualTo(SequenceCheck.olderThanWindow(6));
+            assertThat(check(0, 2, 2)).isEqualTo(SequenceCheck.rejected(ReplicaError.OUT_OF_ORDER_SEQUENCE));
             assertThat(check(0, 4, 3)).isEqualTo(SequenceCheck.rejected(ReplicaError.OUT_OF_ORDER_SEQUENCE));
         }
 
@@ -81,12 +81,12 @@ class ProducerStatesTest {
         }
 
         @Test
-        void olderThanTheWindowWasWrittenSomewhereBelowIt() {
+        void sequenceBelowTheWindowIsOutOfOrder() {
             for (int i = 0; i < 6; i++) {
                 write(0, 2 * i, 2);
             }
 
-            assertThat(check(0, 0, 2)).isEqualTo(SequenceCheck.olderThanWindow(2));
+            assertThat(check(0, 0, 2)).isEqualTo(SequenceCheck.rejected(ReplicaError.OUT_OF_ORDER_SEQUENCE));
         }
 
         @Test
@@ -148,7 +148,7 @@ class ProducerStatesTest {
                 states.replay(Batches.at(batch(0, ProducerStates.sequenceAfter(MAX - 2, i), 1), 100 + i, 1));
             }
 
-            assertThat(check(0, MAX - 2, 1)).isEqualTo(SequenceCheck.olderThanWindow(101));
+            assertThat(check(0, MAX - 2, 1)).isEqualTo(SequenceCheck.rejected(ReplicaError.OUT_OF_ORDER_SEQUENCE));
             assertThat(check(0, MAX - 1, 1)).isEqualTo(SequenceCheck.duplicate(101, 102));
             assertThat(check(0, 2, 1)).isEqualTo(SequenceCheck.duplicate(105, 106));
         }
@@ -158,34 +158,50 @@ class ProducerStatesTest {
     class Expire {
         @Test
         void forgetsByTheTimeOfTheLastWrite() {
-            states.append(Batches.at(batch(0, 0, 1), 0, 1), 1_000);
-            states.append(Batches.at(batch(0, 1, 1), 1, 1), 2_000);
+            states.append(Batches.at(batch(0, 0, 1), 0, 1), 1_000, -1);
+            states.append(Batches.at(batch(0, 1, 1), 1, 1), 2_000, -1);
 
-            states.expire(6_999, 5_000);
+            states.expire(6_999, 0, 5_000);
             assertThat(states.size()).isEqualTo(1);
 
-            states.expire(7_000, 5_000);
+            states.expire(7_000, 0, 5_000);
             assertThat(check(0, 2, 1)).isEqualTo(SequenceCheck.rejected(ReplicaError.UNKNOWN_PRODUCER_ID));
         }
 
         @Test
-        void whatWasFoldedFromTheLogCountsFromTheFirstLook() {
+        void stateWithoutAnArrivalTimeCountsFromTheFirstCheck() {
             states.replay(Batches.at(batch(0, 0, 1), 0, 1));
 
-            states.expire(9_000, 5_000);
-            states.expire(13_999, 5_000);
+            states.expire(9_000, 0, 5_000);
+            states.expire(13_999, 0, 5_000);
             assertThat(states.size()).isEqualTo(1);
 
-            states.expire(14_000, 5_000);
+            states.expire(14_000, 0, 5_000);
+            assertThat(states.size()).isZero();
+        }
+
+        @Test
+        void replayedStateCountsFromItsArrivalUnlessThatIsInTheFuture() {
+            states.replay(Batches.at(Batches.ofProducer(1, 1, 0, 0), 0, 1), 96_000);
+            states.replay(Batches.at(Batches.ofProducer(1, 2, 0, 0), 1, 1), 900_000);
+
+            states.expire(0, 100_000, 5_000);
+            states.expire(999, 800_000, 5_000);
+            assertThat(states.size()).isEqualTo(2);
+
+            states.expire(1_000, 101_000, 5_000);
+            assertThat(states.size()).isEqualTo(1);
+
+            states.expire(5_000, 105_000, 5_000);
             assertThat(states.size()).isZero();
         }
 
         @Test
         void forgetsOnlyTheOldOnes() {
-            states.append(Batches.at(Batches.ofProducer(1, 1, 0, 0), 0, 1), 0);
-            states.append(Batches.at(Batches.ofProducer(1, 2, 0, 0), 1, 1), 3_000);
+            states.append(Batches.at(Batches.ofProducer(1, 1, 0, 0), 0, 1), 0, -1);
+            states.append(Batches.at(Batches.ofProducer(1, 2, 0, 0), 1, 1), 3_000, -1);
 
-            states.expire(6_000, 5_000);
+            states.expire(6_000, 0, 5_000);
 
             assertThat(states.snapshots())
                     .extracting(ProducerStates.Snapshot::producerId)
@@ -197,7 +213,7 @@ class ProducerStatesTest {
     void restoreUndoesAnAppend() {
         write(0, 0, 1);
         List<ProducerStates.Snapshot> before = states.snapshots();
-        ProducerWindow window = states.append(Batches.at(batch(1, 0, 1), 1, 1), 0);
+        ProducerWindow window = states.append(Batches.at(batch(1, 0, 1), 1, 1), 0, -1);
 
         states.restore(7, window);
 
@@ -206,7 +222,7 @@ class ProducerStatesTest {
 
     @Test
     void restoreForgetsAProducerThatWasNotThere() {
-        ProducerWindow window = states.append(Batches.at(batch(1, 0, 1), 1, 1), 0);
+        ProducerWindow window = states.append(Batches.at(batch(1, 0, 1), 1, 1), 0, -1);
 
         states.restore(7, window);
 
@@ -258,11 +274,7 @@ class ProducerStatesTest {
                 return SequenceCheck.duplicate(batch.baseOffset(), batch.baseOffset() + write.count());
             }
         }
-        ProducerStates.Batch oldest = all.get(windowStart);
-        boolean isFull = all.size() - windowStart == 5;
-        return isFull && last < oldest.firstSequence()
-                ? SequenceCheck.olderThanWindow(oldest.baseOffset())
-                : SequenceCheck.rejected(ReplicaError.OUT_OF_ORDER_SEQUENCE);
+        return SequenceCheck.rejected(ReplicaError.OUT_OF_ORDER_SEQUENCE);
     }
 
     @Property(tries = 500)
@@ -288,7 +300,7 @@ class ProducerStatesTest {
                     presentEpoch = write.epoch();
                 }
                 all.add(new ProducerStates.Batch(write.sequence(), write.sequence() + write.count() - 1, offset));
-                judged.append(Batches.at(batch, offset, 1), 0);
+                judged.append(Batches.at(batch, offset, 1), 0, -1);
                 log.add(batch);
                 offset += write.count();
             }

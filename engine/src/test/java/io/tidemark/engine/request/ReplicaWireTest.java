@@ -102,7 +102,7 @@ class ReplicaWireTest {
                 .ofMinSize(1)
                 .ofMaxSize(5);
         Arbitrary<Short> epochs = Arbitraries.shorts().between((short) 0, Short.MAX_VALUE);
-        return Combinators.combine(offsets, epochs, batches)
+        return Combinators.combine(offsets, epochs, batches, Arbitraries.longs().greaterOrEqual(-1))
                 .as(Snapshot::new)
                 .list()
                 .ofMaxSize(20);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -20,6 +21,7 @@ import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.replication.ReplicationConfig;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
 import java.io.IOException;
@@ -31,7 +33,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.CompletableFuture;
@@ -79,20 +80,20 @@ class HostLogTest {
         this.ports = ports;
         PartitionLog cutting = beingWatched(stored);
         ReplicationConfig config = new ReplicationConfig(1, 1_000, 50, 200, 1 << 20, 60_000, 1_500, true);
-        PartitionHost installed = new PartitionHost(
-                KEY, "orders", new PartitionReplica(LogRecovery.recover(stored, 0), config), cutting, ports, shard);
-        log = new HostLog(KEY, cutting, ports, shard);
+        var replica = new PartitionReplica(LogRecovery.recover(stored, 0, new ProducerFold()), config);
+        PartitionHost installed = new PartitionHost(KEY, "orders", replica, cutting, ports, shard);
+        log = new HostLog(KEY, cutting, ports, shard, 60_000);
         host = installed;
         shard.install(installed);
         shard.runOnce();
     }
 
     private HostLog log() {
-        return Objects.requireNonNull(log);
+        return requireNonNull(log);
     }
 
     private PartitionHost host() {
-        return Objects.requireNonNull(host);
+        return requireNonNull(host);
     }
 
     private HostPorts ports(Path folder) {
@@ -176,7 +177,7 @@ class HostLogTest {
                 .open("load", KEY.topicId(), partition, LogConfig.DEFAULT)
                 .log();
         HostLog loaded =
-                new HostLog(new PartitionKey(KEY.topicId(), partition), stored, Objects.requireNonNull(ports), shard);
+                new HostLog(new PartitionKey(KEY.topicId(), partition), stored, requireNonNull(ports), shard, 60_000);
         BatchBuilder megabyte = new BatchBuilder(Compression.NONE);
         megabyte.append(1, null, new byte[1_000_000], List.of());
         int count = 0;
@@ -303,15 +304,15 @@ class HostLogTest {
 
     @Test
     void aFollowerOutsideTheLogIsToldWhoWroteBelowItsStart() throws IOException {
-        log().port().append(produced(3, 0), 3);
+        long nowMs = shard.wallMs();
+        log().port().append(produced(3, 0), 3, ArrivalStamp.of(nowMs, 0));
         log().port().append(produced(4, 1), 4);
         Outcome outcome = new Outcome();
 
         log().reads().answerOutOfRange(new Effect.AnswerOutOfRange(1, 7, 4, 4, 5, false), outcome);
         shard.runOnce();
-
-        assertThat(outcome.told)
-                .containsExactly(new Snapshot(PRODUCER, (short) 0, List.of(new ProducerStates.Batch(0, 0, 3))));
+        var batches = List.of(new ProducerStates.Batch(0, 0, 3));
+        assertThat(outcome.told).containsExactly(new Snapshot(PRODUCER, (short) 0, batches, nowMs));
     }
 
     @Test
@@ -331,7 +332,8 @@ class HostLogTest {
 
         log().restart(new Effect.RestartLog(9, List.of(producer)));
 
-        assertThat(LogRecovery.producersOf(log().port()).snapshots()).containsExactly(producer);
+        assertThat(LogRecovery.producersOf(log().port(), new ProducerFold()).stream())
+                .containsExactly(producer);
     }
 
     @Test
@@ -346,7 +348,7 @@ class HostLogTest {
         PartitionLog former = new MemoryLogStore()
                 .open("orders", KEY.topicId(), 0, LogConfig.DEFAULT)
                 .log();
-        HostLog late = new HostLog(KEY, former, Objects.requireNonNull(ports), shard);
+        HostLog late = new HostLog(KEY, former, requireNonNull(ports), shard, 60_000);
         former.close();
 
         late.flush();

@@ -218,6 +218,17 @@ class KafkaDataTest {
     }
 
     @Test
+    void newRecordsUnderARestartedSequenceAreNeverAcknowledged() throws IOException {
+        for (int sequence = 0; sequence < 8; sequence++) {
+            assertThat(errorOf(idempotent(sequence, 1))).isEqualTo(Errors.NONE);
+        }
+
+        for (int sequence = 0; sequence < 8; sequence++) {
+            assertThat(errorOf(idempotent(sequence, 2))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        }
+    }
+
+    @Test
     void aLongPollReturnsAWriteThatHadNoAcknowledgement() throws IOException {
         broker.send(frame(11, fetchRequest(topic, topicId, 0).setMinBytes(1).setMaxWaitMs(Integer.MAX_VALUE)));
         try (KafkaSocket writer = new KafkaSocket(cluster.kafkaBootstrap())) {

@@ -60,7 +60,7 @@ final class ChronicleLog implements PartitionLog {
         this.appender = new LogAppender(place, config, state, housekeeping, bases, recovery.lastNumber());
         this.flush = new LogFlush(state);
         this.segmentBytes = config.segmentBytes();
-        this.cleaner = new LogCleaner(place, state, housekeeping);
+        this.cleaner = new LogCleaner(place, state, housekeeping, folds);
         housekeeping.delete(recovery.superseded());
         housekeeping.catchUp();
     }

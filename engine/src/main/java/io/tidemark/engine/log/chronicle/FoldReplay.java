@@ -44,16 +44,32 @@ final class FoldReplay {
             saved = span.isWhole() && span.endOffset() <= upperOffset ? files.load(span.segment()) : null;
             from -= saved == null ? 1 : 0;
         }
-        if (saved == null) {
-            saved = bases.load(view.baseOffset());
-        }
         if (saved != null) {
-            fold.restore(saved.value());
+            fold.restore(saved.value(), spans.get(from - 1).segment().lastAppendMs());
+        } else {
+            saved = bases.load(view.baseOffset());
+            if (saved != null) {
+                long createdMs = view.spans().isEmpty()
+                        ? -1
+                        : view.spans().get(0).segment().createdMs();
+                fold.restore(saved.value(), createdMs);
+            }
         }
         for (SegmentSpan span : spans.subList(from, spans.size())) {
             walk(span, upperOffset, fold);
         }
         return saved == null ? view.baseOffset() == 0 : saved.whole();
+    }
+
+    /** The value below an offset; null if the store keeps none. */
+    @Nullable
+    LogFold below(LogView view, long upperOffset) throws IOException {
+        Supplier<LogFold> maker = place.parts().folds();
+        LogFold fold = maker == null ? null : maker.get();
+        if (fold != null) {
+            replay(view, upperOffset, fold);
+        }
+        return fold;
     }
 
     /** What they fold to, as it is saved. */
@@ -89,7 +105,7 @@ final class FoldReplay {
         try {
             while (cursor.next() && cursor.batchEndOffset() <= upperOffset) {
                 if (!ArrivalStamp.isImported(cursor.stamp())) {
-                    fold.onBatch(cursor.batch());
+                    fold.onBatch(cursor.batch(), ArrivalStamp.timeMs(cursor.stamp()));
                 }
             }
         } catch (InternalError fault) {

@@ -5,6 +5,7 @@ import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.CompactionReport;
 import io.tidemark.engine.log.Compactor;
 import io.tidemark.engine.log.DenseBatches;
+import io.tidemark.engine.log.LogFold;
 import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
@@ -29,15 +30,17 @@ final class LogCleaner {
     private final Housekeeping housekeeping;
     private final SegmentCheckpoint checkpoints;
     private final FoldFiles folds;
+    private final FoldReplay replay;
     private final Envelope envelope;
     /** When the first deletion in what was compacted may go; {@link #NOT_KNOWN} until it was looked for. */
     private long nextHorizonMs = NOT_KNOWN;
     /** End of the offsets that {@link #nextHorizonMs} covers. */
     private long horizonEndOffset;
 
-    LogCleaner(LogPlace place, LogState state, Housekeeping housekeeping) {
+    LogCleaner(LogPlace place, LogState state, Housekeeping housekeeping, FoldReplay replay) {
         this.place = place;
         this.state = state;
+        this.replay = replay;
         this.housekeeping = housekeeping;
         this.checkpoints = new SegmentCheckpoint(place.files(), place.identity());
         this.folds = new FoldFiles(place.files(), place.identity());
@@ -59,7 +62,10 @@ final class LogCleaner {
             return CompactionReport.nothing(dirtyOffset);
         }
         nextHorizonMs = NOT_KNOWN;
-        Compactor compactor = new Compactor(policy, dirtyOffset, upperOffset, nowMs);
+        LogFold producers = sealed.isEmpty()
+                ? null
+                : replay.below(view, sealed.get(sealed.size() - 1).endOffset());
+        Compactor compactor = new Compactor(policy, dirtyOffset, upperOffset, nowMs, producers);
         map(sealed, compactor, pace);
         long bytesBefore = 0;
         long bytesAfter = 0;

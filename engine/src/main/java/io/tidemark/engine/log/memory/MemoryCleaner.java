@@ -5,19 +5,33 @@ import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.CompactionReport;
 import io.tidemark.engine.log.Compactor;
 import io.tidemark.engine.log.DenseBatches;
+import io.tidemark.engine.log.LogFold;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.StampedBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Compacts the sealed segments of a {@link MemoryLog} in place. The caller holds the log's lock. */
 final class MemoryCleaner {
     private MemoryCleaner() {}
 
+    /** Replays the log below an offset; null if the log keeps no producer state. */
+    @FunctionalInterface
+    interface Folding {
+        @Nullable
+        LogFold below(long offset) throws IOException;
+    }
+
     static CompactionReport compact(
-            List<MemorySegment> segments, long cleanedEndOffset, CompactionPolicy policy, long nowMs, long upperOffset)
+            List<MemorySegment> segments,
+            long cleanedEndOffset,
+            CompactionPolicy policy,
+            long nowMs,
+            long upperOffset,
+            Folding folding)
             throws IOException {
         List<MemorySegment> sealed = segments.stream()
                 .limit(segments.size() - 1L)
@@ -37,7 +51,8 @@ final class MemoryCleaner {
         if (!isDirty && !isOverdue && !holdsDueDeletions(sealed, cleanedEndOffset, policy, nowMs)) {
             return CompactionReport.nothing(cleanedEndOffset);
         }
-        Compactor compactor = new Compactor(policy, cleanedEndOffset, upperOffset, nowMs);
+        LogFold producers = folding.below(sealed.get(sealed.size() - 1).endOffset());
+        Compactor compactor = new Compactor(policy, cleanedEndOffset, upperOffset, nowMs, producers);
         mapDirty(sealed, compactor);
         for (MemorySegment segment : sealed) {
             filter(segment, compactor);

@@ -309,6 +309,14 @@ public final class MemoryLog implements PartitionLog {
         beginAt(offset, fold.save(), whole);
     }
 
+    private @Nullable LogFold foldBelow(long offset) throws IOException {
+        LogFold fold = folds == null ? null : folds.get();
+        if (fold != null) {
+            fold(fold, offset);
+        }
+        return fold;
+    }
+
     @Override
     public synchronized long retainedStart(RetentionPolicy policy, long nowMs, long upperOffset) {
         return policy.retainedStart(
@@ -359,7 +367,7 @@ public final class MemoryLog implements PartitionLog {
             for (int i = 0; i < segment.batches().size(); i++) {
                 ByteBuffer batch = segment.batches().get(i);
                 if (RecordBatch.endOffset(batch) <= upperOffset && !ArrivalStamp.isImported(segment.stamp(i))) {
-                    fold.onBatch(batch.duplicate());
+                    fold.onBatch(batch.duplicate(), ArrivalStamp.timeMs(segment.stamp(i)));
                 }
             }
         }
@@ -370,7 +378,8 @@ public final class MemoryLog implements PartitionLog {
     public synchronized CompactionReport compact(CompactionPolicy policy, long nowMs, long upperOffset)
             throws IOException {
         requireOpen();
-        CompactionReport report = MemoryCleaner.compact(segments, cleanedEndOffset, policy, nowMs, upperOffset);
+        CompactionReport report =
+                MemoryCleaner.compact(segments, cleanedEndOffset, policy, nowMs, upperOffset, this::foldBelow);
         cleanedEndOffset = report.cleanedEndOffset();
         if (report.bytesBefore() > 0) {
             generation++;
