@@ -131,7 +131,10 @@ public final class SteppedBroker implements AutoCloseable {
     public ErrorCode produce(ProduceRequest request) {
         List<ProduceResponse> responses = new ArrayList<>();
         writes.produce(RequestContext.LOCAL, request, responses::add);
-        run();
+        // A log thread checks a duplicate before the shard responds.
+        do {
+            run();
+        } while (responses.isEmpty() && !Thread.currentThread().isInterrupted());
         return responses.get(0).getError();
     }
 
