@@ -25,7 +25,8 @@ public final class BatchTimes {
             return null;
         }
         long baseOffset = RecordBatch.baseOffset(batch);
-        if (RecordBatch.isLogAppendTime(batch)) {
+        boolean hasEveryOffset = RecordBatch.count(batch) == RecordBatch.endOffset(batch) - baseOffset;
+        if (RecordBatch.isLogAppendTime(batch) && hasEveryOffset) {
             long offset = Math.max(baseOffset, fromOffset);
             boolean inside = offset < RecordBatch.endOffset(batch);
             return inside ? new TimestampedOffset(RecordBatch.maxTimestampMs(batch), offset) : null;

@@ -115,7 +115,9 @@ class KafkaClientMatrixTest {
                 GroupConsumer group =
                         GroupConsumer.create(cluster.clientConfig().with("group.id", topic))) {
             DataClients.await(() -> batches(leader, topic, 1).stream()
-                    .anyMatch(batch -> batch.countOrNull() == 0 && batch.lastOffset() == 2));
+                    .findFirst()
+                    .filter(batch -> batch.baseOffset() == 3)
+                    .isPresent());
             List<String> expected = new ArrayList<>(List.of("0 kept", "3 replaced"));
             codecs.forEach(codec -> expected.add((expected.size() + 2) + " " + codec));
 

@@ -46,7 +46,6 @@ final class FetchApi {
     private static final long PAUSE_MS = 100;
     private static final long LEASE_POLL_MS = 50;
     private static final long LEASE_WAIT_MAX_MS = 20_000;
-    private static final int SKIPS_MAX = 256;
 
     private final DataPath path;
     private final FetchRequests fetches;
@@ -97,7 +96,9 @@ final class FetchApi {
                 if (needsPause(response)) {
                     return Calls.after(call, PAUSE_MS).thenApply(paused -> response);
                 }
-                return skipEmptyBatches(request, response, call.version() < 12 ? SKIPS_MAX : 0);
+                return call.version() < 12
+                        ? crossGaps(new GapCrossing(), request, response, arrivalMs + request.getMaxWaitMs())
+                        : CompletableFuture.completedFuture(response);
             });
         }
 
@@ -109,15 +110,15 @@ final class FetchApi {
             return response;
         }
 
-        private CompletableFuture<FetchResponse> skipEmptyBatches(
-                FetchRequest request, FetchResponse response, int skipsLeft) {
-            FetchRequest next = skipsLeft == 0 ? null : EmptyBatches.skip(request, response);
+        private CompletableFuture<FetchResponse> crossGaps(
+                GapCrossing gaps, FetchRequest request, FetchResponse response, long deadlineMs) {
+            FetchRequest next = gaps.next(request, response, (int) Math.max(0, deadlineMs - clock.monotonicMs()));
             if (next == null) {
-                return CompletableFuture.completedFuture(response);
+                return CompletableFuture.completedFuture(gaps.finish(response));
             }
             return Calls.after(call, 0)
                     .thenCompose(resumed -> read(next))
-                    .thenCompose(later -> skipEmptyBatches(next, later, skipsLeft - 1));
+                    .thenCompose(later -> crossGaps(gaps, next, later, deadlineMs));
         }
 
         /**
@@ -224,7 +225,10 @@ final class FetchApi {
                 if (epochError && wanted.currentLeaderEpoch() < 0) {
                     error = Errors.NOT_LEADER_OR_FOLLOWER;
                 }
-                PartitionData partition = partition(result, error).setPartitionIndex(wanted.partition());
+                PartitionData partition = partition(result, error)
+                        .setPartitionIndex(wanted.partition())
+                        .setRecords(new StoredBatches(
+                                EmptyBatches.toKafka(result.getBatches(), wanted.fetchOffset(), version)));
                 if (version >= 16
                         && result.hasCurrentLeader()
                         && (error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.FENCED_LEADER_EPOCH)) {
@@ -245,8 +249,7 @@ final class FetchApi {
                 .setPreferredReadReplica(
                         result.hasPreferredReplica()
                                 ? result.getPreferredReplica().getLeaderId()
-                                : -1)
-                .setRecords(new StoredBatches(result.getBatches()));
+                                : -1);
     }
 
     private void addHint(LeaderHint hint, PartitionData partition, FetchResponseData response) {
