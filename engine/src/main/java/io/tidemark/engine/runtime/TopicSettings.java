@@ -74,6 +74,12 @@ public final class TopicSettings {
                 number(topic, "max.compaction.lag.ms", Long.MAX_VALUE));
     }
 
+    /** Whether its logs are compacted and not also deleted by age or size. */
+    public boolean isOnlyCompacted(TopicImage topic) {
+        String policy = cleanupPolicy(topic);
+        return policy.contains("compact") && !policy.contains("delete");
+    }
+
     private String cleanupPolicy(TopicImage topic) {
         return value(topic, "cleanup.policy", "delete");
     }

@@ -2,7 +2,6 @@
 package io.tidemark.kafka.admin;
 
 import io.tidemark.engine.broker.BrokerContext;
-import io.tidemark.engine.request.OffsetRequests;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaEndpoints;
 import java.util.List;
@@ -43,7 +42,7 @@ public final class AdminApis {
         ClusterApis cluster = new ClusterApis(broker, calls, endpoints);
         ReplicaApis replicas = new ReplicaApis(calls);
         TopicPartitionsApi partitions = new TopicPartitionsApi(calls, endpoints);
-        DeleteRecordsApi records = new DeleteRecordsApi(new OffsetRequests(broker.dataPath()));
+        DeleteRecordsApi records = new DeleteRecordsApi(broker.dataPath(), broker.topicSettings());
         Stream<KafkaApi> apis = Stream.of(
                 KafkaApi.of(ApiKeys.CREATE_TOPICS, 2, 7, CreateTopicsRequestData.class, topics::create),
                 KafkaApi.of(ApiKeys.DELETE_TOPICS, 1, 6, DeleteTopicsRequestData.class, topics::delete),
