@@ -91,6 +91,15 @@ class RestoreTest {
     }
 
     @Test
+    void aNegativeOffsetOfAKafkaClientIsRestoredAsNoOffset() {
+        orders.write(0, 1, 2);
+        orders.commit("billing", 0, 1);
+        orders.commit("billing", 0, -2);
+        source.backUp();
+        assertThat(restore(LATEST).plan().groups()).isEmpty();
+    }
+
+    @Test
     void groupOffsetsThatDoNotReadBackFailTheRestore() {
         orders.commit("billing", 0, 0);
         source.backUp();

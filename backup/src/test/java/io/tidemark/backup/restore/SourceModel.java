@@ -93,7 +93,7 @@ final class SourceModel implements BackupSource {
             return append(partition, batch);
         }
 
-        /** A negative offset deletes the committed one. */
+        /** -1 deletes the committed offset. A lower one is stored, as a Kafka client can, but is no position. */
         long commit(String group, int partition, long offset) {
             offsets.compute(group + "/" + partition, (key, old) -> offset < 0 ? null : offset);
             GroupRecordKey key = GroupRecordKey.newBuilder()
@@ -107,7 +107,7 @@ final class SourceModel implements BackupSource {
                     .setLeaderEpoch(7)
                     .setMetadata("note")
                     .build();
-            return groupLog().put(0, key.toByteArray(), offset < 0 ? null : value.toByteArray());
+            return groupLog().put(0, key.toByteArray(), offset == -1 ? null : value.toByteArray());
         }
 
         /** Removes the first batch of partition 0, as the cleaner would. */

@@ -4,7 +4,7 @@ package io.tidemark.engine.group;
 /**
  * How far a group has read a partition.
  *
- * @param offset offset of the next record to read
+ * @param offset offset of the next record to read; see {@link #isPosition} for negative values
  * @param leaderEpoch leader epoch of the last record read; -1 when not known
  * @param metadata as it was committed
  * @param commitTimestampMs when, milliseconds since 1970-01-01 UTC
@@ -12,6 +12,14 @@ package io.tidemark.engine.group;
 public record CommittedOffset(long offset, int leaderEpoch, String metadata, long commitTimestampMs) {
     /** Stored as the leader epoch of an offset that a mirror copied; the source's epochs mean nothing here. */
     public static final int MIRRORED = -2;
+
+    /**
+     * Whether it names an offset. Kafka clients also commit negative values and read them back, such as -2 for the earliest
+     * record. Everything else treats those as no commit.
+     */
+    public boolean isPosition() {
+        return offset >= 0;
+    }
 
     /** Whether a mirror committed it, rather than a client of this cluster. */
     public boolean isMirrored() {

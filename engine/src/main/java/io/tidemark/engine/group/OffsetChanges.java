@@ -60,9 +60,7 @@ final class OffsetChanges {
 
     /** Stores the offsets of a Kafka client that has passed its protocol's checks. */
     static void store(GroupDraft draft, KafkaGroupRequest.CommitOffsets request) {
-        request.offsets()
-                .forEach((key, offset) -> draft.emit(
-                        new GroupRecord.Offset(request.groupId(), key, offset.offset() < 0 ? null : offset)));
+        request.offsets().forEach((key, offset) -> draft.emit(new GroupRecord.Offset(request.groupId(), key, offset)));
     }
 
     static GroupReply delete(GroupDraft draft, GroupRequest.DeleteOffsets request, GroupTopics topics) {

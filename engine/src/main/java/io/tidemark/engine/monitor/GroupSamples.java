@@ -67,7 +67,11 @@ public final class GroupSamples {
         int omitted = 0;
         for (Group group : groups) {
             Map<UUID, Double> lags = new HashMap<>();
-            group.offsets().forEach((key, committed) -> lags.merge(key.topicId(), lag(key, committed), Double::sum));
+            group.offsets().forEach((key, committed) -> {
+                if (committed.isPosition()) {
+                    lags.merge(key.topicId(), lag(key, committed), Double::sum);
+                }
+            });
             lags.forEach((topicId, lag) -> {
                 TopicImage topic = image.topics().get(topicId);
                 if (topic != null && !topic.isDeleted() && !lag.isNaN()) {
@@ -99,9 +103,8 @@ public final class GroupSamples {
                 .subMap(new PartitionKey(topicId, 0), new PartitionKey(topicId, Integer.MAX_VALUE))
                 .entrySet()
                 .stream()
-                .filter(entry -> lag(entry.getKey(), entry.getValue()) > 0)
-                .map(entry -> new Position(
-                        entry.getKey(), Math.max(0, entry.getValue().offset())));
+                .filter(entry -> entry.getValue().isPosition() && lag(entry.getKey(), entry.getValue()) > 0)
+                .map(entry -> new Position(entry.getKey(), entry.getValue().offset()));
     }
 
     private void report(List<Subscription> subscriptions, Map<Position, LagReading> ages) {

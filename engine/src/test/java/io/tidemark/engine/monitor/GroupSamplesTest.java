@@ -41,6 +41,15 @@ class GroupSamplesTest {
     }
 
     @Test
+    void aNegativeOffsetCountsAsNoOffset() throws Exception {
+        assertThat(scrape(image(inSync(1), inSync(1)), List.of(group("half", -1, 95), group("reset", -2, -1))))
+                .noneMatch(line -> line.contains("reset"))
+                .contains(
+                        "group_lag_records{group=\"half\",topic=\"orders\"} 5.0",
+                        "group_lag_seconds{group=\"half\",topic=\"orders\"} 5.0");
+    }
+
+    @Test
     void oneUnknownPartitionMakesTheLagAbsent() throws Exception {
         for (PartitionImage unknown : List.of(inSync(), inSync(3))) {
             assertThat(scrape(image(inSync(1), unknown), List.of(group("both", 50, 50), group("first", 50))))

@@ -96,7 +96,8 @@ final class GroupReplay {
         if (previous != null) {
             bytes -= ENTRY_BYTES + previous.metadata().length();
         }
-        if (value != null) {
+        // Kafka clients can commit a negative offset, which is no position.
+        if (value != null && value.getOffset() >= 0) {
             long offset = Math.min(
                     value.getOffset(),
                     topic.partitions().get(key.getPartition()).endOffset());

@@ -162,6 +162,7 @@ final class GroupWire {
 
     private List<io.tidemark.v1.CommittedOffset> visibleOffsets(Group group) {
         return group.offsets().entrySet().stream()
+                .filter(entry -> entry.getValue().isPosition())
                 .map(entry -> offset(entry.getKey(), entry.getValue()))
                 .filter(offset -> isVisible(offset.getTopic()))
                 .toList();
@@ -196,7 +197,7 @@ final class GroupWire {
         PartitionKey key = target.key();
         CommittedOffset offset =
                 group == null || key == null ? null : group.offsets().get(key);
-        if (key != null && offset != null) {
+        if (key != null && offset != null && offset.isPosition()) {
             return offset(key, offset);
         }
         return io.tidemark.v1.CommittedOffset.newBuilder()
