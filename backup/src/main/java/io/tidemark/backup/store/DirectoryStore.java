@@ -47,7 +47,7 @@ public final class DirectoryStore implements ObjectStore {
 
     @Override
     public String location() {
-        return root.toString();
+        return root.normalize().toString();
     }
 
     @Override

@@ -15,6 +15,8 @@ import java.util.regex.Pattern;
 public final class ObjectStores {
     // One slash is enough: a mistyped "s3:/bucket" must not become a local directory.
     private static final Pattern SCHEME = Pattern.compile("([A-Za-z][A-Za-z0-9+.-]+):/");
+    private static final Pattern REMOTE = Pattern.compile("[^/]*:|\\\\|(?i:s3|gs|azure|https?)//");
+    private static final Pattern UNEXPANDED = Pattern.compile("[~$%'\"\\s]");
     private static final Set<String> CLOUD_SCHEMES = Set.of("s3", "azure", "gs");
 
     private ObjectStores() {}
@@ -38,7 +40,7 @@ public final class ObjectStores {
         }
         Matcher prefix = SCHEME.matcher(location);
         if (!prefix.lookingAt()) {
-            return new DirectoryStore(Path.of(location));
+            return directory(location);
         }
         String scheme = prefix.group(1).toLowerCase(Locale.ROOT);
         URI uri = parse(location);
@@ -59,6 +61,23 @@ public final class ObjectStores {
                                 + ":// store is not installed. Put tidemark-backup-stores and its dependencies"
                                 + " (lib/stores in the distribution) on the class path."
                         : "Unknown repository scheme '" + scheme + "'. Use a directory, s3://, azure:// or gs://.");
+    }
+
+    private static ObjectStore directory(String location) {
+        Path path = Path.of(location);
+        // The location is not quoted, as it may contain a secret.
+        if (!path.isAbsolute() && REMOTE.matcher(location).lookingAt()) {
+            throw new IllegalArgumentException(
+                    "The repository location looks like a remote address, but is not a supported one."
+                            + " Use s3://BUCKET/PREFIX, with ?endpoint=URL for another server, azure://, gs:// or a mounted directory."
+                            + " For a local directory of this name, begin it with ./");
+        }
+        if (UNEXPANDED.matcher(location).lookingAt()) {
+            throw new IllegalArgumentException(
+                    "The repository location begins with a ~, a variable, a quote or a space"
+                            + " that no shell has replaced. Give the full path. For a local directory of this name, begin it with ./");
+        }
+        return new DirectoryStore(path);
     }
 
     private static URI parse(String location) {

@@ -49,11 +49,40 @@ class DirectoryStoreTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "s3:/bucket", "unknown://bucket", "file://relative/path", "s3://id:secret@a b"})
+    @ValueSource(
+            strings = {
+                "",
+                "s3:/bucket",
+                "unknown://bucket",
+                "file://relative/path",
+                "s3://id:secret@a b",
+                "s3:http://host/b",
+                "s3:b/p",
+                "sftp:me@host:backup",
+                "me:secret@host:/backup",
+                "host:backup",
+                "~/backup",
+                "~",
+                "~me/backup",
+                "$HOME/backup",
+                " s3://b/p",
+                " /mnt/backup",
+                "'/mnt/backup'",
+                "s3//b/p",
+                "C:/backup",
+                "\\\\host\\share"
+            })
     void aMalformedUriNeverBecomesADirectory(String location) {
         assertThatThrownBy(() -> ObjectStores.open(location, Map.of()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageNotContaining("secret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"./s3:b", "./~", "backups/10:30", "s3/prod", "/mnt/a:b"})
+    void anUnambiguousPathIsADirectoryWithAnAbsoluteLocation(String location) {
+        assertThat(ObjectStores.open(location, Map.of()).location())
+                .isEqualTo(Path.of(location).toAbsolutePath().normalize().toString());
     }
 
     @Test
