@@ -43,7 +43,7 @@ final class BackupCheckup {
                     "if the restore has stopped, repeat its command or delete the topic"));
         }
         BackupStatus status = status(topic);
-        List<Finding> findings = new ArrayList<>(List.of(backup(resource, status.getRestorableUntilMs())));
+        List<Finding> findings = new ArrayList<>(List.of(backup(resource, status)));
         if (status.hasDrill()) {
             findings.add(drill(resource, status.getDrill()));
         }
@@ -73,7 +73,15 @@ final class BackupCheckup {
                         "fix the cause, then repeat 'tidemark drill " + kind + "'"));
     }
 
-    private Finding backup(Resource topic, long untilMs) {
+    private Finding backup(Resource topic, BackupStatus status) {
+        long untilMs = status.getRestorableUntilMs();
+        if (untilMs == 0 && !status.getLocationId().isEmpty()) {
+            return new Finding(
+                    FindingCode.TOPIC_NO_RECENT_BACKUP,
+                    topic,
+                    "has lost its backup: the last run found the repository missing or incomplete",
+                    "check that the repository is mounted, then run 'tidemark backup verify' and 'tidemark backup run'");
+        }
         if (untilMs == 0) {
             return new Finding(
                     FindingCode.TOPIC_NO_RECENT_BACKUP,

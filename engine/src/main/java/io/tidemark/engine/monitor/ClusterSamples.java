@@ -65,7 +65,9 @@ public final class ClusterSamples {
         });
         // Each series has its own order, so that the limit hides neither the oldest backup nor a failed drill.
         List<Backup> ages = backups.stream()
-                .filter(backup -> backup.status().getRestorableUntilMs() > 0)
+                // A withdrawn backup counts from 1970, so that its alert fires.
+                .filter(backup -> backup.status().getRestorableUntilMs() > 0
+                        || !backup.status().getLocationId().isEmpty())
                 .sorted(Comparator.comparingLong(backup -> backup.status().getRestorableUntilMs()))
                 .toList();
         List<Backup> drills = backups.stream()

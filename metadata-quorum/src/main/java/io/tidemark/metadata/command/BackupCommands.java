@@ -47,6 +47,7 @@ public final class BackupCommands {
      * @param copy null to keep the recorded mirror
      * @param leaderLoss null to keep the recorded leader-loss drill
      * @param failover null to keep the recorded failover drill
+     * @param locationId identifies the reporting repository's location, whose earlier time is replaced even by 0
      */
     public record Result(
             UUID topicId,
@@ -54,7 +55,19 @@ public final class BackupCommands {
             @Nullable Drill drill,
             @Nullable Copy copy,
             @Nullable Drill leaderLoss,
-            @Nullable Drill failover) {
+            @Nullable Drill failover,
+            @Nullable UUID locationId) {
+        /** A result that names no repository. */
+        public Result(
+                UUID topicId,
+                long restorableUntilMs,
+                @Nullable Drill drill,
+                @Nullable Copy copy,
+                @Nullable Drill leaderLoss,
+                @Nullable Drill failover) {
+            this(topicId, restorableUntilMs, drill, copy, leaderLoss, failover, null);
+        }
+
         /** A result of a backup run, a restore drill or a mirror. */
         public Result(UUID topicId, long restorableUntilMs, @Nullable Drill drill, @Nullable Copy copy) {
             this(topicId, restorableUntilMs, drill, copy, null, null);
@@ -70,6 +83,9 @@ public final class BackupCommands {
             BackupStatus.Builder row = BackupStatus.newBuilder()
                     .setTopicId(IdCodec.write(topicId))
                     .setRestorableUntilMs(restorableUntilMs);
+            if (locationId != null) {
+                row.setLocationId(IdCodec.write(locationId));
+            }
             if (drill != null) {
                 row.setDrill(drill.toRow());
             }
@@ -116,7 +132,8 @@ public final class BackupCommands {
                     status.hasDrill() ? Drill.of(status.getDrill()) : null,
                     status.hasMirror() ? readCopy(status.getMirror()) : null,
                     status.hasLeaderLossDrill() ? Drill.of(status.getLeaderLossDrill()) : null,
-                    status.hasFailoverDrill() ? Drill.of(status.getFailoverDrill()) : null));
+                    status.hasFailoverDrill() ? Drill.of(status.getFailoverDrill()) : null,
+                    status.getLocationId().isEmpty() ? null : IdCodec.read(status.getLocationId(), "location id")));
         }
         return new RecordBackups(List.copyOf(results));
     }

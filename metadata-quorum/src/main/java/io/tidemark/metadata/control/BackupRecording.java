@@ -26,6 +26,9 @@ final class BackupRecording {
                 if (cluster.before().featureLevel() >= FeatureLevel.DRILLS) {
                     after = withDrillHistory(after.toBuilder(), before, result.toRow(), cluster.timeMs());
                 }
+                if (cluster.before().featureLevel() >= FeatureLevel.BACKUP_LOCATIONS) {
+                    after = withLocation(after.toBuilder(), before, result.toRow(), cluster.timeMs());
+                }
                 if (!after.equals(before)) {
                     rows.put(result.topicId(), after);
                 }
@@ -49,6 +52,18 @@ final class BackupRecording {
             if (!before.hasMirror() || supersedes(receipt, before.getMirror())) {
                 row.setMirror(receipt);
             }
+        }
+        return row.build();
+    }
+
+    /** A location corrects its own time, but does not hide a later one in another repository. */
+    private static BackupStatus withLocation(
+            BackupStatus.Builder row, BackupStatus before, BackupStatus reported, long nowMs) {
+        boolean corrects =
+                !reported.getLocationId().isEmpty() && reported.getLocationId().equals(before.getLocationId());
+        if (corrects || reported.getRestorableUntilMs() > before.getRestorableUntilMs()) {
+            row.setLocationId(reported.getLocationId())
+                    .setRestorableUntilMs(Math.max(0, Math.min(nowMs, reported.getRestorableUntilMs())));
         }
         return row.build();
     }

@@ -11,6 +11,7 @@ import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.RecordBackupsRequest;
 import java.util.List;
@@ -59,6 +60,42 @@ class BackupRecordingTest {
         assertThat(record(topicId, 100, null).delta()).isNull();
         record(topicId, Long.MAX_VALUE, null);
         assertThat(row().getRestorableUntilMs()).isEqualTo(NOW_MS);
+    }
+
+    @Test
+    void aLocationLowersOrWithdrawsOnlyItsOwnRestorablePoint() {
+        recordFrom(1, 300);
+        recordFrom(2, 200);
+        recordFrom(2, 0);
+        record(topicId, 0, new Drill(true, 7));
+        assertThat(row().getRestorableUntilMs()).isEqualTo(300);
+
+        recordFrom(1, 100);
+        assertThat(row().getRestorableUntilMs()).isEqualTo(100);
+        recordFrom(1, 0);
+        assertThat(row().getRestorableUntilMs()).isZero();
+        assertThat(row().getLocationId()).isNotEmpty();
+
+        recordFrom(2, 200);
+        recordFrom(1, 0);
+        assertThat(row().getRestorableUntilMs()).isEqualTo(200);
+    }
+
+    @Test
+    void aLocationIsIgnoredWhileAVoterMayNotKnowIt() {
+        TestCluster older = TestCluster.withPartition(1, 0);
+        older.ok(new ClusterCommand.UpgradeFeatures(FeatureLevel.BACKUP_LOCATIONS - 1));
+        image = older.image;
+        recordFrom(1, 300);
+        recordFrom(1, 0);
+
+        assertThat(row().getRestorableUntilMs()).isEqualTo(300);
+        assertThat(row().getLocationId()).isEmpty();
+    }
+
+    private void recordFrom(int location, long untilMs) {
+        apply(new BackupCommands.RecordBackups(
+                List.of(new Result(topicId, untilMs, null, null, null, null, new UUID(7, location)))));
     }
 
     @Test
