@@ -68,6 +68,30 @@ class BackupCommandsTest {
     }
 
     @Test
+    void aLostPackIsReportedByTheNextBackupTheListingAndTheDoctor() throws IOException {
+        Files.write(file, List.of("a"));
+        run(0, "topic create payments CLUSTER");
+        run(0, "produce payments -f FILE CLUSTER");
+        assertThat(run(1, "backup run REPO --no-create CLUSTER").err()).contains("There is no backup repository");
+        assertThat(run(0, "backup run REPO --topic payments CLUSTER").err())
+                .contains("new repository at " + repository);
+        assertThat(run(0, "backup run REPO --topic payments --no-create CLUSTER")
+                        .err())
+                .isEmpty();
+
+        ObjectStore store = new DirectoryStore(repository);
+        store.forEach("packs/", pack -> store.delete(pack.key()));
+
+        CommandRun failed = run(1, "backup run REPO --topic payments CLUSTER");
+        assertThat(failed.err()).contains("packs/1/0/000", "is missing");
+        assertThat(failed.out()).doesNotContain("Restorable");
+        assertThat(run(3, "backup list REPO").err()).contains("packs/1/0/000");
+        assertThat(CommandRun.of(new NetworkClients(), "doctor", "--bootstrap-server=" + cluster.bootstrapServers())
+                        .out())
+                .contains("has lost its backup");
+    }
+
+    @Test
     void badArgumentsCreateNothing() {
         assertThat(run(1, "backup list REPO").err()).contains("There is no backup repository");
         assertThat(run(2, "backup run REPO --interval 0 CLUSTER").err()).contains("between 1ms and 1h");

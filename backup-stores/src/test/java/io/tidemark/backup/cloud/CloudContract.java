@@ -2,8 +2,13 @@
 package io.tidemark.backup.cloud;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.backup.cloud.FaultyProxy.Fault;
+import io.tidemark.backup.format.Author;
+import io.tidemark.backup.format.Change;
+import io.tidemark.backup.repository.Repository;
+import io.tidemark.backup.repository.RepositoryWriter;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.StoreException.Kind;
 import java.io.IOException;
@@ -93,6 +98,18 @@ abstract class CloudContract extends StoreContract {
     @Test
     void aMissingBucketIsNotAnEmptyRepository() {
         assertEveryCallFails(Kind.MISCONFIGURED, server().open("missing", ""));
+    }
+
+    @Test
+    void aWriterStopsWhenItsBucketIsEmptied() {
+        RepositoryWriter writer =
+                RepositoryWriter.begin(Repository.openOrCreate(store, null, "east", true), Author.Role.BACKUP, 1);
+        writer.confirm();
+        store.forEach("", entry -> store.delete(entry.key()));
+
+        assertThatThrownBy(writer::confirm).hasMessageContaining("emptied");
+        assertThatThrownBy(() -> writer.commit(state -> Change.NONE)).hasMessageContaining("emptied");
+        assertThat(store.list("", null, 1).entries()).isEmpty();
     }
 
     @Test

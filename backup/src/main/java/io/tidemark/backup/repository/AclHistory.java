@@ -45,7 +45,7 @@ public final class AclHistory {
         // The new snapshot must be the latest even if the clock was set back.
         long seenMs = latestMs == null ? nowMs : Math.max(nowMs, latestMs + 1);
         String key = Layout.acls(seenMs);
-        if (unchanged || storage.store().createIfAbsent(key, storage.encode(key, AclSnapshot.of(seenMs, acls)))) {
+        if (unchanged || storage.create(key, storage.encode(key, AclSnapshot.of(seenMs, acls)))) {
             saved = acls;
         }
     }

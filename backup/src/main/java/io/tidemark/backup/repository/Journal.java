@@ -8,7 +8,9 @@ import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.format.RepositoryState;
 import io.tidemark.backup.store.ObjectStore;
 import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** Rebuilds the repository's state from the newest intact checkpoint and the commits after it. */
@@ -64,9 +66,34 @@ final class Journal {
         return state.apply(commit, DocumentCodec.hashOf(object));
     }
 
-    /** Whether a checkpoint includes this commit number, so that the original commit may have been deleted. */
-    boolean isCheckpointed(long commit) {
-        return storage.checkpoints().ceiling(commit) != null;
+    /**
+     * Whether the store has the commit that led to a state. Commits are deleted in ascending order, so the next one has
+     * not been deleted either.
+     *
+     * @param sizeBytes the commit's size, which saves downloading it; 0 if unknown
+     */
+    boolean holds(RepositoryState state, int sizeBytes) {
+        String key = Layout.commit(state.commit());
+        int hashBytes = state.hash().length() / 2;
+        return (sizeBytes == 0 ? storage.store().find(key) : storage.findRange(key, sizeBytes - hashBytes, hashBytes))
+                .filter(end ->
+                        end.length >= hashBytes && DocumentCodec.hashOf(end).equals(state.hash()))
+                .isPresent();
+    }
+
+    /** Whether the store has a checkpoint, unless its number is 0, and the commits after it up to {@code lastCommit}. */
+    boolean holdsAll(long checkpoint, long lastCommit) {
+        if (checkpoint > 0
+                && storage.findRange(Layout.checkpoint(checkpoint), 0, 1).isEmpty()) {
+            return false;
+        }
+        // Listing by leading digits keeps the cost constant on a store that refuses to delete old commits.
+        NavigableSet<Long> listed = new TreeSet<>();
+        for (long block = (checkpoint + 1) / 1000; checkpoint < lastCommit && block <= lastCommit / 1000; block++) {
+            String first = Layout.commit(block * 1000);
+            listed.addAll(storage.numbers(first.substring(0, first.length() - 3)));
+        }
+        return LongStream.rangeClosed(checkpoint + 1, lastCommit).allMatch(listed::contains);
     }
 
     /** Keeps two checkpoints and the commits after the older one, so that either checkpoint suffices. */

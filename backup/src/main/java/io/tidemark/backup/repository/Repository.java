@@ -147,6 +147,14 @@ public final class Repository {
         return pack -> present.contains(pack.key());
     }
 
+    /**
+     * Lists the store for the oldest and the most recent packs and indexes, and returns the keys of those that are
+     * missing or have the wrong size. Only {@link Verification} checks every object, and their contents.
+     */
+    public List<String> findMissingObjects() {
+        return new Inventory(storage, state).findMissing(state, Integer.MAX_VALUE);
+    }
+
     Storage storage() {
         return storage;
     }

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds a role in a repository and commits under it. Creating the next commit object is the only commit point. A writer
@@ -33,6 +34,8 @@ public final class RepositoryWriter {
 
     private static final int COMMITS_PER_CHECKPOINT = 64;
     private static final int CONFLICTS_MAX = 1000;
+    private static final int COMMITS_PER_OLDER_LISTING = 8;
+    private static final int LAST_LISTINGS_MAX = 32;
 
     private final Storage storage;
     private final Journal journal;
@@ -43,6 +46,11 @@ public final class RepositoryWriter {
     private long intervalMs;
     private RepositoryState state;
     private long checkpointed;
+    private long confirmations;
+    private @Nullable Inventory inventory;
+
+    /** The size of the commit that led to the state, or 0 if unknown. */
+    private int headBytes;
 
     private RepositoryWriter(Repository repository, Author.Role role, long intervalMs) {
         this.storage = repository.storage();
@@ -86,12 +94,9 @@ public final class RepositoryWriter {
     public void commit(Function<RepositoryState, Change> change) {
         for (int conflicts = 0; conflicts < CONFLICTS_MAX; conflicts++) {
             if (epoch != 0 && ownAuthor().isEmpty()) {
-                throw new BackupException(
-                        BackupException.Kind.FENCED,
-                        "Another " + role.name().toLowerCase(Locale.ROOT) + " has taken over the repository "
-                                + storage.store().location() + ". Committed data is intact. Run only one at a time.");
+                throw takenOver();
             }
-            if (tryCommit(change.apply(state))) {
+            if (isCurrent() && tryCommit(change.apply(state))) {
                 epoch = ownAuthor().orElseThrow().epoch();
                 return;
             }
@@ -110,6 +115,29 @@ public final class RepositoryWriter {
         }
     }
 
+    /**
+     * Fails unless the store still holds this writer's latest commit and what a restore of it needs. Call it before
+     * reporting a restorable point. The first call lists all packs that it covers; later ones list the newest packs, and
+     * the others in rotation.
+     */
+    public void confirm() {
+        int directories =
+                intervalMs == 0 ? LAST_LISTINGS_MAX : ++confirmations % COMMITS_PER_OLDER_LISTING == 0 ? 1 : 0;
+        if (inventory == null) {
+            inventory = new Inventory(storage, state);
+            directories = Integer.MAX_VALUE;
+        }
+        storage.requireInPlace();
+        if (!journal.holdsAll(checkpointed, state.commit())) {
+            RepositoryState latest = reload();
+            if (ownAuthor(latest).isEmpty()) {
+                throw takenOver();
+            }
+            checkpointed = Objects.requireNonNullElse(storage.checkpoints().floor(latest.commit()), 0L);
+        }
+        inventory.requirePresent(state, directories);
+    }
+
     /** Writes a checkpoint and announces that no more commits follow. */
     public void finish() {
         intervalMs = 0;
@@ -124,7 +152,7 @@ public final class RepositoryWriter {
         while (true) {
             String key = write(Layout.INDEXES, name -> storage.encode(name, index));
             String copy = Layout.copyOf(key);
-            if (storage.store().createIfAbsent(copy, storage.encode(copy, index))) {
+            if (storage.create(copy, storage.encode(copy, index))) {
                 return key;
             }
         }
@@ -138,7 +166,7 @@ public final class RepositoryWriter {
     private void checkpoint() {
         seal();
         String key = Layout.checkpoint(state.commit());
-        storage.store().createIfAbsent(key, storage.encode(key, state));
+        storage.create(key, storage.encode(key, state));
         checkpointed = state.commit();
         journal.deleteObsolete();
     }
@@ -156,28 +184,73 @@ public final class RepositoryWriter {
         Commit commit = new Commit(state.hash(), author, change);
         byte[] object = storage.encode(Layout.commit(number), commit);
         RepositoryState next = state.apply(commit, DocumentCodec.hashOf(object));
-        boolean created = storage.store().createIfAbsent(Layout.commit(number), object);
         // After a long pause, the number may have been free only because the real commit was deleted.
-        state = created && !journal.isCheckpointed(number) ? next : catchUp(number);
-        return ownAuthor().filter(own -> own.commit() == number).isPresent();
+        if (storage.create(Layout.commit(number), object) && number > 1 && journal.holds(state, headBytes)) {
+            advance(next, object.length);
+        } else {
+            advance(reload(), 0);
+        }
+        boolean committed = ownAuthor().filter(own -> own.commit() == number).isPresent();
+        if (committed && inventory != null) {
+            inventory.add(change);
+        }
+        return committed;
     }
 
-    private RepositoryState catchUp(long number) {
-        Optional<byte[]> winner = storage.store().find(Layout.commit(number));
-        return winner.isEmpty() || journal.isCheckpointed(number)
-                ? journal.load(Long.MAX_VALUE).intact()
-                : journal.apply(state, winner.get());
+    /**
+     * Whether the state is the store's latest; if not, it catches up. A commit on top of a state that the store has lost
+     * would make the repository unreadable, and a store without conditional writes would overwrite another writer's.
+     */
+    private boolean isCurrent() {
+        storage.requireInPlace();
+        Optional<byte[]> later = storage.store().find(Layout.commit(state.commit() + 1));
+        String hash = state.hash();
+        if (state.commit() == 0 || !journal.holds(state, headBytes)) {
+            advance(reload(), 0);
+        } else if (later.isPresent()) {
+            advance(journal.apply(state, later.get()), later.get().length);
+        }
+        return state.hash().equals(hash);
+    }
+
+    private void advance(RepositoryState next, int commitBytes) {
+        state = next;
+        headBytes = commitBytes;
+    }
+
+    /** Reads the latest state, and fails if it lacks commits that this writer has seen. */
+    private RepositoryState reload() {
+        storage.requireInPlace();
+        RepositoryState latest = journal.load(Long.MAX_VALUE).intact();
+        long ownCommit = ownAuthor().map(Author::commit).orElse(0L);
+        if (latest.commit() < state.commit()
+                || (latest.commit() == state.commit() && !latest.hash().equals(state.hash()))
+                || latest.author(role).map(Author::commit).orElse(0L) < ownCommit) {
+            throw storage.lost("it has lost commit " + state.commit());
+        }
+        return latest;
+    }
+
+    private BackupException takenOver() {
+        return new BackupException(
+                BackupException.Kind.FENCED,
+                "Another " + role.name().toLowerCase(Locale.ROOT) + " has taken over the repository "
+                        + storage.store().location() + ". Committed data is intact. Run only one at a time.");
     }
 
     private Optional<Author> ownAuthor() {
-        return state.author(role).filter(author -> author.id().equals(id));
+        return ownAuthor(state);
+    }
+
+    private Optional<Author> ownAuthor(RepositoryState in) {
+        return in.author(role).filter(author -> author.id().equals(id));
     }
 
     private String write(String prefix, Function<String, byte[]> content) {
         while (true) {
             // A key is taken only if the store lost its latest commits and an epoch is therefore used twice.
             String key = new Layout.ObjectId(epoch, nextSequence.getAndIncrement()).key(prefix);
-            if (storage.store().createIfAbsent(key, content.apply(key))) {
+            if (storage.create(key, content.apply(key))) {
                 return key;
             }
         }

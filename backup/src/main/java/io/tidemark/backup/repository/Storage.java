@@ -45,6 +45,45 @@ record Storage(ObjectStore store, RepositoryConfig config, Encryption encryption
                         .encode());
     }
 
+    /** Creates an object, unless the location no longer holds this repository. */
+    boolean create(String key, byte[] content) {
+        requireInPlace();
+        return store.createIfAbsent(key, content);
+    }
+
+    /** Fails if the location was emptied or unmounted, or now holds another repository. */
+    void requireInPlace() {
+        byte[] object = store.find(Layout.CONFIG).orElseThrow(() -> lost("its object config is gone"));
+        try {
+            if (RepositoryConfig.decode(object)
+                    .filter(found -> found.repositoryId().equals(config.repositoryId()))
+                    .isEmpty()) {
+                throw lost("its object config belongs to another repository");
+            }
+        } catch (IOException e) {
+            throw lostConfig(store);
+        }
+    }
+
+    BackupException lost(String evidence) {
+        return new BackupException(
+                BackupException.Kind.CORRUPT,
+                "The repository " + store.location() + " was unmounted, emptied or replaced while in use: " + evidence
+                        + ". Put it back, then check its restorable times with 'tidemark backup list'.");
+    }
+
+    /** Reads part of an object. Returns nothing if it is missing or too short. */
+    Optional<byte[]> findRange(String key, long offset, int length) {
+        try {
+            return Optional.of(store.get(key, offset, length));
+        } catch (StoreException e) {
+            if (e.kind() == StoreException.Kind.NOT_FOUND || e.kind() == StoreException.Kind.OUT_OF_RANGE) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
     byte[] encode(String key, Object document) {
         return new DocumentCodec(encryption).encode(key, document);
     }

@@ -46,7 +46,11 @@ final class Sweep {
         }
         if (retired.contains(object.key())) {
             waitingBytes += object.sizeBytes();
-        } else if (snapshot.storage().tryDelete(object.key())) {
+            return;
+        }
+        // Another repository uses the same keys.
+        snapshot.storage().requireInPlace();
+        if (snapshot.storage().tryDelete(object.key())) {
             deletedObjects++;
             deletedBytes += object.sizeBytes();
         } else {

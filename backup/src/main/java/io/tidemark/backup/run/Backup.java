@@ -4,13 +4,19 @@ package io.tidemark.backup.run;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.format.Author;
+import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.repository.RepositoryWriter;
 import io.tidemark.backup.source.BackupSource;
 import io.tidemark.backup.source.ClusterSource;
 import io.tidemark.backup.store.ObjectStore;
+import io.tidemark.backup.store.StoreException;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.MonotonicClock;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 
 /**
  * Backs up a cluster's topics, group offsets and ACLs, creating the repository on first use. All progress is in the
@@ -22,6 +28,8 @@ import io.tidemark.client.metadata.MonotonicClock;
 public final class Backup implements AutoCloseable {
     private static final int MISSED_COMMITS = 3;
     private static final long POLL_MS = 1_000;
+    private static final Set<BackupException.Kind> LOSSES = Set.of(
+            BackupException.Kind.CORRUPT, BackupException.Kind.NOT_A_REPOSITORY, BackupException.Kind.WRONG_CLUSTER);
 
     private final BackupSource source;
     private final ObjectStore store;
@@ -72,20 +80,38 @@ public final class Backup implements AutoCloseable {
     }
 
     private BackupProgress run(boolean continuously) {
-        try (BackupLoop loop = new BackupLoop(source, takeRole(continuously), options, stop, this::publish)) {
+        String clusterId = source.clusterId();
+        Map<UUID, TopicSettings> topics = source.topics();
+        checkSelection(topics.values(), continuously);
+        ClusterReport report = new ClusterReport(source, store.location(), topics.keySet(), options.listener);
+        try (BackupLoop loop = new BackupLoop(
+                source, takeRole(open(clusterId, report, continuously)), report, options, stop, this::publish)) {
             if (continuously) {
                 loop.follow();
             } else {
                 loop.runOnce();
             }
+        } catch (BackupException | StoreException e) {
+            if (isLoss(e)) {
+                report.withdraw();
+                if (status.lastRestorableMs() >= 0) {
+                    publish(status.withoutRestorablePoint());
+                }
+            }
+            throw e;
         }
         return status;
     }
 
-    private RepositoryWriter takeRole(boolean continuously) {
-        String clusterId = source.clusterId();
-        if (source.topics().values().stream().noneMatch(topic -> options.selects(topic.name()))
-                && options.topics != null) {
+    /** Whether a failure shows that the location does not hold what was reported for it. */
+    private static boolean isLoss(RuntimeException failure) {
+        return failure instanceof BackupException backup
+                ? LOSSES.contains(backup.kind())
+                : failure instanceof StoreException store && store.kind() == StoreException.Kind.MISCONFIGURED;
+    }
+
+    private void checkSelection(Collection<TopicSettings> topics, boolean continuously) {
+        if (topics.stream().noneMatch(topic -> options.selects(topic.name())) && options.topics != null) {
             String message = "No topic matches '" + options.topics
                     + "'. The filter is a regular expression for the whole name, such as 'orders.*'.";
             if (!continuously) {
@@ -97,7 +123,32 @@ public final class Backup implements AutoCloseable {
             options.listener.onWarning("Group offsets are not backed up: that needs Read on the topic "
                     + TopicSettings.GROUP_OFFSETS + ".");
         }
-        Repository repository = Repository.openOrCreate(store, options.passphrase, clusterId, options.singleWriter);
+    }
+
+    private Repository open(String clusterId, ClusterReport report, boolean continuously) {
+        boolean isNew = store.find(Layout.CONFIG).isEmpty();
+        // A supervisor restarts a backup that has lost its volume, which must not continue in the mount point.
+        if (isNew
+                && continuously
+                && report.knowsLocation()
+                && store.list("", null, 1).entries().isEmpty()) {
+            throw new BackupException(
+                    BackupException.Kind.NOT_A_REPOSITORY,
+                    "The cluster was backed up to " + store.location() + " before, but the location is empty now."
+                            + " Mount the repository, or create a new one by running the backup once without --follow.");
+        }
+        Repository repository = options.create
+                ? Repository.openOrCreate(store, options.passphrase, clusterId, options.singleWriter)
+                : Repository.open(store, options.passphrase);
+        repository.requireCluster(clusterId);
+        if (isNew) {
+            options.listener.onCreated(store.location());
+        }
+        report.compare(repository.catalog(), isNew);
+        return repository;
+    }
+
+    private RepositoryWriter takeRole(Repository repository) {
         if (!options.takeOver) {
             repository.state().author(Author.Role.BACKUP).ifPresent(previous -> requireStopped(repository, previous));
         }

@@ -3,6 +3,9 @@ package io.tidemark.backup.run;
 
 /** Receives a backup's events on the thread that runs it. */
 public interface BackupListener {
+    /** The location was empty, and now holds a new repository. A directory is given as an absolute path. */
+    default void onCreated(String location) {}
+
     /** Called after every read and every commit. */
     default void onProgress(BackupProgress progress) {}
 

@@ -4,7 +4,6 @@ package io.tidemark.backup.run;
 import io.tidemark.backup.capture.Capture;
 import io.tidemark.backup.capture.PartitionCapture;
 import io.tidemark.backup.catalog.BackupException;
-import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
@@ -17,7 +16,6 @@ import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.client.transfer.ReadThrottle;
 import io.tidemark.v1.ErrorCode;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +29,6 @@ final class BackupLoop implements AutoCloseable {
     /** A single run extends its target to include the changes it saw, but a busy cluster must not keep it running. */
     private static final int EXTENSIONS_MAX = 3;
 
-    private static final long REPORT_EVERY_MS = 300_000;
     private static final long LISTING_RETRY_MS = 200;
 
     private final BackupSource source;
@@ -42,21 +39,22 @@ final class BackupLoop implements AutoCloseable {
     private final Capture capture;
     private final ReadQueue queue;
     private final AclHistory acls;
+    private final ClusterReport report;
     private long progressedMs = MonotonicClock.nowMs();
     private @Nullable String listingProblem;
     private boolean isListingDenied;
-    private Set<UUID> reported = Set.of();
-    private long nextReportMs = Long.MIN_VALUE;
 
     BackupLoop(
             BackupSource source,
             RepositoryWriter writer,
+            ClusterReport report,
             BackupOptions options,
             StopSignal stop,
             Consumer<BackupProgress> progress) {
         this.source = source;
         this.options = options;
         this.stop = stop;
+        this.report = report;
         this.progress = progress;
         this.recorder = new Recorder(writer, options);
         this.capture = new Capture(writer.state(), options::selects, recorder);
@@ -206,22 +204,9 @@ final class BackupLoop implements AutoCloseable {
         report(true);
     }
 
-    /** Each report is a metadata write, so it is sent only occasionally or when a topic first becomes restorable. */
     private void report(boolean last) {
-        Catalog catalog = capture.catalog();
-        Map<UUID, Long> restorable = new HashMap<>();
-        catalog.topics().stream().filter(TopicHistory::isActive).forEach(topic -> catalog.lastRestorableMs(topic)
-                .ifPresent(timeMs -> restorable.put(topic.id(), timeMs)));
-        boolean due = last || MonotonicClock.nowMs() >= nextReportMs || !reported.containsAll(restorable.keySet());
-        if (due && listingProblem == null && !restorable.isEmpty()) {
-            reported = restorable.keySet();
-            nextReportMs = MonotonicClock.nowMs() + REPORT_EVERY_MS;
-            try {
-                source.report(restorable);
-            } catch (TidemarkException e) {
-                recorder.warn("Failed to report the backup to the cluster, so 'tidemark doctor' may show an older one: "
-                        + e.getMessage());
-            }
+        if (listingProblem == null) {
+            report.update(capture.catalog(), last);
         }
     }
 }

@@ -23,6 +23,7 @@ public final class BackupOptions {
     long timeoutMs = 60_000;
     boolean takeOver;
     boolean singleWriter;
+    boolean create = true;
     BackupListener listener = new BackupListener() {};
 
     private BackupOptions() {}
@@ -76,6 +77,11 @@ public final class BackupOptions {
         return copy(copy -> copy.singleWriter = trusted);
     }
 
+    /** Whether to create a repository in an empty location, as by default, instead of failing. */
+    public BackupOptions withCreate(boolean ifEmpty) {
+        return copy(copy -> copy.create = ifEmpty);
+    }
+
     public BackupOptions withListener(BackupListener receiver) {
         return copy(copy -> copy.listener = receiver);
     }
@@ -94,6 +100,7 @@ public final class BackupOptions {
         copy.timeoutMs = timeoutMs;
         copy.takeOver = takeOver;
         copy.singleWriter = singleWriter;
+        copy.create = create;
         copy.listener = listener;
         change.accept(copy);
         return copy;

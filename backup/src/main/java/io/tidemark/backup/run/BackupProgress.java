@@ -21,4 +21,8 @@ public record BackupProgress(
         long gaps,
         long lastRestorableMs) {
     static final BackupProgress NONE = new BackupProgress(0, 0, 0, 0, 0, 0, 0, -1);
+
+    BackupProgress withoutRestorablePoint() {
+        return new BackupProgress(partitions, records, readBytes, storedBytes, lagOffsets, commits, gaps, -1);
+    }
 }

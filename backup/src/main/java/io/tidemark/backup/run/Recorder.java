@@ -63,6 +63,7 @@ final class Recorder implements Capture.Output, AutoCloseable {
         List<Pack> packs = pipeline.flush();
         writer.commit(state -> capture.toChange(state, packs));
         writer.checkpointIfDue();
+        writer.confirm();
         capture.onCommitted(writer.state());
         uncommittedChunks = 0;
         storedBytes += packs.stream().mapToLong(Pack::sizeBytes).sum();
@@ -72,6 +73,7 @@ final class Recorder implements Capture.Output, AutoCloseable {
 
     void finish() {
         writer.finish();
+        writer.confirm();
     }
 
     BackupProgress progress(List<PartitionCapture> partitions) {

@@ -4,6 +4,7 @@ package io.tidemark.backup.source;
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.v1.Acl;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,6 +80,20 @@ public interface BackupSource extends AutoCloseable {
 
     /** Reports the last restorable time of each topic to the cluster, for its health checks. */
     default void report(Map<UUID, Long> restorableUntilMs) {}
+
+    /** Replaces what was reported for the repository at a location. A time of 0 withdraws a topic's restorable point. */
+    default void report(String location, Map<UUID, Long> restorableUntilMs) {
+        Map<UUID, Long> restorable = new HashMap<>(restorableUntilMs);
+        restorable.values().removeIf(untilMs -> untilMs == 0);
+        if (!restorable.isEmpty()) {
+            report(restorable);
+        }
+    }
+
+    /** The times that the cluster has recorded for the repository at a location; 0 for one that was withdrawn. */
+    default Map<UUID, Long> reported(String location) {
+        return Map.of();
+    }
 
     @Override
     default void close() {}

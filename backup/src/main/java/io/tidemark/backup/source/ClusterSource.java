@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.source;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.client.Outcome;
@@ -19,6 +20,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -127,12 +129,35 @@ public final class ClusterSource implements BackupSource {
 
     @Override
     public void report(Map<UUID, Long> restorableUntilMs) {
+        record(ByteString.EMPTY, restorableUntilMs);
+    }
+
+    @Override
+    public void report(String location, Map<UUID, Long> restorableUntilMs) {
+        record(locationId(location), restorableUntilMs);
+    }
+
+    @Override
+    public Map<UUID, Long> reported(String location) {
+        ByteString id = locationId(location);
+        return admin.describeBackups().getStatusesList().stream()
+                .filter(status -> status.getLocationId().equals(id))
+                .collect(Collectors.toMap(
+                        status -> TopicIds.of(status.getTopicId()), BackupStatus::getRestorableUntilMs));
+    }
+
+    private void record(ByteString locationId, Map<UUID, Long> restorableUntilMs) {
         admin.recordBackups(restorableUntilMs.entrySet().stream()
                 .map(topic -> BackupStatus.newBuilder()
                         .setTopicId(TopicIds.bytes(topic.getKey()))
                         .setRestorableUntilMs(topic.getValue())
+                        .setLocationId(locationId)
                         .build())
                 .toList());
+    }
+
+    private static ByteString locationId(String location) {
+        return TopicIds.bytes(UUID.nameUUIDFromBytes(location.getBytes(StandardCharsets.UTF_8)));
     }
 
     @Override

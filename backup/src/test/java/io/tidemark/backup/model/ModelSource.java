@@ -29,6 +29,7 @@ public final class ModelSource implements BackupSource {
     private final String clusterId;
     private final Map<UUID, TopicSettings> topics = new LinkedHashMap<>();
     private final Map<UUID, List<ModelLog>> logs = new HashMap<>();
+    private final Map<String, Map<UUID, Long>> reports = new HashMap<>();
     private long nowMs = 1_700_000_000_000L;
     private boolean unreachable;
 
@@ -103,6 +104,22 @@ public final class ModelSource implements BackupSource {
                                         .get(position.partition())
                                         .read(position)
                                 : new Unavailable("the topic does not exist")));
+    }
+
+    @Override
+    public void report(String location, Map<UUID, Long> restorableUntilMs) {
+        requireReachable();
+        Map<UUID, Long> recorded = reports.computeIfAbsent(location, unused -> new HashMap<>());
+        restorableUntilMs.forEach((id, untilMs) -> {
+            if (untilMs > 0 || recorded.containsKey(id)) {
+                recorded.put(id, untilMs);
+            }
+        });
+    }
+
+    @Override
+    public Map<UUID, Long> reported(String location) {
+        return Map.copyOf(reports.getOrDefault(location, Map.of()));
     }
 
     private Optional<UUID> find(String name) {

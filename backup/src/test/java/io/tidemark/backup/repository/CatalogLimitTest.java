@@ -13,6 +13,7 @@ import io.tidemark.backup.format.Change;
 import io.tidemark.backup.format.ChunkCompression;
 import io.tidemark.backup.format.Index;
 import io.tidemark.backup.format.Layout;
+import io.tidemark.backup.model.HookedStore;
 import io.tidemark.backup.model.ModelSource;
 import io.tidemark.backup.model.Stored;
 import io.tidemark.backup.store.DirectoryStore;
@@ -60,7 +61,7 @@ class CatalogLimitTest {
     }
 
     public static void main(String[] arguments) {
-        ObjectStore store = new DirectoryStore(Path.of(arguments[0]));
+        ObjectStore store = withLazyIndexes(new DirectoryStore(Path.of(arguments[0])));
         ModelSource source = new ModelSource("east");
         source.define("orders", PARTITIONS, Map.of());
         source.backUp(store);
@@ -76,7 +77,17 @@ class CatalogLimitTest {
         Stored.assertFails(BackupException.Kind.REFUSED, "catalog is full", () -> source.backUp(store));
     }
 
-    /** Adds deleted topics, which are the largest rows, and keys of indexes, which a backup never reads. */
+    /** Creates each of the added indexes when it is first read, since a backup reads only a few. */
+    private static ObjectStore withLazyIndexes(ObjectStore store) {
+        return new HookedStore(store, call -> {
+            if (call.startsWith("get " + Layout.INDEXES + "1000000/")) {
+                String key = call.substring("get ".length());
+                store.createIfAbsent(key, Storage.open(store, null).encode(key, Index.EMPTY));
+            }
+        });
+    }
+
+    /** Adds deleted topics, which are the largest rows, and keys of indexes. */
     private static void inflate(ObjectStore store) {
         RepositoryWriter writer = RepositoryWriter.begin(Repository.open(store, null), Author.Role.BACKUP, 0);
         List<TopicHistory> topics = new ArrayList<>();

@@ -22,7 +22,8 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "list",
-        description = "Show the restorable time windows and the gaps of each topic. Needs no cluster.",
+        description =
+                "Show the restorable time windows and the gaps of each topic. Needs no cluster. Exits with 3 if it finds that objects are missing.",
         footer = {"", "Example:", "  tidemark backup list --repo /mnt/backup"})
 final class BackupList implements Callable<Integer> {
     private final Session session;
@@ -64,6 +65,7 @@ final class BackupList implements Callable<Integer> {
                     .filter(topic ->
                             filter == null || filter.matcher(topic.name()).matches())
                     .toList();
+            List<String> missing = repository.findMissingObjects();
             Listing listing = new Listing(
                     repository.id(),
                     repository.clusterId(),
@@ -76,8 +78,14 @@ final class BackupList implements Callable<Integer> {
             } else {
                 print(listing, session.terminal());
             }
+            if (!missing.isEmpty()) {
+                session.terminal()
+                        .warn("Not all of these times are restorable: the store has lost "
+                                + BackupText.count(missing.size(), "object") + ", such as " + missing.get(0)
+                                + ". Run 'tidemark backup verify' to list the lost offsets.");
+            }
+            return missing.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
-        return ExitCode.OK;
     }
 
     private static Topic describe(Catalog catalog, TopicHistory topic) {

@@ -84,6 +84,9 @@ final class BackupRun implements Callable<Integer> {
             description = "Accept a store without conditional writes. Only one backup or prune may then run at a time.")
     private boolean singleWriter;
 
+    @Option(names = "--no-create", description = "Fail if the location is empty, as an unmounted volume is.")
+    private boolean noCreate;
+
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
@@ -121,6 +124,7 @@ final class BackupRun implements Callable<Integer> {
                     .withTimeout(Duration.ofMillis(timeoutMs))
                     .withTakeOver(takeOver)
                     .withSingleWriter(singleWriter)
+                    .withCreate(!noCreate)
                     .withListener(new Display(bar));
         } catch (IllegalArgumentException e) {
             throw CommandException.usage(String.valueOf(e.getMessage()));
@@ -152,6 +156,11 @@ final class BackupRun implements Callable<Integer> {
 
         Display(ProgressBar bar) {
             this.bar = bar;
+        }
+
+        @Override
+        public void onCreated(String location) {
+            session.terminal().news("Created a new repository at " + location + ".");
         }
 
         @Override

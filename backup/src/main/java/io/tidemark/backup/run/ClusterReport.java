@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.run;
+
+import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.source.BackupSource;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.metadata.MonotonicClock;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+
+/** Keeps the cluster's record of one location's restorable points equal to what the repository there holds. */
+final class ClusterReport {
+    private static final long EVERY_MS = 300_000;
+
+    private final BackupSource source;
+    private final String location;
+    private final BackupListener listener;
+
+    /** What the cluster has recorded for this location, by topic id. */
+    private final Map<UUID, Long> recorded;
+
+    private long nextMs = Long.MIN_VALUE;
+
+    ClusterReport(BackupSource source, String location, Set<UUID> visibleTopics, BackupListener listener) {
+        this.source = source;
+        this.location = location;
+        this.listener = listener;
+        this.recorded = new HashMap<>(source.reported(location));
+        // A report that names a topic without permission on it is refused.
+        recorded.keySet().retainAll(visibleTopics);
+    }
+
+    /** Whether the cluster has been backed up to this location before. */
+    boolean knowsLocation() {
+        return !recorded.isEmpty();
+    }
+
+    /** Warns, and corrects the record, if the repository holds less than an earlier run reported. */
+    void compare(Catalog catalog, boolean created) {
+        Map<UUID, Long> held = restorable(catalog);
+        List<UUID> behind = recorded.entrySet().stream()
+                .filter(topic -> held.getOrDefault(topic.getKey(), 0L) < topic.getValue())
+                .map(Map.Entry::getKey)
+                .toList();
+        if (created && knowsLocation()) {
+            listener.onWarning("The cluster was backed up to " + location + " before, but the location was empty."
+                    + " If the earlier repository is not mounted, stop this backup and mount it.");
+        } else if (!behind.isEmpty()) {
+            listener.onWarning(
+                    "The repository " + location + " holds less of "
+                            + catalog.topic(behind.get(0))
+                                    .map(TopicHistory::name)
+                                    .orElse("a topic")
+                            + " than an earlier backup reported, so it may be an older copy. Copying again what the cluster still has.");
+        }
+        if (!behind.isEmpty()) {
+            send(held);
+        }
+    }
+
+    /** Each report is a metadata write, so it is sent only occasionally or when a topic first becomes restorable. */
+    void update(Catalog catalog, boolean last) {
+        Map<UUID, Long> held = restorable(catalog);
+        boolean isNew = held.keySet().stream().anyMatch(id -> recorded.getOrDefault(id, 0L) == 0);
+        if (last || isNew || MonotonicClock.nowMs() >= nextMs) {
+            nextMs = MonotonicClock.nowMs() + EVERY_MS;
+            send(held);
+        }
+    }
+
+    /** Reports that no topic is known to be restorable from this location. */
+    void withdraw() {
+        send(Map.of());
+    }
+
+    private void send(Map<UUID, Long> held) {
+        recorded.replaceAll((id, untilMs) -> 0L);
+        recorded.putAll(held);
+        if (recorded.isEmpty()) {
+            return;
+        }
+        try {
+            source.report(location, Map.copyOf(recorded));
+            recorded.keySet().retainAll(held.keySet());
+        } catch (TidemarkException e) {
+            listener.onWarning(
+                    "Failed to report the backup to the cluster, so 'tidemark doctor' may show an outdated one: "
+                            + e.getMessage());
+        }
+    }
+
+    private Map<UUID, Long> restorable(Catalog catalog) {
+        Map<UUID, Long> held = new HashMap<>();
+        catalog.topics().stream()
+                .filter(topic -> topic.isActive() || recorded.containsKey(topic.id()))
+                .forEach(topic -> catalog.lastRestorableMs(topic).ifPresent(timeMs -> held.put(topic.id(), timeMs)));
+        return held;
+    }
+}
