@@ -130,7 +130,7 @@ public final class EmbeddedCluster implements AutoCloseable {
             voters.add(id + "@127.0.0.1:" + ports.get(2 * id - 2) + ":" + ports.get(2 * id - 1));
         }
         for (int id = 1; id <= nodes; id++) {
-            Path home = directory.resolve("node-" + id);
+            Path home = dataDirectory(id);
             Map<String, String> all = new TreeMap<>(settings);
             if (security != null) {
                 security.nodeSettings(id).forEach(all::putIfAbsent);
@@ -223,6 +223,11 @@ public final class EmbeddedCluster implements AutoCloseable {
     /** Stops a node abruptly, like {@code kill -9}. Restart it with {@link #start}. */
     public void kill(int nodeId) {
         take(nodeId).abandon();
+    }
+
+    /** A node's data directory. While the node is stopped, a test may copy or replace it. */
+    public Path dataDirectory(int nodeId) {
+        return directory.resolve("node-" + nodeId);
     }
 
     private synchronized Node take(int nodeId) {

@@ -6,6 +6,8 @@ import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.format.Index;
 import io.tidemark.backup.source.BackupSource;
+import io.tidemark.client.transfer.BatchMark;
+import io.tidemark.client.transfer.HistoryCheck;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.text.Durations;
@@ -18,6 +20,7 @@ public final class PartitionCapture {
 
     private final PendingChanges pending;
     private final Capture.Output output;
+    private final HistoryCheck history = new HistoryCheck();
     private TopicHistory topic;
     private Timeline timeline;
     private long highWatermark;
@@ -28,11 +31,15 @@ public final class PartitionCapture {
 
     private long expiredEndOffset;
 
+    /** Until when the previous timeline had its source, while this one waits for its first later record; otherwise -1. */
+    private long lostAfterMs = -1;
+
     PartitionCapture(TopicHistory topic, Timeline timeline, PendingChanges pending, Capture.Output output) {
         this.topic = topic;
         this.timeline = timeline;
         this.pending = pending;
         this.output = output;
+        history.resumeAfter(TimelineDraft.lastBatch(timeline));
     }
 
     public BackupSource.Position position() {
@@ -40,8 +47,8 @@ public final class PartitionCapture {
                 topic.id(),
                 topic.name(),
                 timeline.partition(),
-                offset(),
-                scanOffset < 0 ? timeline.resume().leaderEpoch() : -1);
+                history.isProbing() ? history.probeOffset() : offset(),
+                scanOffset < 0 && !history.isProbing() ? timeline.resume().leaderEpoch() : -1);
     }
 
     public boolean isCompleteUntil(long timeMs) {
@@ -63,7 +70,63 @@ public final class PartitionCapture {
     public void accept(BackupSource.Read read, long nowMs) {
         if (read instanceof BackupSource.Unavailable unavailable) {
             problem = unavailable.reason();
-        } else if (read instanceof BackupSource.Records records && (scanOffset >= 0 || continues(records))) {
+            history.onFailure();
+        } else if (!(read instanceof BackupSource.Records records)) {
+            if (history.isProbing()) {
+                history.onBeyondEnd();
+            } else {
+                onDiverged(nowMs);
+            }
+        } else if (history.isProbing()) {
+            onProbe(records, nowMs);
+        } else if (records.logStartOffset() > offset() || history.admits(records.session())) {
+            onRecords(records, nowMs);
+        }
+    }
+
+    private void onProbe(BackupSource.Records records, long nowMs) {
+        long probeOffset = history.probeOffset();
+        if (records.logStartOffset() > probeOffset) {
+            history.onBelowStart(records.logStartOffset());
+            return;
+        }
+        HistoryCheck.Probe probe = probeOf(records);
+        BatchMark first = probe.first();
+        switch (history.onProbe(probe, timeline.resume().leaderEpoch(), timeline.completeUntilMs())) {
+            case PENDING, WAITING ->
+                problem = "its leader has not confirmed that it still has the records that were copied";
+            case DIFFERENT -> onDiverged(nowMs);
+            case UNKNOWN -> startTimeline(0, Math.min(logStartOffset(), records.logStartOffset()), nowMs, 0);
+            case DELETED -> {
+                // A restore to a time before the deletion was seen would put the new records after the copied ones.
+                if (probeOffset == timeline.endOffset()
+                        && logStartOffset() < probeOffset
+                        && records.highWatermark() > probeOffset) {
+                    startTimeline(nowMs, probeOffset, nowMs, 0);
+                }
+            }
+            case SAME -> {
+                if (first != null && first.endOffset() == offset() && first.content() == BatchMark.Content.RECORDS) {
+                    onRecords(records.withoutFirst(), nowMs);
+                }
+            }
+        }
+    }
+
+    private static HistoryCheck.Probe probeOf(BackupSource.Records records) {
+        ArrivedBatch first =
+                records.batches().isEmpty() ? null : records.batches().get(0);
+        return new HistoryCheck.Probe(
+                records.session(),
+                first == null ? null : BatchMark.of(first.batch(), first.arrivalMs(), records.approximateEndOffset()),
+                first == null ? -1 : RecordBatch.leaderEpoch(first.batch()),
+                records.logStartOffset(),
+                records.highWatermark(),
+                records.completeUntilMs());
+    }
+
+    private void onRecords(BackupSource.Records records, long nowMs) {
+        if (scanOffset >= 0 || continues(records)) {
             problem = records.highWatermark() > offset()
                     ? "it is still being copied"
                     : "its leader has not confirmed that it is complete (a replica or a mirror's source may be down)";
@@ -74,9 +137,28 @@ public final class PartitionCapture {
                 extend(records, nowMs);
             }
         } else {
-            output.warn(name() + " was truncated below offset " + offset()
-                    + " in the cluster. Copying it again; earlier points in time remain restorable.");
-            startTimeline(nowMs, 0, nowMs, 0);
+            onDiverged(nowMs);
+        }
+    }
+
+    private void onDiverged(long nowMs) {
+        output.warn(name() + " was truncated below offset " + offset()
+                + " in the cluster, by an unclean election or a start from older data."
+                + " Copying it again; earlier points in time remain restorable.");
+        BatchMark last = history.last();
+        long lastSeenMs =
+                last == null || last.arrivalMs() < 0 ? -1 : Math.max(last.arrivalMs(), timeline.completeUntilMs());
+        startTimeline(nowMs, 0, nowMs, 0);
+        lostAfterMs = lastSeenMs;
+    }
+
+    /** A record that arrived after the lost ones shows that the cluster already had the new history. */
+    private void dateNewHistory(TimelineDraft draft, BackupSource.Records records) {
+        for (ArrivedBatch each : records.batches()) {
+            if (lostAfterMs >= 0 && each.arrivalMs() > lostAfterMs && records.logStartOffset() == 0) {
+                draft.serveFrom(each.arrivalMs());
+                lostAfterMs = -1;
+            }
         }
     }
 
@@ -112,6 +194,7 @@ public final class PartitionCapture {
             boolean compacted = records.compactedEndOffset() > offset()
                     || topic.versions().stream()
                             .anyMatch(version -> version.settings().isCompacted());
+            dateNewHistory(draft, records);
             List<ArrivedBatch> batches = draft.append(records, compacted, nowMs);
             if (!batches.isEmpty()) {
                 output.store(timeline.id(), batches);
@@ -122,6 +205,7 @@ public final class PartitionCapture {
         }
         draft.closeGapSeenAt(compactionSeenMs);
         timeline = pending.put(draft.toTimeline());
+        history.resumeAfter(timeline.resume().lastBatch());
         timeline.gaps().stream()
                 .filter(gap -> !GapList.isOpen(gap))
                 .forEach(gap -> pending.onEvent(gap.affected().lastMs() + 1));
@@ -170,6 +254,8 @@ public final class PartitionCapture {
                 Timeline.Resume.opened(nowMs, cleanedOffset));
         scanOffset = -1;
         expiredEndOffset = 0;
+        lostAfterMs = -1;
+        history.resumeAfter(null);
     }
 
     private static long expiredEnd(BackupSource.Records records) {
@@ -195,7 +281,8 @@ public final class PartitionCapture {
         return Math.max(timeline.startOffset(), timeline.resume().logStartOffset());
     }
 
-    private long offset() {
+    /** How far the partition has been read. A read that only compares histories lies below this. */
+    public long offset() {
         return scanOffset < 0 ? timeline.endOffset() : scanOffset;
     }
 

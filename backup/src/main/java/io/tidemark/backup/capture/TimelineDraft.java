@@ -5,11 +5,13 @@ import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.source.BackupSource;
+import io.tidemark.client.transfer.BatchMark;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A timeline that is being extended. */
 final class TimelineDraft {
@@ -28,6 +30,7 @@ final class TimelineDraft {
     private long logStartOffset;
     private long baseBytes;
     private long bytes;
+    private @Nullable BatchMark lastBatch;
 
     TimelineDraft(Timeline timeline) {
         origin = timeline;
@@ -42,6 +45,22 @@ final class TimelineDraft {
         logStartOffset = Math.max(startOffset, timeline.resume().logStartOffset());
         baseBytes = timeline.resume().baseBytes();
         bytes = timeline.resume().bytes();
+        lastBatch = lastBatch(timeline);
+    }
+
+    /** Release 0.2.0 stored no mark. A response with an exact arrival time is complete until just before that time. */
+    static @Nullable BatchMark lastBatch(Timeline timeline) {
+        Timeline.Resume resume = timeline.resume();
+        if (resume.lastBatch() != null || resume.leaderEpoch() < 0) {
+            return resume.lastBatch();
+        }
+        boolean exact = timeline.approximateEndOffset() < timeline.endOffset() && timeline.completeUntilMs() > 0;
+        return BatchMark.endingAt(timeline.endOffset(), exact ? timeline.completeUntilMs() + 1 : -1);
+    }
+
+    /** The source is known to have had this timeline's history since the time. */
+    void serveFrom(long timeMs) {
+        fromMs = Math.min(fromMs, timeMs);
     }
 
     /**
@@ -71,6 +90,7 @@ final class TimelineDraft {
             gaps.onReached(offset, seenMs);
             endOffset = offset;
             leaderEpoch = -1;
+            lastBatch = null;
         }
     }
 
@@ -90,6 +110,7 @@ final class TimelineDraft {
             endOffset = RecordBatch.endOffset(batch);
             leaderEpoch = RecordBatch.leaderEpoch(batch);
             bytes += batch.remaining();
+            lastBatch = BatchMark.of(batch, arrived.arrivalMs(), read.approximateEndOffset());
             // A placeholder has one arrival time for many batches.
             gaps.onReached(endOffset, CompactedBatches.isPlaceholder(batch) ? nowMs : arrived.arrivalMs());
             stored.add(new ArrivedBatch(batch, arrived.arrivalMs()));
@@ -121,7 +142,8 @@ final class TimelineDraft {
                 origin.resume().cleanedOffset(),
                 origin.resume().openedMs(),
                 baseBytes,
-                bytes);
+                bytes,
+                lastBatch);
         return new Timeline(
                 origin.id(),
                 origin.topicId(),

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.catalog;
 
+import io.tidemark.client.transfer.BatchMark;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One continuous copy of a partition's log. A truncated source, or a new base copy of a compacted log, starts the
@@ -35,9 +37,21 @@ public record Timeline(
      * @param cleanedOffset tombstones below it had taken effect when the copy began
      * @param baseBytes bytes copied when the timeline first caught up, or -1 until then
      * @param bytes batch bytes copied so far
+     * @param lastBatch null if there is none, or if release 0.2.0 wrote the timeline
      */
     public record Resume(
-            int leaderEpoch, long logStartOffset, long cleanedOffset, long openedMs, long baseBytes, long bytes) {
+            int leaderEpoch,
+            long logStartOffset,
+            long cleanedOffset,
+            long openedMs,
+            long baseBytes,
+            long bytes,
+            @Nullable BatchMark lastBatch) {
+        /** Without a last batch. */
+        public Resume(
+                int leaderEpoch, long logStartOffset, long cleanedOffset, long openedMs, long baseBytes, long bytes) {
+            this(leaderEpoch, logStartOffset, cleanedOffset, openedMs, baseBytes, bytes, null);
+        }
         /** Before the first read. */
         public static Resume opened(long nowMs, long cleanedOffset) {
             return new Resume(-1, 0, cleanedOffset, nowMs, -1, 0);

@@ -81,8 +81,9 @@ final class ReadQueue {
             BackupSource.Read read = reads.get(entry.getKey());
             if (read != null) {
                 PartitionCapture partition = entry.getValue();
+                long before = partition.offset();
                 partition.accept(read, clusterMs);
-                boolean moved = partition.position().offset() != entry.getKey().offset();
+                boolean moved = partition.offset() != before;
                 boolean behind = partition.lag() > 0 && (moved || (bytes > 0 && read instanceof BackupSource.Records));
                 progressed |= moved || partition.isCompleteUntil(targetMs);
                 requeue(partition, moved, behind, nowMs);

@@ -3,11 +3,13 @@ package io.tidemark.backup.source;
 
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.client.transfer.ReadSession;
 import io.tidemark.v1.Acl;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster as a backup sees it. One thread calls it. Every call has a deadline, and fails with {@code
@@ -32,6 +34,7 @@ public interface BackupSource extends AutoCloseable {
      * @param approximateEndOffset batches below this offset may have approximate arrival times
      * @param completeUntilMs every record after these batches arrived or will arrive later than this; 0 if unknown
      * @param compactedEndOffset how far the leader has compacted this log, under any configuration; 0 if it never has
+     * @param session who served the read; null if unknown, so that the history is compared only at the start and after failures
      */
     record Records(
             List<ArrivedBatch> batches,
@@ -40,8 +43,42 @@ public interface BackupSource extends AutoCloseable {
             long cleanedEndOffset,
             long approximateEndOffset,
             long completeUntilMs,
-            long compactedEndOffset)
-            implements Read {}
+            long compactedEndOffset,
+            @Nullable ReadSession session)
+            implements Read {
+        /** Without a session. */
+        public Records(
+                List<ArrivedBatch> batches,
+                long logStartOffset,
+                long highWatermark,
+                long cleanedEndOffset,
+                long approximateEndOffset,
+                long completeUntilMs,
+                long compactedEndOffset) {
+            this(
+                    batches,
+                    logStartOffset,
+                    highWatermark,
+                    cleanedEndOffset,
+                    approximateEndOffset,
+                    completeUntilMs,
+                    compactedEndOffset,
+                    null);
+        }
+
+        /** These records without the first batch. */
+        public Records withoutFirst() {
+            return new Records(
+                    batches.subList(1, batches.size()),
+                    logStartOffset,
+                    highWatermark,
+                    cleanedEndOffset,
+                    approximateEndOffset,
+                    completeUntilMs,
+                    compactedEndOffset,
+                    session);
+        }
+    }
 
     /** The log no longer has the history that led to the position, as after an unclean election. */
     record Diverged() implements Read {}

@@ -19,6 +19,8 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,9 @@ public final class ClusterSource implements BackupSource {
     private static final int ARRIVAL_TIMES_FEATURE_LEVEL = 5;
     private static final long CLOCK_CHECK_MS = 60_000;
 
+    /** In place of a metadata index, after a node has responded with an older state than the last listing. */
+    private static final long SUSPECT = -2;
+
     private final Admin admin;
     private final LeaderReads reads;
     private @Nullable String clusterId;
@@ -40,7 +45,15 @@ public final class ClusterSource implements BackupSource {
     private long clockOffsetMs;
     private long nextClockCheckMs = Long.MIN_VALUE;
     private long metadataIndex = -1;
-    private Set<UUID> listed = Set.of();
+    private Map<UUID, TopicSettings> listed = Map.of();
+    private long listedMs;
+
+    /** Partitions that the cluster lost by starting from older data. They read as empty until they are added again. */
+    private final Set<Missing> lost = new HashSet<>();
+
+    private final Set<Missing> unlisted = new HashSet<>();
+
+    private record Missing(UUID topicId, int partition) {}
 
     /** Connects on first use. */
     public ClusterSource(ClientConfig config) {
@@ -74,7 +87,15 @@ public final class ClusterSource implements BackupSource {
 
     @Override
     public Map<UUID, TopicSettings> topics() {
+        if (metadataIndex == SUSPECT || !unlisted.isEmpty()) {
+            // This empty change returns once the node is up to date. What it lacks then, the cluster does not have.
+            admin.alterTopics(List.of());
+            metadataIndex = -1;
+            lost.addAll(unlisted);
+            unlisted.clear();
+        }
         DescribeClusterResponse cluster = describeSameCluster();
+        long beforeMs = nowMs();
         Map<String, String> inherited = admin.describeConfigs("").stream()
                 .filter(entry -> entry.getSource() == ConfigSource.CONFIG_SOURCE_CLUSTER
                         || entry.getSource() == ConfigSource.CONFIG_SOURCE_NODE)
@@ -94,17 +115,42 @@ public final class ClusterSource implements BackupSource {
             }
         }
         // A node that is catching up must not make topics look deleted.
-        if (!topics.keySet().containsAll(listed) && admin.describeCluster().getMetadataIndex() <= metadataIndex) {
+        if (!topics.keySet().containsAll(listed.keySet())
+                && admin.describeCluster().getMetadataIndex() <= metadataIndex) {
+            metadataIndex = SUSPECT;
             throw staleMetadata();
         }
         metadataIndex = cluster.getMetadataIndex();
-        listed = topics.keySet();
+        listed = topics;
+        listedMs = beforeMs;
+        lost.removeIf(partition -> !isUnlisted(partition));
         return topics;
     }
 
     @Override
     public Map<Position, Read> read(List<Position> positions, int maxBytes) {
-        return reads.read(positions, maxBytes, brokerCount);
+        Map<Position, Read> results = new LinkedHashMap<>();
+        List<Position> present = new ArrayList<>();
+        for (Position position : positions) {
+            Missing partition = new Missing(position.topicId(), position.partition());
+            if (lost.contains(partition)) {
+                results.put(
+                        position,
+                        position.offset() > 0 ? new Diverged() : new Records(List.of(), 0, 0, 0, 0, listedMs, 0));
+            } else {
+                present.add(position);
+                if (isUnlisted(partition)) {
+                    unlisted.add(partition);
+                }
+            }
+        }
+        reads.read(present, maxBytes, brokerCount).forEach(results::putIfAbsent);
+        return results;
+    }
+
+    private boolean isUnlisted(Missing partition) {
+        TopicSettings topic = listed.get(partition.topicId());
+        return topic != null && partition.partition() >= topic.partitionCount();
     }
 
     @Override

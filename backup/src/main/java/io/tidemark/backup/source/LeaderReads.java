@@ -108,7 +108,8 @@ final class LeaderReads implements AutoCloseable {
                 result.cleanedEndOffset(),
                 raw.approximateEndOffset(),
                 result.completeUntilMs(),
-                result.compactedEndOffset());
+                result.compactedEndOffset(),
+                result.status() == ReadResult.Status.OK ? result.session() : null);
     }
 
     private static ReadPosition toClient(Position position) {

@@ -73,6 +73,14 @@ public final class ModelLog {
         batches.removeIf(each -> RecordBatch.endOffset(each.batch()) > offset);
     }
 
+    /** A start from older data, after which the same leader epoch is used again. */
+    public void rollBack(long offset) {
+        source.advance(10);
+        source.restart();
+        endOffset = offset;
+        batches.removeIf(each -> RecordBatch.endOffset(each.batch()) > offset);
+    }
+
     /** Replaces runs of overwritten records, and optionally of tombstones, by placeholders. */
     public void compact(boolean expireTombstones) {
         source.advance(1);
@@ -140,7 +148,14 @@ public final class ModelLog {
                 ? source.nowMs()
                 : served.get(served.size() - 1).arrivalMs() - 1;
         return new BackupSource.Records(
-                served, startOffset, endOffset, sparse ? endOffset : 0, 0, completeMs, compactedEndOffset);
+                served,
+                startOffset,
+                endOffset,
+                sparse ? endOffset : 0,
+                0,
+                completeMs,
+                compactedEndOffset,
+                source.session());
     }
 
     private void addPlaceholder(ArrivedBatch removed, boolean expired) {

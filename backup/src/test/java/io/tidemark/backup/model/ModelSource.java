@@ -9,6 +9,7 @@ import io.tidemark.backup.source.BackupSource;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.transfer.ReadSession;
 import io.tidemark.v1.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,6 +31,7 @@ public final class ModelSource implements BackupSource {
     private final Map<UUID, TopicSettings> topics = new LinkedHashMap<>();
     private final Map<UUID, List<ModelLog>> logs = new HashMap<>();
     private long nowMs = 1_700_000_000_000L;
+    private long startedMs = nowMs;
     private boolean unreachable;
 
     public ModelSource(String clusterId) {
@@ -60,6 +62,14 @@ public final class ModelSource implements BackupSource {
     public long advance(long durationMs) {
         nowMs += durationMs;
         return nowMs;
+    }
+
+    public void restart() {
+        startedMs = advance(2);
+    }
+
+    ReadSession session() {
+        return new ReadSession("", 0, startedMs);
     }
 
     public void setUnreachable(boolean down) {

@@ -24,6 +24,7 @@ final class SimCopier {
         this.loop = new CopyLoop(
                 new BrokerPorts(
                         broker.requests().imports(),
+                        broker.requests().fetch(),
                         broker.metadata(),
                         source -> link.get(),
                         this::post,

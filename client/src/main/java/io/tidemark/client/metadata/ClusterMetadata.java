@@ -95,6 +95,11 @@ public final class ClusterMetadata implements AutoCloseable {
         }
     }
 
+    /** Drops a topic from the view, so that the next refresh is accepted whatever its leader epochs are. */
+    public void forget(String topic) {
+        change(() -> view = view.without(topic));
+    }
+
     /** Whether nodes have consistently reported that the topic does not exist. */
     public boolean isGone(String topic) {
         synchronized (lock) {

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.metadata;
 
+import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.Grpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
@@ -27,6 +29,17 @@ public final class UnaryCall {
         Answer<R> answer = new Answer<>(call);
         ClientCalls.asyncUnaryCall(call, request, new Completion<>(answer));
         return answer;
+    }
+
+    /** Identifies the connection that served a completed call of {@link #start}. */
+    public static String connectionOf(CompletableFuture<?> answer) {
+        return answer instanceof Answer<?> started ? connectionOf(started.call) : "";
+    }
+
+    /** Identifies the connection that served a completed call. */
+    public static String connectionOf(ClientCall<?, ?> call) {
+        Attributes transport = call.getAttributes();
+        return transport.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR) + " " + transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
     }
 
     /** Runs {@code use} once the answer or the failure is there; it must not throw. */

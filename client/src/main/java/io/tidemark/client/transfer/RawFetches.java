@@ -6,6 +6,7 @@ import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.Lane;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.client.metadata.NodeAddress;
+import io.tidemark.client.metadata.UnaryCall;
 import io.tidemark.client.transfer.ReadResult.Status;
 import io.tidemark.record.Batches;
 import io.tidemark.record.CorruptBatchException;
@@ -38,6 +39,7 @@ final class RawFetches {
     private final Routes routes;
     private final int requestTimeoutMs;
     private final Map<TransferPartition, Long> missingSinceMs = new ConcurrentHashMap<>();
+    private final Map<TransferPartition, Long> misroutedSinceMs = new ConcurrentHashMap<>();
 
     RawFetches(Routes routes, int requestTimeoutMs) {
         this.routes = routes;
@@ -70,11 +72,13 @@ final class RawFetches {
                 .setMaxWaitMs(limits.maxWaitMs())
                 .setMaxBytes(limits.maxBytes());
         positions.forEach(from -> request.addPartitions(toWire(from).setMaxBytes(limits.partitionMaxBytes())));
+        CompletableFuture<FetchResponse> call =
+                routes.call(node, Lane.FETCH, FETCH, request.build(), (long) limits.maxWaitMs() + requestTimeoutMs);
         return new LeaderFetch(
                 positions,
-                routes.call(node, Lane.FETCH, FETCH, request.build(), (long) limits.maxWaitMs() + requestTimeoutMs)
-                        .thenApply(response -> IntStream.range(0, positions.size())
-                                .mapToObj(i -> resultOf(positions.get(i), response.getPartitions(i)))
+                call.thenApply(response -> IntStream.range(0, positions.size())
+                                .mapToObj(i -> resultOf(positions.get(i), response.getPartitions(i))
+                                        .servedBy(UnaryCall.connectionOf(call)))
                                 .toList())
                         .exceptionally(failure -> positions.stream()
                                 .map(from -> failed(from, CallFault.of(failure), node + " "))
@@ -102,6 +106,7 @@ final class RawFetches {
             return new ReadResult(statusOf(from.partition(), response.getError()), from, from, response);
         }
         missingSinceMs.remove(from.partition());
+        misroutedSinceMs.remove(from.partition());
         if (response.hasDivergingEpoch()) {
             return new ReadResult(Status.DIVERGED, from, from, response);
         }
@@ -134,6 +139,7 @@ final class RawFetches {
     }
 
     private Status statusOf(TransferPartition partition, ErrorCode error) {
+        forgetIfMisrouted(partition, error);
         routes.refresh(partition);
         if (Routes.isMissingTopic(error)) {
             return isGone(partition) ? Status.TOPIC_GONE : Status.RETRY;
@@ -143,6 +149,19 @@ final class RawFetches {
             return Status.OUT_OF_RANGE;
         }
         return Routes.isTransient(error) ? Status.RETRY : Status.FAILED;
+    }
+
+    /** Cached leaders never return to a lower epoch, but a cluster that was restarted from older disks does. */
+    private void forgetIfMisrouted(TransferPartition partition, ErrorCode error) {
+        if (misroutedSinceMs.size() > MISSING_MAX) {
+            misroutedSinceMs.clear();
+        }
+        long nowMs = MonotonicClock.nowMs();
+        if (Routes.isTransient(error)
+                && nowMs - misroutedSinceMs.computeIfAbsent(partition, unused -> nowMs) >= Routes.METADATA_LAG_MS) {
+            misroutedSinceMs.keySet().removeIf(other -> other.topic().equals(partition.topic()));
+            routes.forget(partition);
+        }
     }
 
     /** A restarting broker knows no topics, so the cluster's metadata has to agree. */

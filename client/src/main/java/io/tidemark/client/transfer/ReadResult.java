@@ -14,8 +14,14 @@ import java.util.OptionalLong;
  * @param from the requested position; the first batch may begin below it
  * @param next the position after the batches
  * @param response the broker's response, or only an error and its message
+ * @param connection identifies the connection that served the read; empty if unknown
  */
-public record ReadResult(Status status, ReadPosition from, ReadPosition next, FetchedPartition response) {
+public record ReadResult(
+        Status status, ReadPosition from, ReadPosition next, FetchedPartition response, String connection) {
+    /** A result from an unknown connection. */
+    public ReadResult(Status status, ReadPosition from, ReadPosition next, FetchedPartition response) {
+        this(status, from, next, response, "");
+    }
     /** What the reader should do next. */
     public enum Status {
         /** Continue at {@code next}. There may be no batches. */
@@ -43,6 +49,15 @@ public record ReadResult(Status status, ReadPosition from, ReadPosition next, Fe
                         .setHighWatermark(-1)
                         .setLogStartOffset(-1)
                         .build());
+    }
+
+    ReadResult servedBy(String served) {
+        return new ReadResult(status, from, next, response, served);
+    }
+
+    /** Who served a read with the status OK; see {@link HistoryCheck}. */
+    public ReadSession session() {
+        return ReadSession.of(connection, response.getTransfer());
     }
 
     /** The partition that was read. */

@@ -57,6 +57,10 @@ final class Routes implements AutoCloseable {
         metadata.requestUpdate(partition.topic());
     }
 
+    void forget(TransferPartition partition) {
+        metadata.forget(partition.topic());
+    }
+
     /** Why {@link #leaderOf} is empty. */
     CallFault noLeader(TransferPartition partition) {
         CallFault denied = metadata.accessFailure(partition.topic());

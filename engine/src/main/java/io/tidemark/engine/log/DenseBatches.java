@@ -7,6 +7,7 @@ import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * Hands on what compaction kept so that no offset is missing: stretches without records become one batch without records for
@@ -56,12 +57,23 @@ public final class DenseBatches {
 
     /** As {@link #keep(ByteBuffer)}, with the batch's stamp. */
     public void keep(ByteBuffer batch, long stamp) throws IOException {
-        if (CompactedBatches.isPlaceholder(batch) && CompactedBatches.hasExpiredTombstones(batch)) {
+        if (CompactedBatches.isPlaceholder(batch)
+                && CompactedBatches.hasExpiredTombstones(batch)
+                && !opensEpoch(batch, stamp)) {
             drop(batch, stamp);
             expiredStamp = stamp;
             expiredEndOffset = seenEndOffset;
             return;
         }
+        emit(batch, stamp);
+    }
+
+    /** The arrival time of an epoch's first batch lets a backup or mirror distinguish the epoch from a reuse of its number. */
+    private boolean opensEpoch(ByteBuffer batch, long stamp) {
+        return ArrivalStamp.isExact(stamp) && RecordBatch.leaderEpoch(batch) != stretchEpoch;
+    }
+
+    private void emit(ByteBuffer batch, long stamp) throws IOException {
         passGap(RecordBatch.baseOffset(batch));
         fill();
         stretchEpoch = RecordBatch.leaderEpoch(batch);
@@ -78,6 +90,12 @@ public final class DenseBatches {
 
     /** As {@link #drop(ByteBuffer)}, with the batch's stamp. */
     public void drop(ByteBuffer batch, long stamp) throws IOException {
+        if (opensEpoch(batch, stamp)) {
+            ByteBuffer header = BatchSubset.of(batch, List.of(), -1);
+            RecordBatch.setProducer(header, RecordBatch.NO_PRODUCER_ID, (short) -1, -1);
+            emit(header, stamp);
+            return;
+        }
         passGap(RecordBatch.baseOffset(batch));
         int leaderEpoch = RecordBatch.leaderEpoch(batch);
         boolean tooLong = RecordBatch.endOffset(batch) - emittedEndOffset > Integer.MAX_VALUE;

@@ -219,7 +219,12 @@ final class FetchCall {
         boolean fits = foundBytes == 0 || foundBytes + sizeBytes <= passBytes;
         boolean taken = sizeBytes > 0 && !counting && fits && lease.tryHold(cost(foundBytes + sizeBytes));
         // If the copy fails, the attempt is still open for the rejection that follows.
-        read.served(limits, slice, taken, attempt.compactedEndOffset);
+        read.served(
+                limits,
+                slice,
+                taken,
+                attempt.compactedEndOffset,
+                path.directory().startedMs());
         attempts.remove(attempt);
         if (taken || counting) {
             foundBytes += sizeBytes;

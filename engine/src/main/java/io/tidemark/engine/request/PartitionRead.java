@@ -121,10 +121,11 @@ final class PartitionRead {
                 token, offset, boundBytes, minBytes, leaderEpoch, deadlineMs, nearReplicas, transfer, lastEpoch);
     }
 
-    void served(Effect.ServeFetch limits, LogSlice slice, boolean keepBatches, long compactedEndOffset) {
+    void served(
+            Effect.ServeFetch limits, LogSlice slice, boolean keepBatches, long compactedEndOffset, long startedMs) {
         if (transfer) {
             transferInfo = keepBatches ? TransferInfos.of(slice, limits) : TransferInfos.at(fetchOffset(), limits);
-            transferInfo.setCompactedEndOffset(compactedEndOffset);
+            transferInfo.setCompactedEndOffset(compactedEndOffset).setBrokerStartedMs(startedMs);
         }
         batches = keepBatches ? SliceBytes.of(slice) : ByteString.EMPTY;
         endOffset = slice.endOffset();

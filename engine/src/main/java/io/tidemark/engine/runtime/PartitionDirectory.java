@@ -40,6 +40,7 @@ public final class PartitionDirectory {
     private final StoredLogs logs;
     private final KeyedTasks tasks;
     private final Clock clock;
+    private final long startedMs;
     private final Function<TopicImage, ReplicationConfig> configs;
     private final RemovedReplicas removed;
 
@@ -61,8 +62,14 @@ public final class PartitionDirectory {
         this.logs = logs;
         this.tasks = tasks;
         this.clock = lifetime.clock;
+        this.startedMs = clock.wallMs();
         this.removed = lifetime.removed;
         this.configs = configs;
+    }
+
+    /** When this broker started, in epoch milliseconds. */
+    public long startedMs() {
+        return startedMs;
     }
 
     /** The shard that owns the partition, whether it is here or not. */

@@ -64,8 +64,18 @@ final class KafkaBroker implements AutoCloseable {
     }
 
     void restart() throws IOException, InterruptedException {
+        stop();
+        start();
+    }
+
+    /** Returns the data directory. */
+    Path stop() throws InterruptedException {
         process.destroy();
         process.waitFor();
+        return config.resolveSibling("data");
+    }
+
+    void start() throws IOException {
         process = java(config, "kafka.Kafka");
     }
 

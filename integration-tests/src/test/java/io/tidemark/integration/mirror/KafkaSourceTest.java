@@ -53,6 +53,43 @@ class KafkaSourceTest {
         }
     }
 
+    @Test
+    void aKafkaThatStartsFromOlderDataStopsOnlyTheTopicsThatLostRecords(@TempDir Path directory) throws Exception {
+        try (KafkaBroker kafka = new KafkaBroker(directory);
+                EmbeddedCluster target = EmbeddedCluster.of(1);
+                Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.address()))) {
+            admin.createTopics(List.of(topic("lost"), topic("kept"))).all().get();
+            writeAll(kafka, "kept", "a");
+            DiskCopy disk = DiskCopy.take(kafka.stop(), directory.resolve("copy"));
+            kafka.start();
+            writeAll(kafka, "lost", "a", "b");
+            try (CopiedTopic lost = CopiedTopic.link(target, "kafka://" + kafka.address(), "lost");
+                    CopiedTopic kept = CopiedTopic.link(target, "kafka://" + kafka.address(), "kept")) {
+                lost.awaitEnd(2);
+                kept.awaitEnd(1);
+                target.stop(1);
+                kafka.stop();
+                disk.putBack();
+                kafka.start();
+                writeAll(kafka, "lost", "x", "y", "z");
+                writeAll(kafka, "kept", "b");
+                target.start(1);
+                target.awaitReady();
+                assertThat(lost.awaitStopped().getMessage()).contains("older data");
+                assertThat(lost.records()).containsExactly("0=a", "1=b");
+                assertThat(kept.awaitEnd(2).getMessage()).isEmpty();
+            }
+        }
+    }
+
+    private static void writeAll(KafkaBroker kafka, String topic, String... keys) throws Exception {
+        try (var producer = producer(kafka, Map.of())) {
+            for (String key : keys) {
+                write(producer, topic, key, 1);
+            }
+        }
+    }
+
     private static void onlyCommittedRecordsAreCopiedAtTheirOffsets(
             KafkaBroker kafka, Admin admin, EmbeddedCluster target) throws Exception {
         try (var producer = producer(kafka, Map.of("transactional.id", "tx", "compression.type", "zstd"));

@@ -46,7 +46,11 @@ final class LinkSite implements AutoCloseable {
     final GroupAdmin groups;
 
     LinkSite(int nodes) {
-        cluster = EmbeddedCluster.of(nodes, Map.of("offsets.topic.num.partitions", "1"));
+        this(nodes, Map.of("offsets.topic.num.partitions", "1"));
+    }
+
+    LinkSite(int nodes, Map<String, String> settings) {
+        cluster = EmbeddedCluster.of(nodes, settings);
         admin = Admin.create(cluster.clientConfig());
         mirrors = admin.mirrors();
         groups = GroupAdmin.create(cluster.clientConfig());

@@ -2,6 +2,7 @@
 package io.tidemark.kafka.source;
 
 import io.tidemark.client.metadata.NodeAddress;
+import io.tidemark.client.transfer.ReadSession;
 import io.tidemark.mirror.source.SourceFetch;
 import io.tidemark.mirror.source.SourcePartition;
 import io.tidemark.mirror.source.SourceRead;
@@ -27,7 +28,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.AbstractRequest;
-import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -78,7 +78,7 @@ final class KafkaFetch {
                 .isolationLevel(IsolationLevel.READ_COMMITTED)
                 .setMaxBytes(fetch.maxBytes());
         return send(request)
-                .thenCompose(response -> onFetched((FetchResponse) response))
+                .thenCompose(reply -> onFetched((FetchResponse) reply.body(), reply.generation()))
                 .exceptionally(failure -> {
                     Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
                     return fetch.failed(
@@ -89,7 +89,7 @@ final class KafkaFetch {
                 });
     }
 
-    private CompletableFuture<List<SourceRead>> onFetched(FetchResponse response) {
+    private CompletableFuture<List<SourceRead>> onFetched(FetchResponse response, String generation) {
         response.error().maybeThrow();
         Map<Uuid, String> names = new HashMap<>();
         fetch.positions()
@@ -109,7 +109,7 @@ final class KafkaFetch {
                                 .setCurrentLeaderEpoch(leaders.get(i).leaderEpoch())
                                 .setTimestamp(ListOffsetsRequest.EARLIEST_TIMESTAMP));
             } else if (data != null) {
-                reads.set(i, read(i, data));
+                reads.set(i, read(i, data, generation));
             }
         }
         return lookups.isEmpty()
@@ -117,10 +117,10 @@ final class KafkaFetch {
                 : send(ListOffsetsRequest.Builder.forConsumer(false, IsolationLevel.READ_UNCOMMITTED)
                                 .setTargetTimes(ListOffsetsRequest.toListOffsetsTopics(lookups))
                                 .setTimeoutMs(SourceFetch.TIMEOUT_MS))
-                        .thenApply(starts -> onLogStarts((ListOffsetsResponse) starts));
+                        .thenApply(starts -> onLogStarts((ListOffsetsResponse) starts.body()));
     }
 
-    private SourceRead read(int index, PartitionData data) {
+    private SourceRead read(int index, PartitionData data, String generation) {
         if (data.errorCode() != Errors.NONE.code()) {
             return failed(index, data.errorCode());
         } else if (FetchResponse.isDivergingEpoch(data)) {
@@ -130,7 +130,12 @@ final class KafkaFetch {
             ByteBuffer fetched = ((MemoryRecords) FetchResponse.recordsOrFail(data)).buffer();
             ByteBuffer batches = CommittedBatches.rewrite(
                     fetched, Objects.requireNonNullElse(data.abortedTransactions(), List.of()));
-            return new SourceRead.Records(batches, data.logStartOffset(), data.highWatermark(), null);
+            return new SourceRead.Records(
+                    batches,
+                    data.logStartOffset(),
+                    data.highWatermark(),
+                    null,
+                    new ReadSession(generation, leaders.get(index).leaderEpoch(), 0));
         } catch (CorruptBatchException | KafkaException unreadable) {
             return new SourceRead.Failed(SourceRead.Cause.UNREADABLE, String.valueOf(unreadable.getMessage()));
         }
@@ -175,8 +180,8 @@ final class KafkaFetch {
         return new TopicPartition(partition.topic(), partition.partition());
     }
 
-    private CompletableFuture<AbstractResponse> send(AbstractRequest.Builder<?> request) {
-        return network.send(
+    private CompletableFuture<KafkaNetwork.Reply> send(AbstractRequest.Builder<?> request) {
+        return network.exchange(
                 new NodeAddress(leaders.get(0).host(), leaders.get(0).port()),
                 request,
                 fetch.responseMaxBytes(),

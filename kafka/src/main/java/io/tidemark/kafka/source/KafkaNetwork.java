@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.ClientResponse;
@@ -49,14 +50,21 @@ final class KafkaNetwork implements AutoCloseable {
     private final List<Node> connections = new ArrayList<>();
     private final Map<Node, Call> busy = new HashMap<>();
     private final Set<Node> connecting = new HashSet<>();
+    private final Set<Node> reconnecting = new HashSet<>();
+    /** Changes with every new connection to the address. */
+    private final Map<NodeAddress, String> generations = new HashMap<>();
+
     private volatile boolean closed;
+
+    /** A response. The broker has not restarted between two of the same generation. */
+    record Reply(AbstractResponse body, String generation) {}
 
     private record Call(
             NodeAddress address,
             AbstractRequest.Builder<?> request,
             int maxBytes,
             int timeoutMs,
-            CompletableFuture<AbstractResponse> result) {}
+            CompletableFuture<Reply> result) {}
 
     KafkaNetwork(AdminClientConfig config) {
         LogContext context = new LogContext("[mirror] ");
@@ -84,7 +92,13 @@ final class KafkaNetwork implements AutoCloseable {
     }
 
     /** Makes one attempt. A response above {@code maxBytes} fails it with {@link InvalidReceiveException}. */
-    synchronized CompletableFuture<AbstractResponse> send(
+    CompletableFuture<AbstractResponse> send(
+            NodeAddress address, AbstractRequest.Builder<?> request, int maxBytes, int timeoutMs) {
+        return exchange(address, request, maxBytes, timeoutMs).thenApply(Reply::body);
+    }
+
+    /** As {@link #send}, with the generation of the connection. */
+    synchronized CompletableFuture<Reply> exchange(
             NodeAddress address, AbstractRequest.Builder<?> request, int maxBytes, int timeoutMs) {
         Call call = new Call(address, request, maxBytes, timeoutMs, new CompletableFuture<>());
         if (closed) {
@@ -123,7 +137,9 @@ final class KafkaNetwork implements AutoCloseable {
         Node connection = idleConnection(call.address());
         busy.put(connection, call);
         connecting.add(connection);
-        client.ready(connection, Time.SYSTEM.milliseconds());
+        if (!client.ready(connection, Time.SYSTEM.milliseconds())) {
+            reconnecting.add(connection);
+        }
     }
 
     private Node idleConnection(NodeAddress address) {
@@ -144,6 +160,11 @@ final class KafkaNetwork implements AutoCloseable {
         long nowMs = Time.SYSTEM.milliseconds();
         if (client.isReady(connection, nowMs)) {
             connecting.remove(connection);
+            if (reconnecting.remove(connection)) {
+                generations.remove(call.address());
+            }
+            String generation = generations.computeIfAbsent(
+                    call.address(), address -> UUID.randomUUID().toString());
             client.send(
                     client.newClientRequest(
                             connection.idString(),
@@ -151,7 +172,7 @@ final class KafkaNetwork implements AutoCloseable {
                             nowMs,
                             true,
                             call.timeoutMs(),
-                            response -> onResponse(connection, call, response)),
+                            response -> onResponse(connection, call, generation, response)),
                     nowMs);
         } else if (client.connectionFailed(connection)) {
             connecting.remove(connection);
@@ -168,10 +189,10 @@ final class KafkaNetwork implements AutoCloseable {
         }
     }
 
-    private void onResponse(Node connection, Call call, ClientResponse response) {
+    private void onResponse(Node connection, Call call, String generation, ClientResponse response) {
         busy.remove(connection, call);
         if (response.hasResponse()) {
-            call.result().complete(response.responseBody());
+            call.result().complete(new Reply(response.responseBody(), generation));
         } else if (response.versionMismatch() != null) {
             call.result()
                     .completeExceptionally(new SourceException(

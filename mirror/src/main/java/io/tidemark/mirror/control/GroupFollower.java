@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Supplier;
 
 /** Copies the committed offsets of a link's groups. One thread at a time. */
 final class GroupFollower {
@@ -40,6 +41,8 @@ final class GroupFollower {
     /** The offsets to commit for a group, or why it was skipped. A failure does not hold up the other groups. */
     private record Work(String groupId, List<OffsetToCommit> offsets, boolean usedLocally, String failure) {}
 
+    private record Read(String groupId, List<SourceOffset> offsets, String failure) {}
+
     GroupFollower(TargetCluster target, MirrorSource source, ExecutorService pool) {
         this.target = target;
         this.source = source;
@@ -55,19 +58,22 @@ final class GroupFollower {
     boolean sync(
             MirrorLink link,
             List<TopicSync.Pair> topics,
-            List<MirrorPartitionStatus> partitions,
+            Supplier<List<MirrorPartitionStatus>> partitions,
             MirrorReport.Builder report) {
         followed.clear();
         if (link.getSpec().getSkipGroups() || topics.isEmpty()) {
             return true;
         }
-        GroupSync sync =
-                new GroupSync(topics, partitions, target.broker().clock().wallMs() - REFRESH_MS);
         NameFilter filter = new NameFilter(link.getSpec().getGroupsList());
         boolean complete = true;
         for (List<String> chunk :
                 Tasks.chunks(source.groups().stream().filter(filter::selects).toList(), TopicFollower.CHUNK)) {
-            List<Work> pending = Tasks.map(pool, chunk, groupId -> compare(link, sync, groupId));
+            List<Read> reads = Tasks.map(pool, chunk, groupId -> read(link, groupId));
+            // The partitions are described afterwards. One that is still copying then has the history that the offsets
+            // refer to.
+            GroupSync sync = new GroupSync(
+                    topics, partitions.get(), target.broker().clock().wallMs() - REFRESH_MS);
+            List<Work> pending = Tasks.map(pool, reads, read -> compare(sync, read));
             if (pending.stream()
                     .anyMatch(
                             work -> !work.offsets().isEmpty() || !work.failure().isEmpty())) {
@@ -92,21 +98,29 @@ final class GroupFollower {
         return complete;
     }
 
-    private Work compare(MirrorLink link, GroupSync sync, String groupId) {
+    private Read read(MirrorLink link, String groupId) {
         target.requireUnchanged(link);
         try {
-            List<SourceOffset> offsets = source.groupOffsets(groupId);
-            if (!sync.concerns(offsets)) {
-                return new Work(groupId, List.of(), false, "");
-            }
-            GroupSync.Commits commits = sync.decide(offsets, target.describeGroup(groupId));
+            return new Read(groupId, source.groupOffsets(groupId), "");
+        } catch (SourceException failure) {
+            // Ends the synchronization if the whole source is gone, instead of timing out once per group.
+            Links.requireSource(link, source.clusterId());
+            return new Read(groupId, List.of(), String.valueOf(failure.getMessage()));
+        }
+    }
+
+    private Work compare(GroupSync sync, Read read) {
+        String groupId = read.groupId();
+        if (!sync.concerns(read.offsets())) {
+            return new Work(groupId, List.of(), false, read.failure());
+        }
+        try {
+            GroupSync.Commits commits = sync.decide(read.offsets(), target.describeGroup(groupId));
             if (!commits.usedLocally()) {
                 followed.add(groupId);
             }
             return new Work(groupId, commits.offsets(), commits.usedLocally(), "");
-        } catch (SourceException | TidemarkException failure) {
-            // Ends the synchronization if the whole source is gone, instead of timing out once per group.
-            Links.requireSource(link, source.clusterId());
+        } catch (TidemarkException failure) {
             return failed(groupId, String.valueOf(failure.getMessage()));
         }
     }

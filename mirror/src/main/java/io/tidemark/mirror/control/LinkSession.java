@@ -84,16 +84,16 @@ final class LinkSession implements AutoCloseable {
             return;
         }
         topics.syncConfigs(link, sync.followed(), report);
-        List<MirrorPartitionStatus> partitions =
-                descriptions.describe(target.image(), link).getPartitionsList();
-        groups.sync(link, sync.followed(), partitions, report);
+        groups.sync(link, sync.followed(), () -> partitions(link), report);
         acls.sync(link, sync.followed(), groups.followed(), report);
         if (Links.controlsSource(link)) {
             var sourceTopics =
                     sync.followed().stream().map(TopicSync.Pair::source).toList();
             control()
                     .record(receipts.due(
-                            sourceTopics, partitions, target.broker().clock().wallMs()));
+                            sourceTopics,
+                            partitions(link),
+                            target.broker().clock().wallMs()));
         }
     }
 
@@ -119,14 +119,13 @@ final class LinkSession implements AutoCloseable {
         } else {
             sync.followed().forEach(pair -> ends.put(pair.source().name(), source.endOffsets(pair.source())));
         }
-        List<MirrorPartitionStatus> partitions =
-                descriptions.describe(target.image(), link).getPartitionsList();
+        List<MirrorPartitionStatus> partitions = partitions(link);
         String backlog = Drain.waitingFor(ends, partitions);
         if (!backlog.isEmpty()) {
             return backlog;
         }
         topics.syncConfigs(link, sync.followed(), report);
-        if (!groups.sync(link, sync.followed(), partitions, report)) {
+        if (!groups.sync(link, sync.followed(), () -> partitions, report)) {
             return "group offsets that cannot be copied; see the mirror's problems";
         }
         if (!acls.sync(link, sync.followed(), groups.followed(), report)) {
@@ -141,6 +140,10 @@ final class LinkSession implements AutoCloseable {
         target.submit(Links.replace(
                 link, link.toBuilder().setPhase(MIRROR_PHASE_SWITCHING_OVER).setSourceFenced(controlled)));
         return "";
+    }
+
+    private List<MirrorPartitionStatus> partitions(MirrorLink link) {
+        return descriptions.describe(target.image(), link).getPartitionsList();
     }
 
     private static List<PartitionRecord> offsetsPartitions(List<TopicDescription> topics) {

@@ -108,6 +108,10 @@ final class Checkpoint {
         }
     }
 
+    void putUnverified(long endOffset) {
+        change().setUnverifiedEndOffset(endOffset);
+    }
+
     void stop(String reason) {
         change().setStopReason(reason);
     }

@@ -19,6 +19,7 @@ public final class CopyLoop {
     public static final long TICK_MS = 20;
 
     private static final int ROWS_MAX = 250;
+    private static final int LOCAL_READS_MAX = 16;
 
     private final CopyPorts ports;
     private final CopyLimits limits;
@@ -29,6 +30,7 @@ public final class CopyLoop {
     private final Map<String, LinkCopier> links = new LinkedHashMap<>();
 
     private long importingBytes;
+    private int localReads;
     private boolean storing;
 
     /** A loop without work. */
@@ -66,6 +68,7 @@ public final class CopyLoop {
                     rows.add(row);
                 }
                 importNext(copier, nowMs);
+                readLocal(copier, nowMs);
             }
         }
         if (!rows.isEmpty()) {
@@ -88,6 +91,20 @@ public final class CopyLoop {
                 links.put(link.name(), link);
                 turns.addLast(link);
             }
+        }
+    }
+
+    private void readLocal(PartitionCopier copier, long nowMs) {
+        long offset = localReads < LOCAL_READS_MAX ? copier.pollLocalRead(nowMs) : -1;
+        if (offset >= 0) {
+            localReads++;
+            ports.readLocal(
+                    copier.task(),
+                    offset,
+                    read -> ports.post(() -> {
+                        localReads--;
+                        copier.onLocalRead(offset, read);
+                    }));
         }
     }
 

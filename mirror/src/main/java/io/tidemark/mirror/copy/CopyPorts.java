@@ -3,6 +3,7 @@ package io.tidemark.mirror.copy;
 
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.mirror.source.BatchSource;
+import io.tidemark.mirror.source.SourceRead;
 import io.tidemark.v1.ImportRequest;
 import io.tidemark.v1.ImportResponse;
 import io.tidemark.v1.MirrorPartitionRecord;
@@ -20,6 +21,11 @@ public interface CopyPorts {
 
     /** Imports into a local partition and calls back once. */
     void importBatches(ImportRequest request, Consumer<ImportResponse> done);
+
+    /** Reads the committed local batch that holds an offset, and calls back once. By default, no batch is readable. */
+    default void readLocal(CopyTask task, long offset, Consumer<SourceRead> done) {
+        done.accept(new SourceRead.BelowStart(offset + 1));
+    }
 
     /** Submits rows to the metadata quorum and calls back once, whatever the outcome. */
     void store(List<MirrorPartitionRecord> rows, Runnable done);

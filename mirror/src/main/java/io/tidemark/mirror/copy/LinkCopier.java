@@ -5,6 +5,7 @@ import io.tidemark.client.transfer.ReadThrottle;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.mirror.source.BatchSource;
+import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.source.SourceFetch;
 import io.tidemark.mirror.source.SourceRead;
 import java.util.ArrayList;
@@ -87,9 +88,11 @@ final class LinkCopier {
                 copiers.remove(key);
             }
         }
-        added.forEach((key, task) -> copiers.put(key, new PartitionCopier(task, ports.stored(key), limits, clock)));
+        boolean timed = plan.source().address().scheme().equals(SourceAddress.TIDEMARK);
+        added.forEach(
+                (key, task) -> copiers.put(key, new PartitionCopier(task, ports.stored(key), timed, limits, clock)));
         if (plan.paused()) {
-            copiers.values().forEach(PartitionCopier::abandonFetch);
+            copiers.values().forEach(PartitionCopier::pause);
         }
     }
 

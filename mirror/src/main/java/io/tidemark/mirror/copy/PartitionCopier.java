@@ -2,6 +2,7 @@
 package io.tidemark.mirror.copy;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.tidemark.client.transfer.HistoryCheck;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.mirror.source.SourceFetch;
 import io.tidemark.mirror.source.SourceRead;
@@ -14,6 +15,7 @@ import io.tidemark.v1.ImportResponse;
 import io.tidemark.v1.MirrorPartitionRecord;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine that copies one partition during one local leader epoch. It never truncates the local log. */
@@ -28,6 +30,8 @@ final class PartitionCopier {
     private final Checkpoint checkpoint;
     private final ImportQueue queue;
     private final RecoveryPoint recoveryPoint;
+    private final HistoryCheck continuity = new HistoryCheck();
+    private final LocalEnd localEnd;
     private final Retry source = new Retry(CopyState.STARTING);
     private final Retry target = new Retry(CopyState.COPYING);
     private CopyTask task;
@@ -54,7 +58,10 @@ final class PartitionCopier {
     /** An upper bound on the source's epochs below the fork. */
     private int forkEpoch;
 
-    PartitionCopier(CopyTask task, @Nullable MirrorPartitionRecord stored, CopyLimits limits, Clock clock) {
+    /** A {@code timed} source keeps arrival times. */
+    PartitionCopier(
+            CopyTask task, @Nullable MirrorPartitionRecord stored, boolean timed, CopyLimits limits, Clock clock) {
+        this.localEnd = new LocalEnd(continuity, !timed);
         this.task = task;
         this.forkEpoch = task.fork().sourceEpoch();
         this.limits = limits;
@@ -96,11 +103,18 @@ final class PartitionCopier {
 
     /** Whether to fetch now. A fetch from a former leader, which may be frozen, is not waited for. */
     boolean wantsFetch(int leader, long nowMs) {
-        return (flight == null || flight.leader() != leader) && queue.hasRoom() && source.isDue(nowMs) && !isStopped();
+        return (flight == null || flight.leader() != leader)
+                && queue.hasRoom()
+                && localEnd.isKnown()
+                && source.isDue(nowMs)
+                && !isStopped();
     }
 
     SourceFetch.Position startFetch(Flight started) {
         flight = started;
+        if (continuity.isProbing()) {
+            return new SourceFetch.Position(task.source(), continuity.probeOffset(), Checkpoint.NO_EPOCH);
+        }
         int lastEpoch = endsWithOwnRecord() ? forkEpoch : checkpoint.epochAt(queue.endOffset() - 1);
         return new SourceFetch.Position(task.source(), queue.endOffset(), lastEpoch);
     }
@@ -111,8 +125,30 @@ final class PartitionCopier {
         return last >= 0 && last < task.fork().offset() && checkpoint.epochAt(last) == Checkpoint.NO_EPOCH;
     }
 
-    void abandonFetch() {
+    private void abandonFetch() {
         flight = null;
+    }
+
+    /** Anything can happen to the source during a pause, so the partition counts as copying again only once it responds. */
+    void pause() {
+        abandonFetch();
+        source.doubt();
+    }
+
+    /** The local offset to read now; -1 if none. */
+    long pollLocalRead(long nowMs) {
+        return queue.isPositioned() && target.isDue(nowMs) ? localEnd.poll() : -1;
+    }
+
+    void onLocalRead(long offset, SourceRead read) {
+        localEnd.onRead(offset, read);
+        if (!(read instanceof SourceRead.Records || read instanceof SourceRead.BelowStart)) {
+            String cause = read instanceof SourceRead.Failed failed ? ": " + failed.message() : "";
+            target.fail(
+                    CopyState.TARGET_UNAVAILABLE,
+                    "cannot read offset " + offset + " of the mirror" + cause,
+                    clock.monotonicMs());
+        }
     }
 
     /**
@@ -128,14 +164,48 @@ final class PartitionCopier {
         behind = true;
         if (read instanceof SourceRead.Failed failed) {
             onFailed(failed);
+        } else if (continuity.isProbing()) {
+            onProbe(read);
         } else if (read instanceof SourceRead.Diverged diverged) {
             onDiverged(diverged);
         } else if (read instanceof SourceRead.BelowStart below) {
             skipTo(below.logStartOffset(), answered);
         } else if (read instanceof SourceRead.Records records) {
+            if (!continuity.admits(records.session())) {
+                source.doubt();
+                return;
+            }
             onRecords(records, answered);
             // An open Kafka transaction withholds records below the high watermark, and needs a long poll too.
             behind = responseBytes > 0 && queue.endOffset() < records.highWatermark();
+        }
+    }
+
+    private void onProbe(SourceRead read) {
+        if (read instanceof SourceRead.BelowStart below) {
+            continuity.onBelowStart(below.logStartOffset());
+        } else if (read instanceof SourceRead.Records records) {
+            long endOffset = Objects.requireNonNull(continuity.last()).endOffset();
+            switch (continuity.onProbe(
+                    Marks.probe(records), checkpoint.epochAt(endOffset - 1), recoveryPoint.completeUntilMs())) {
+                case DIFFERENT ->
+                    checkpoint.stop(TRUNCATED + ": " + task.source()
+                            + " no longer has the records that were copied up to offset " + endOffset
+                            + ", as after a start from older data" + REMEDY);
+                case WAITING ->
+                    source.fail(
+                            records.highWatermark() < endOffset ? CopyState.SOURCE_UNAVAILABLE : CopyState.STARTING,
+                            records.highWatermark() < endOffset
+                                    ? task.source() + " ends at offset " + records.highWatermark()
+                                            + ", below the copy; waiting to see whether it lost records"
+                                    : "",
+                            clock.monotonicMs());
+                case UNKNOWN -> checkpoint.putUnverified(endOffset);
+                // The mirror deletes what its source has deleted, so none of its records outlives the first new one.
+                case DELETED, SAME, PENDING -> {}
+            }
+        } else {
+            continuity.onBeyondEnd();
         }
     }
 
@@ -156,7 +226,10 @@ final class PartitionCopier {
         long nowMs = clock.monotonicMs();
         switch (failed.cause()) {
             case RESOLVING -> source.fail(source.state(), source.message(), nowMs);
-            case UNAVAILABLE -> source.fail(CopyState.SOURCE_UNAVAILABLE, failed.message(), nowMs);
+            case UNAVAILABLE -> {
+                source.fail(CopyState.SOURCE_UNAVAILABLE, failed.message(), nowMs);
+                continuity.onFailure();
+            }
             case DELETED -> source.fail(CopyState.SOURCE_DELETED, failed.message(), nowMs);
             case RECREATED -> source.fail(CopyState.SOURCE_RECREATED, failed.message(), nowMs);
             case UNREADABLE -> reject(source, queue.endOffset(), failed.message());
@@ -196,6 +269,7 @@ final class PartitionCopier {
             checkpoint.putGap(from, startOffset);
         }
         sourceStartOffset = startOffset;
+        continuity.resumeAfter(null);
         requiredSequence = checkpoint.row().getSequence();
         queue.add(ImportRequest.newBuilder().setEndOffset(startOffset), requiredSequence, answered.buffer());
     }
@@ -221,6 +295,7 @@ final class PartitionCopier {
             requiredSequence = checkpoint.row().getSequence();
         }
         enqueue(records, batches.subList(0, accepted), answered.buffer());
+        Marks.last(batches.subList(0, accepted), history).ifPresent(continuity::onCopied);
         if (history == null) {
             recoveryPoint.mark(highestSourceEndOffset, answered.sentWallMs());
         } else if (history.completeUntilMs() > 0 && accepted == batches.size()) {
@@ -312,7 +387,11 @@ final class PartitionCopier {
     }
 
     void onImported(ImportRequest request, ImportResponse response) {
+        boolean wasPositioned = queue.isPositioned();
         queue.onResponse(response);
+        if (queue.isPositioned() && !wasPositioned) {
+            localEnd.find(queue.endOffset(), checkpoint.row());
+        }
         switch (response.getError()) {
             case ERROR_CODE_UNSPECIFIED -> onCommitted(request);
             case ERROR_CODE_CORRUPT_BATCH,
@@ -383,6 +462,14 @@ final class PartitionCopier {
             return status(link, CopyState.SOURCE_UNAVAILABLE, "source broker " + flight.leader() + " does not respond");
         }
         Retry side = source.message().isEmpty() && !target.message().isEmpty() ? target : source;
+        long unverified = checkpoint.row().getUnverifiedEndOffset();
+        if (side.message().isEmpty() && unverified > sourceStartOffset) {
+            return status(
+                    link,
+                    side.state(),
+                    "the records below offset " + unverified
+                            + " could not be compared with the source after a reconnection, because it has compacted them; resync the topic if the source was started from older data");
+        }
         return status(link, side.state(), side.message());
     }
 

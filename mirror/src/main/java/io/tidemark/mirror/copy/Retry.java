@@ -35,6 +35,11 @@ final class Retry {
         dueMs = nowMs + delayMs;
     }
 
+    /** The last success is no longer current. */
+    void doubt() {
+        state = message.isEmpty() ? CopyState.STARTING : state;
+    }
+
     void succeed() {
         state = CopyState.COPYING;
         message = "";

@@ -1,19 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.runtime;
 
+import io.tidemark.engine.request.FetchRequests;
 import io.tidemark.engine.request.ImportRequests;
+import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.Responder;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.mirror.copy.CopyPorts;
+import io.tidemark.mirror.copy.CopyTask;
 import io.tidemark.mirror.copy.LinkPlan;
 import io.tidemark.mirror.source.BatchSource;
+import io.tidemark.mirror.source.SourceFetch;
+import io.tidemark.mirror.source.SourcePartition;
+import io.tidemark.mirror.source.SourceRead;
+import io.tidemark.mirror.source.SourceRoutes;
+import io.tidemark.mirror.tidemark.FetchWire;
+import io.tidemark.v1.FetchResponse;
 import io.tidemark.v1.ImportRequest;
 import io.tidemark.v1.ImportResponse;
 import io.tidemark.v1.MirrorPartitionRecord;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -26,6 +37,7 @@ public final class BrokerPorts implements CopyPorts {
     private static final long STORE_TIMEOUT_MS = 3_000;
 
     private final ImportRequests imports;
+    private final @Nullable FetchRequests fetches;
     private final MetadataClient metadata;
     private final Function<LinkPlan.Source, BatchSource> sources;
     private final Executor loop;
@@ -43,7 +55,19 @@ public final class BrokerPorts implements CopyPorts {
             Function<LinkPlan.Source, BatchSource> sources,
             Executor loop,
             Executor closer) {
+        this(imports, null, metadata, sources, loop, closer);
+    }
+
+    /** Ports that can also read the local logs, which a new leader needs in order to compare them with the source. */
+    public BrokerPorts(
+            ImportRequests imports,
+            @Nullable FetchRequests fetches,
+            MetadataClient metadata,
+            Function<LinkPlan.Source, BatchSource> sources,
+            Executor loop,
+            Executor closer) {
         this.imports = imports;
+        this.fetches = fetches;
         this.metadata = metadata;
         this.sources = sources;
         this.loop = loop;
@@ -63,6 +87,36 @@ public final class BrokerPorts implements CopyPorts {
     @Override
     public void importBatches(ImportRequest request, Consumer<ImportResponse> done) {
         imports.importBatches(CONTEXT, request, done);
+    }
+
+    @Override
+    public void readLocal(CopyTask task, long offset, Consumer<SourceRead> done) {
+        if (fetches == null) {
+            CopyPorts.super.readLocal(task, offset, done);
+            return;
+        }
+        SourcePartition local = new SourcePartition(
+                task.topic(), task.key().topicId(), task.key().partition());
+        SourceFetch fetch = new SourceFetch(0, List.of(new SourceFetch.Position(local, offset, -1)), 1, 1, 0, 0);
+        CompletableFuture<SourceRead> read = new CompletableFuture<>();
+        FetchRequests.Fetch open = fetches.fetch(
+                CONTEXT,
+                FetchWire.request(fetch, List.of(new SourceRoutes.Leader(0, task.leaderEpoch(), "", 0))),
+                new Responder<>() {
+                    @Override
+                    public void respond(FetchResponse response) {
+                        read.complete(FetchWire.reads(fetch, response).get(0));
+                    }
+
+                    @Override
+                    public void fail(String reason, Refusal refusal) {
+                        read.complete(new SourceRead.Failed(SourceRead.Cause.UNAVAILABLE, refusal.message()));
+                    }
+                });
+        var unused = read.thenAccept(result -> {
+            done.accept(result);
+            post(open::close);
+        });
     }
 
     @Override

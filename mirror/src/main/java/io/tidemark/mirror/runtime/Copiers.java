@@ -3,6 +3,7 @@ package io.tidemark.mirror.runtime;
 
 import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.request.FetchRequests;
 import io.tidemark.engine.request.ImportRequests;
 import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.metadata.image.ClusterImage;
@@ -64,6 +65,7 @@ public final class Copiers implements AutoCloseable {
         SourceCredentials credentials = new SourceCredentials(broker.config().mirrorCredentialsDirectory());
         CopyPorts ports = new BrokerPorts(
                 imports,
+                new FetchRequests(broker.dataPath()),
                 broker.metadata(),
                 source -> new GuardedSource(source, credentials, closer),
                 inbox::add,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.source;
 
+import io.tidemark.client.transfer.ReadSession;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,12 +13,20 @@ public sealed interface SourceRead {
      *
      * @param batches complete batches in a slice of an array, with the source's leader epochs; neither transactional nor control batches
      * @param history null for a source that does not keep it
+     * @param session who served the read; null if unknown, so that the history is compared only at the start and after failures
      */
     record Records(
             ByteBuffer batches,
             long logStartOffset,
             long highWatermark,
-            @Nullable History history) implements SourceRead {}
+            @Nullable History history,
+            @Nullable ReadSession session)
+            implements SourceRead {
+        /** Without a session. */
+        public Records(ByteBuffer batches, long logStartOffset, long highWatermark, @Nullable History history) {
+            this(batches, logStartOffset, highWatermark, history, null);
+        }
+    }
 
     /** The offset is below the source's log start. */
     record BelowStart(long logStartOffset) implements SourceRead {}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.tidemark;
 
+import io.tidemark.client.transfer.ReadSession;
 import io.tidemark.engine.request.WireIds;
 import io.tidemark.mirror.source.SourceFetch;
 import io.tidemark.mirror.source.SourceRead;
@@ -42,22 +43,26 @@ public final class FetchWire {
 
     /** The results of a fetch. They share the response's memory, and an import writes to it. */
     public static List<SourceRead> reads(SourceFetch fetch, FetchResponse response) {
+        return reads(fetch, response, "");
+    }
+
+    static List<SourceRead> reads(SourceFetch fetch, FetchResponse response, String connection) {
         if (response.getPartitionsCount() != fetch.positions().size()) {
             return fetch.failed(SourceRead.Cause.UNAVAILABLE, "the source's response does not match the request");
         }
         return IntStream.range(0, response.getPartitionsCount())
-                .mapToObj(i -> read(fetch.positions().get(i), response.getPartitions(i)))
+                .mapToObj(i -> read(fetch.positions().get(i), response.getPartitions(i), connection))
                 .toList();
     }
 
-    private static SourceRead read(SourceFetch.Position position, FetchedPartition read) {
+    private static SourceRead read(SourceFetch.Position position, FetchedPartition read, String connection) {
         if (read.hasDivergingEpoch()) {
             return new SourceRead.Diverged(
                     read.getDivergingEpoch().getEndOffset(),
                     read.getDivergingEpoch().getLeaderEpoch());
         }
         return switch (read.getError()) {
-            case ERROR_CODE_UNSPECIFIED -> records(read);
+            case ERROR_CODE_UNSPECIFIED -> records(read, connection);
             case ERROR_CODE_OFFSET_OUT_OF_RANGE ->
                 position.offset() < read.getLogStartOffset()
                         ? new SourceRead.BelowStart(read.getLogStartOffset())
@@ -70,10 +75,14 @@ public final class FetchWire {
         };
     }
 
-    private static SourceRead records(FetchedPartition read) {
+    private static SourceRead records(FetchedPartition read, String connection) {
         if (!read.hasTransfer() && !read.getBatches().isEmpty()) {
             return new SourceRead.Failed(
                     SourceRead.Cause.UNAVAILABLE, "the source broker's version does not support mirroring; upgrade it");
+        }
+        if (!read.hasTransfer()) {
+            // The broker had no memory for the batches, and says nothing about itself.
+            return new SourceRead.Failed(SourceRead.Cause.RESOLVING, "");
         }
         TransferInfo info = read.getTransfer();
         return new SourceRead.Records(
@@ -84,6 +93,7 @@ public final class FetchWire {
                         info.getArrivalTimesMsList(),
                         info.getApproximateEndOffset(),
                         info.getCompleteUntilMs(),
-                        info.getCompactedEndOffset()));
+                        info.getCompactedEndOffset()),
+                ReadSession.of(connection, info));
     }
 }

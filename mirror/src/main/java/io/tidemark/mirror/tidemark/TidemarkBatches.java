@@ -2,6 +2,7 @@
 package io.tidemark.mirror.tidemark;
 
 import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
@@ -12,6 +13,7 @@ import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.Connections;
 import io.tidemark.client.metadata.Lane;
 import io.tidemark.client.metadata.NodeAddress;
+import io.tidemark.client.metadata.UnaryCall;
 import io.tidemark.mirror.source.BatchSource;
 import io.tidemark.mirror.source.RouteRefresher;
 import io.tidemark.mirror.source.SourceFetch;
@@ -61,33 +63,33 @@ final class TidemarkBatches implements BatchSource {
         CallOptions options = CallOptions.DEFAULT
                 .withDeadlineAfter(SourceFetch.TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .withMaxInboundMessageSize(fetch.responseMaxBytes());
-        ClientCalls.asyncUnaryCall(
-                channel.newCall(FETCH, options), FetchWire.request(fetch, leaders), new StreamObserver<>() {
-                    private FetchResponse response = FetchResponse.getDefaultInstance();
+        ClientCall<FetchRequest, FetchResponse> call = channel.newCall(FETCH, options);
+        ClientCalls.asyncUnaryCall(call, FetchWire.request(fetch, leaders), new StreamObserver<>() {
+            private FetchResponse response = FetchResponse.getDefaultInstance();
 
-                    @Override
-                    public void onNext(FetchResponse value) {
-                        response = value;
-                    }
+            @Override
+            public void onNext(FetchResponse value) {
+                response = value;
+            }
 
-                    @Override
-                    public void onCompleted() {
-                        done.accept(refresher.observe(FetchWire.reads(fetch, response)));
-                    }
+            @Override
+            public void onCompleted() {
+                done.accept(refresher.observe(FetchWire.reads(fetch, response, UnaryCall.connectionOf(call))));
+            }
 
-                    @Override
-                    public void onError(Throwable failure) {
-                        CallFault fault = CallFault.of(failure);
-                        // gRPC has one status code for this and for an overloaded server.
-                        boolean tooLarge = fault.message().contains("exceeds maximum size");
-                        if (fault.isConnectionFault()) {
-                            connections.drop(node, Lane.FETCH, channel);
-                        }
-                        done.accept(refresher.observe(fetch.failed(
-                                tooLarge ? SourceRead.Cause.TOO_LARGE : SourceRead.Cause.UNAVAILABLE,
-                                "cannot fetch from source broker " + node + ": " + fault.message())));
-                    }
-                });
+            @Override
+            public void onError(Throwable failure) {
+                CallFault fault = CallFault.of(failure);
+                // gRPC has one status code for this and for an overloaded server.
+                boolean tooLarge = fault.message().contains("exceeds maximum size");
+                if (fault.isConnectionFault()) {
+                    connections.drop(node, Lane.FETCH, channel);
+                }
+                done.accept(refresher.observe(fetch.failed(
+                        tooLarge ? SourceRead.Cause.TOO_LARGE : SourceRead.Cause.UNAVAILABLE,
+                        "cannot fetch from source broker " + node + ": " + fault.message())));
+            }
+        });
     }
 
     @Override

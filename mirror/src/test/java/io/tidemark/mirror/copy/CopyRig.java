@@ -165,6 +165,12 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
     }
 
     @Override
+    public void readLocal(CopyTask task, long offset, Consumer<SourceRead> done) {
+        ModelLog log = targets.get(task.key().partition());
+        after(1, () -> done.accept(log.read(new SourceFetch.Position(task.source(), offset, -1), 1, true, null)));
+    }
+
+    @Override
     public void store(List<MirrorPartitionRecord> submitted, Runnable done) {
         if (!quorumDown) {
             after(5, () -> submitted.forEach(row -> rows.put(row.getPartition(), row)));

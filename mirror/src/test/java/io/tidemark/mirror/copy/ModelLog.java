@@ -4,6 +4,7 @@ package io.tidemark.mirror.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.client.transfer.ReadSession;
 import io.tidemark.engine.replication.EpochHistory;
 import io.tidemark.mirror.source.SourceFetch;
 import io.tidemark.mirror.source.SourceRead;
@@ -29,11 +30,12 @@ final class ModelLog {
     long end;
     long compactedEnd;
     int epoch;
+    int restarts;
 
     void append(int count, int valueBytes) {
         for (int i = 0; i < count; i++) {
             BatchBuilder batch = new BatchBuilder(Compression.NONE);
-            batch.append(epoch * 1_000_000L + end, null, new byte[valueBytes], List.of());
+            batch.append(restarts * 1_000_000_000L + epoch * 1_000_000L + end, null, new byte[valueBytes], List.of());
             batches.add(batch.build(end++, epoch));
         }
     }
@@ -47,6 +49,13 @@ final class ModelLog {
         batches.removeIf(batch -> RecordBatch.baseOffset(batch) >= newEnd);
         end = newEnd;
         epoch++;
+    }
+
+    /** A start from older data, after which the same leader epoch is used again. */
+    void rollBack(long newEnd) {
+        batches.removeIf(batch -> RecordBatch.baseOffset(batch) >= newEnd);
+        end = newEnd;
+        restarts++;
     }
 
     List<ByteBuffer> live() {
@@ -74,7 +83,12 @@ final class ModelLog {
                 found = found.concat(ByteString.copyFrom(batch.duplicate()));
             }
         }
-        return new SourceRead.Records(ByteBuffer.wrap(found.toByteArray()), start, end, history);
+        return new SourceRead.Records(
+                ByteBuffer.wrap(found.toByteArray()),
+                start,
+                end,
+                history,
+                new ReadSession("connection " + restarts, epoch, 0));
     }
 
     private EpochHistory epochs() {

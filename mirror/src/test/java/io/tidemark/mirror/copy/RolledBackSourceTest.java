@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A source without arrival times, such as Kafka, is started from older data. */
+class RolledBackSourceTest {
+    private final CopyRig rig = new CopyRig(1);
+    private final ModelLog source = rig.sources.get(0);
+    private final ModelLog target = rig.targets.get(0);
+
+    enum Copier {
+        RUNNING,
+        PAUSED,
+        RESTARTED
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "RUNNING,0",
+        "RUNNING,5",
+        "RUNNING,9",
+        "PAUSED,0",
+        "PAUSED,5",
+        "PAUSED,9",
+        "RESTARTED,0",
+        "RESTARTED,5",
+        "RESTARTED,9"
+    })
+    void theCopyStopsHoweverFarTheSourceHasRegrown(Copier copier, int regrown) {
+        rollBack(copier, 5, () -> source.append(regrown, 10));
+
+        assertThat(rig.status().state()).isEqualTo(CopyState.SOURCE_TRUNCATED);
+        assertThat(target.end).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RUNNING,0", "PAUSED,9", "RESTARTED,0", "RESTARTED,10", "RESTARTED,12"})
+    void aSourceThatLostNothingIsFollowedWhateverItDeletes(Copier copier, int start) {
+        rollBack(copier, 10, () -> {
+            source.append(5, 10);
+            source.start = start;
+        });
+
+        assertThat(rig.status().state()).isEqualTo(CopyState.COPYING);
+        assertThat(rig.status().message()).isEmpty();
+        rig.assertCopied();
+    }
+
+    @Test
+    void aCopyThatCannotBeComparedSaysSoUntilThoseRecordsAreDeleted() {
+        rollBack(Copier.PAUSED, 10, () -> {
+            source.batches.remove(9);
+            source.append(5, 10);
+        });
+        rig.changeTargetLeader();
+        rig.run(1_000);
+        assertThat(target.end).isEqualTo(15);
+        assertThat(rig.status().message()).contains("below offset 10 could not be compared");
+
+        source.start = 10;
+        rig.run(1_000);
+        assertThat(rig.status().message()).isEmpty();
+    }
+
+    @Test
+    void aResumedPartitionIsNotCopyingBeforeTheSourceResponds() {
+        source.append(1, 10);
+        rig.run(1_000);
+        rig.configure(true, 0);
+        rig.configure(false, 0);
+
+        assertThat(rig.status().state()).isEqualTo(CopyState.STARTING);
+    }
+
+    private void rollBack(Copier copier, long end, Runnable writes) {
+        source.append(10, 10);
+        rig.run(1_000);
+        rig.configure(copier == Copier.PAUSED, 0);
+        source.rollBack(end);
+        writes.run();
+        if (copier == Copier.RESTARTED) {
+            rig.changeTargetLeader();
+        }
+        rig.configure(false, 0);
+        rig.run(2_000);
+    }
+}
