@@ -19,6 +19,7 @@ import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.mirror.sync.ConfigSync;
+import io.tidemark.mirror.sync.HoldSync;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.TopicSync;
@@ -60,6 +61,10 @@ final class TopicFollower {
         Links.requireSource(link, source.clusterId());
         TopicSync sync = TopicSync.of(target.image(), link, topics);
         report.addAllProblems(sync.problems());
+        HoldSync.change(link, sync).ifPresent(change -> {
+            target.submit(change);
+            throw new LinkException(ERROR_CODE_INVALID_UPDATE_VERSION, "the mirror's holds have changed");
+        });
         for (TopicImage topic : sync.resumable()) {
             target.submit(Links.change(link)
                     .addTopics(TopicAlteration.newBuilder()

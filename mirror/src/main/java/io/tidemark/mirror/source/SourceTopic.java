@@ -9,5 +9,12 @@ import java.util.UUID;
  *
  * @param topicId changes when the topic is recreated
  * @param originClusterIds the clusters that the source itself mirrors this topic from, directly or not; empty unless it is a mirror
+ * @param cleanupHeld whether its retention and compaction are suspended
  */
-public record SourceTopic(String name, UUID topicId, int partitions, List<String> originClusterIds) {}
+public record SourceTopic(
+        String name, UUID topicId, int partitions, List<String> originClusterIds, boolean cleanupHeld) {
+    /** A topic without a hold. */
+    public SourceTopic(String name, UUID topicId, int partitions, List<String> originClusterIds) {
+        this(name, topicId, partitions, originClusterIds, false);
+    }
+}

@@ -66,12 +66,16 @@ public final class Reversal {
     public void add(TopicImage promoted, List<Long> sourceEnds) {
         TopicOrigin origin = promoted.status().getOrigins(0);
         boolean sameName = (link.getSourcePrefix() + stripped(promoted.name())).equals(origin.getTopic());
+        if (promoted.status().getCleanupHeld()) {
+            request.getLinkBuilder().addHeldTopics(Uuids.toBytes(promoted.topicId()));
+        }
         if (link.getPhase() == MIRROR_PHASE_SWITCHING_OVER
                 && sameName
                 && sourceEnds.equals(promoted.status().getForkOffsetsList())) {
             request.addTopicsBuilder()
                     .setTopicId(origin.getTopicId())
                     .setState(TOPIC_STATE_MIRROR)
+                    .setCleanupHeld(promoted.status().getCleanupHeld())
                     .setOwner(promoted.status().getOwner())
                     .addAllForkOffsets(sourceEnds)
                     .addAllSourceForkEpochs(promoted.status().getForkEpochsList())

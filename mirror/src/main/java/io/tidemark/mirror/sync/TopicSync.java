@@ -123,6 +123,7 @@ public record TopicSync(
     public static TopicStatus statusOf(MirrorLink link, SourceTopic source) {
         TopicStatus.Builder status = TopicStatus.newBuilder()
                 .setState(TOPIC_STATE_MIRROR)
+                .setCleanupHeld(source.cleanupHeld())
                 .setOwner(MirrorLinks.owner(link.getSpec().getName()));
         status.addOriginsBuilder()
                 .setClusterId(link.getSourceClusterId())

@@ -103,7 +103,8 @@ final class TidemarkSource implements MirrorSource {
                 topic.getName(),
                 Objects.requireNonNull(WireIds.fromWire(topic.getTopicId())),
                 topic.getPartitionsCount(),
-                origins);
+                origins,
+                status.getCleanupHeld());
     }
 
     @Override
