@@ -16,9 +16,15 @@ final class PendingEvents {
     static final int DENIALS_MAX = 1_024;
     static final int DENIALS_PER_HOST_MAX = 128;
 
+    /** Failed logins need no credential, so they have smaller limits of their own. */
+    static final int LOGINS_MAX = 64;
+
+    static final int LOGINS_PER_HOST_MAX = 16;
+
     private final List<String> changes = new ArrayList<>();
     private final Map<Denial, Long> denials = new LinkedHashMap<>();
-    private final Map<String, Integer> denialsByHost = new HashMap<>();
+    private final Room permissions = new Room(DENIALS_MAX, DENIALS_PER_HOST_MAX);
+    private final Room logins = new Room(LOGINS_MAX, LOGINS_PER_HOST_MAX);
     private long changeChars;
     private long droppedChanges;
     private long droppedDenials;
@@ -43,9 +49,8 @@ final class PendingEvents {
     }
 
     void addDenial(Denial denial) {
-        if (denials.containsKey(denial)
-                || (denials.size() < DENIALS_MAX
-                        && denialsByHost.merge(denial.caller().host(), 1, Integer::sum) <= DENIALS_PER_HOST_MAX)) {
+        Room room = denial.permission() == null ? logins : permissions;
+        if (denials.containsKey(denial) || room.take(denial.caller().host())) {
             denials.merge(denial, 1L, Long::sum);
         } else {
             droppedDenials++;
@@ -66,9 +71,37 @@ final class PendingEvents {
         Batch<Map.Entry<Denial, Long>> batch =
                 new Batch<>(denials.entrySet().stream().map(Map.Entry::copyOf).toList(), droppedDenials);
         denials.clear();
-        denialsByHost.clear();
+        permissions.clear();
+        logins.clear();
         droppedDenials = 0;
         return batch;
+    }
+
+    /** The lines that one kind of denial may have in a batch. */
+    private static final class Room {
+        private final int totalMax;
+        private final int hostMax;
+        private final Map<String, Integer> byHost = new HashMap<>();
+        private int total;
+
+        Room(int totalMax, int hostMax) {
+            this.totalMax = totalMax;
+            this.hostMax = hostMax;
+        }
+
+        boolean take(String host) {
+            if (total >= totalMax || byHost.getOrDefault(host, 0) >= hostMax) {
+                return false;
+            }
+            byHost.merge(host, 1, Integer::sum);
+            total++;
+            return true;
+        }
+
+        void clear() {
+            byHost.clear();
+            total = 0;
+        }
     }
 
     /** Events to write, and the number that did not fit. */

@@ -117,6 +117,21 @@ class AuditFilesTest {
     }
 
     @Test
+    void failedLoginsDoNotHideADenialOfTheSameHost() {
+        PendingEvents pending = new PendingEvents();
+        for (int i = 0; i < 2_000; i++) {
+            pending.addDenial(new PendingEvents.Denial(
+                    new PendingEvents.Caller("User:guess" + i, "10.0.0." + i % 10, "grpc"), null, "wrong", true));
+        }
+        var denial = new PendingEvents.Denial(new PendingEvents.Caller(ALICE), Permission.TOPIC_READ, "payroll", true);
+        pending.addDenial(denial);
+
+        assertThat(pending.takeDenials().events())
+                .hasSize(PendingEvents.LOGINS_MAX + 1)
+                .anyMatch(event -> event.getKey().equals(denial));
+    }
+
+    @Test
     void aFloodOfDenialsHidesNeitherOtherHostsNorChanges() throws IOException {
         try (AuditFiles audit = open()) {
             for (int i = 0; i < 1_000; i++) {
