@@ -56,13 +56,8 @@ public final class NodeTls implements NodeDialer, AutoCloseable {
     private final AtomicLong nextWarningNanos = new AtomicLong(System.nanoTime());
     private final ScheduledExecutorService reloader =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("tidemark-tls-reload", true));
-    private final ExecutorService handshakes = new ThreadPoolExecutor(
-            1,
-            1,
-            0,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(QUEUED_HANDSHAKES_MAX),
-            new DefaultThreadFactory("tidemark-tls-handshake", true));
+    private final ExecutorService handshakes = handshakeThread("tidemark-tls-handshake");
+    private final ExecutorService nodeHandshakes = handshakeThread("tidemark-tls-node-handshake");
 
     private NodeTls(Reloading<NodeMaterial> material, TlsMode mode, boolean plaintextClients) {
         this.material = material;
@@ -91,6 +86,16 @@ public final class NodeTls implements NodeDialer, AutoCloseable {
                         files.clientCa()),
                 mode,
                 plaintextClients);
+    }
+
+    private static ExecutorService handshakeThread(String name) {
+        return new ThreadPoolExecutor(
+                1,
+                1,
+                0,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(QUEUED_HANDSHAKES_MAX),
+                new DefaultThreadFactory(name, true));
     }
 
     private static boolean isWorldReadable(Path file) {
@@ -152,9 +157,9 @@ public final class NodeTls implements NodeDialer, AutoCloseable {
         return plaintextConnections.get();
     }
 
-    /** Computes handshakes for ports whose own threads must not stall. Rejects tasks when 1,024 are queued. */
+    /** Computes the handshakes of the Raft port, apart from those of clients. Rejects tasks when 1,024 are queued. */
     public Executor handshakeExecutor() {
-        return handshakes;
+        return nodeHandshakes;
     }
 
     /** Presents this node's current certificate. */
@@ -263,5 +268,6 @@ public final class NodeTls implements NodeDialer, AutoCloseable {
     public void close() {
         reloader.shutdown();
         handshakes.shutdown();
+        nodeHandshakes.shutdown();
     }
 }

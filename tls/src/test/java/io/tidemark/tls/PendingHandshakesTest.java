@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PendingHandshakesTest {
     @Test
@@ -25,5 +27,21 @@ class PendingHandshakesTest {
         IntStream.range(0, 5).forEach(i -> pending.add(busy, () -> closed.add(i)));
 
         assertThat(closed).containsExactly(0, 1, 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 50})
+    void idleSocketsDoNotDisplaceAHandshake(int addresses) throws IOException {
+        PendingHandshakes pending = new PendingHandshakes(4);
+        List<Integer> closed = new ArrayList<>();
+        pending.enter(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), () -> closed.add(-1))
+                .reach(PendingHandshakes.Stage.HANDSHAKING);
+
+        for (int i = 0; i < 50; i++) {
+            pending.add(
+                    InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) (1 + i % addresses)}), () -> closed.add(0));
+        }
+
+        assertThat(closed).hasSize(47).doesNotContain(-1);
     }
 }

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -19,10 +20,12 @@ import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiationEven
 import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiators;
 import org.apache.ratis.thirdparty.io.netty.buffer.ByteBuf;
 import org.apache.ratis.thirdparty.io.netty.buffer.ByteBufAllocator;
+import org.apache.ratis.thirdparty.io.netty.buffer.CompositeByteBuf;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import org.apache.ratis.thirdparty.io.netty.util.ReferenceCountUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +41,11 @@ final class RaftHandshake extends ChannelInboundHandlerAdapter {
     private final Function<ByteBufAllocator, SslHandler> handlers;
     private final GrpcHttp2ConnectionHandler grpc;
     private Runnable endProbation = () -> {};
+    private PendingHandshakes.@Nullable Slot slot;
     private @Nullable SslHandler ssl;
+
+    /** The bytes that arrived while the TLS handler is being built. */
+    private @Nullable CompositeByteBuf early;
 
     RaftHandshake(
             NodeTls tls,
@@ -55,16 +62,22 @@ final class RaftHandshake extends ChannelInboundHandlerAdapter {
     public void handlerAdded(ChannelHandlerContext ctx) {
         Runnable close = ctx::close;
         Future<?> timeout = ctx.executor().schedule(close, NodeTls.HANDSHAKE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-        Runnable remove = pending.add(((InetSocketAddress) ctx.channel().remoteAddress()).getAddress(), close);
+        PendingHandshakes.Slot entered =
+                pending.enter(((InetSocketAddress) ctx.channel().remoteAddress()).getAddress(), close);
+        slot = entered;
         endProbation = () -> {
             timeout.cancel(false);
-            remove.run();
+            entered.leave();
         };
     }
 
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
         endProbation.run();
+        if (early != null) {
+            early.release();
+            early = null;
+        }
     }
 
     @Override
@@ -73,9 +86,11 @@ final class RaftHandshake extends ChannelInboundHandlerAdapter {
         if (ssl != null) {
             bytes.release();
             ctx.close();
+        } else if (early != null) {
+            early.addComponent(true, bytes);
         } else if (NodeTls.startsHandshake(bytes.getByte(bytes.readerIndex()))) {
-            ssl = handlers.apply(ctx.alloc());
-            ctx.pipeline().addFirst(ssl).fireChannelRead(bytes);
+            early = ctx.alloc().compositeBuffer().addComponent(true, bytes);
+            prepareTls(ctx);
         } else if (tls.mode().acceptsPlaintext()) {
             startGrpc(ctx, Attributes.EMPTY);
             ctx.pipeline().fireChannelRead(bytes);
@@ -83,6 +98,35 @@ final class RaftHandshake extends ChannelInboundHandlerAdapter {
             bytes.release();
             refuse(ctx, new SSLException("the peer uses plaintext on the Raft port; check its ssl.node.mode"));
         }
+    }
+
+    /** Building a TLS context is expensive, and the connection's thread also carries Raft's heartbeats. */
+    private void prepareTls(ChannelHandlerContext ctx) {
+        Objects.requireNonNull(slot).reach(PendingHandshakes.Stage.HANDSHAKING);
+        ctx.channel().config().setAutoRead(false);
+        CompletableFuture.supplyAsync(
+                        () -> ctx.channel().isActive() ? handlers.apply(ctx.alloc()) : null, tls.handshakeExecutor())
+                .whenCompleteAsync(
+                        (handler, failure) -> {
+                            if (failure != null) {
+                                refuse(ctx, failure);
+                            } else if (handler != null) {
+                                startTls(ctx, handler);
+                            }
+                        },
+                        ctx.executor());
+    }
+
+    private void startTls(ChannelHandlerContext ctx, SslHandler handler) {
+        ByteBuf received = early;
+        if (received == null) {
+            ReferenceCountUtil.release(handler.engine());
+            return;
+        }
+        early = null;
+        ssl = handler;
+        ctx.pipeline().addFirst(handler).fireChannelRead(received).fireChannelReadComplete();
+        ctx.channel().config().setAutoRead(true);
     }
 
     @Override

@@ -23,7 +23,7 @@ import org.apache.ratis.thirdparty.io.netty.util.ReferenceCountUtil;
  * migration needs this negotiator for incoming connections. It is gRPC's internal API; {@code TlsMigrationTest} pins it.
  */
 final class RaftTransport implements InternalProtocolNegotiator.ProtocolNegotiator {
-    private static final int PENDING_HANDSHAKES_MAX = 64;
+    private static final int PENDING_HANDSHAKES_MAX = 256;
 
     private final NodeTls tls;
     private final GrpcTlsConfig incoming;

@@ -42,6 +42,7 @@ final class TlsTermination extends ChannelInboundHandlerAdapter {
     private final ConnectionObserver observer;
     private final PendingHandshakes pending;
     private Runnable endProbation = () -> {};
+    private PendingHandshakes.@Nullable Slot slot;
     private boolean started;
     private @Nullable SslHandler ssl;
     private @Nullable TlsPeer peer;
@@ -56,11 +57,12 @@ final class TlsTermination extends ChannelInboundHandlerAdapter {
     public void handlerAdded(ChannelHandlerContext ctx) {
         Future<?> timeout =
                 ctx.executor().schedule(() -> close(ctx), NodeTls.HANDSHAKE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-        Runnable remove =
-                pending.add(((InetSocketAddress) ctx.channel().remoteAddress()).getAddress(), () -> close(ctx));
+        PendingHandshakes.Slot entered =
+                pending.enter(((InetSocketAddress) ctx.channel().remoteAddress()).getAddress(), () -> close(ctx));
+        slot = entered;
         endProbation = () -> {
             timeout.cancel(false);
-            remove.run();
+            entered.leave();
         };
         ctx.channel().closeFuture().addListener(closed -> endProbation.run());
     }
@@ -87,6 +89,7 @@ final class TlsTermination extends ChannelInboundHandlerAdapter {
         boolean first = !started;
         started = true;
         if (first && NodeTls.startsHandshake(bytes.getByte(bytes.readerIndex()))) {
+            Objects.requireNonNull(slot).reach(PendingHandshakes.Stage.HANDSHAKING);
             ssl = tls.newGrpcServerHandler(ctx.alloc());
             ctx.pipeline().addFirst(new TlsRecords(), ssl).fireChannelRead(bytes);
         } else if (ssl == null || peer != null) {
@@ -124,6 +127,7 @@ final class TlsTermination extends ChannelInboundHandlerAdapter {
         SSLSession session = Objects.requireNonNull(ssl).engine().getSession();
         try {
             peer = tls.identify(session);
+            Objects.requireNonNull(slot).reach(PendingHandshakes.Stage.ENCRYPTED);
             Runnable unwatch = tls.watch(session, peer, () -> close(ctx));
             ctx.channel().closeFuture().addListener(closed -> unwatch.run());
         } catch (CertificateException e) {
