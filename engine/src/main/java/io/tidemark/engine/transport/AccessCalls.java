@@ -58,7 +58,7 @@ final class AccessCalls implements ServerInterceptor {
     @Nullable
     StatusRuntimeException refusal(RequestContext context, MethodDescriptor<?, ?> method) {
         String name = method.getFullMethodName();
-        if (name.startsWith("grpc.health.") || name.startsWith("grpc.reflection.")) {
+        if (RpcPermissions.isHealth(name) || RpcPermissions.isReflection(name)) {
             return null;
         }
         if (authorizer.defers(context) || (!authorizer.isReady() && usesSecurityTables(method))) {

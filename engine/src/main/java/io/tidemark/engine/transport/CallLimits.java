@@ -15,28 +15,42 @@ import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.request.Permission;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Limits the open calls of all clients together, and the unsent unary responses that no operation has a budget for. */
+/**
+ * Limits the open calls, and the unsent unary responses that no operation has a budget for. Nodes, clients, health checks and
+ * reflection have separate limits.
+ */
 final class CallLimits implements ServerInterceptor {
     /** The limit on calls bounds smaller responses. */
     private static final int FREE_RESPONSE_BYTES = 512;
 
+    /** A load balancer's check and watch. */
+    private static final int HEALTH_CALLS_GUARANTEED = 2;
+
     private final NodeMemory memory;
+    private final OpenCalls health;
+    private final OpenCalls reflection;
     private final AtomicInteger clientCalls = new AtomicInteger();
     private final AtomicInteger nodeCalls = new AtomicInteger();
 
     CallLimits(NodeMemory memory) {
         this.memory = memory;
+        this.health =
+                new OpenCalls("health", HEALTH_CALLS_GUARANTEED, memory.limits().calls() / 8);
+        this.reflection = new OpenCalls("reflection", 0, memory.limits().calls() / 64);
     }
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         MethodDescriptor<Q, R> method = call.getMethodDescriptor();
+        if (RpcPermissions.isHealth(method.getFullMethodName())) {
+            return health.start(call, headers, next);
+        }
+        if (RpcPermissions.isReflection(method.getFullMethodName())) {
+            return reflection.start(call, headers, (admitted, same) -> next.startCall(announced(admitted), same));
+        }
         Permission permission = RpcPermissions.of(method.getFullMethodName());
-        // Health checks count as calls of nodes: a busy node must not look dead.
-        // Health watches and reflection stay open, so they would use up the limit of the nodes.
-        boolean ofNode = permission == Permission.CLUSTER_ACTION
-                || (permission == null && method.getType() == MethodDescriptor.MethodType.UNARY);
+        boolean ofNode = permission == Permission.CLUSTER_ACTION;
         AtomicInteger open = ofNode ? nodeCalls : clientCalls;
         int limit = ofNode ? memory.limits().calls() / 4 : memory.limits().calls();
         if (open.get() >= limit) {
@@ -82,7 +96,7 @@ final class CallLimits implements ServerInterceptor {
         };
     }
 
-    private static Status exhausted(String why) {
+    static Status exhausted(String why) {
         return Status.RESOURCE_EXHAUSTED.withDescription(why + "; retry with back-off");
     }
 

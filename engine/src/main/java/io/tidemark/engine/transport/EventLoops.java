@@ -84,6 +84,7 @@ public final class EventLoops implements Helpers, AutoCloseable {
     /** Makes the listeners that start after this call authenticate their callers. */
     public void authenticateWith(Logins logins) {
         this.logins = logins;
+        connections.makeRoomWith(logins.unauthenticated()::evict);
     }
 
     /** Null if the node has no certificate. */

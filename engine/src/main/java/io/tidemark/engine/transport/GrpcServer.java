@@ -12,6 +12,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.engine.transport.login.LoginInterceptor;
@@ -39,6 +40,10 @@ public final class GrpcServer implements AutoCloseable {
     private static final int MESSAGE_MIN_BYTES = 17 << 20;
 
     private static final int COMMAND_OBJECT_BYTES = 20 << 20;
+
+    /** A health or reflection request holds only a name. */
+    private static final int NAME_REQUEST_BYTES = 2 << 10;
+
     private static final int SLACK_BYTES = 64 << 10;
     private static final int CALLS_PER_CONNECTION = 1_024;
 
@@ -97,10 +102,10 @@ public final class GrpcServer implements AutoCloseable {
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION);
         // The interceptor that is added last runs first.
         NodeTls tls = loops.tls();
+        builder.intercept(new FaultInterceptor()).intercept(new CallLimits(loops.memory()));
         if (tls != null) {
             builder.intercept(new NodeCalls(tls.mode()));
         }
-        builder.intercept(new FaultInterceptor()).intercept(new CallLimits(loops.memory()));
         if (!authorizer.equals(Authorizer.ALLOW_ALL)) {
             builder.intercept(new AccessCalls(authorizer));
         }
@@ -115,16 +120,8 @@ public final class GrpcServer implements AutoCloseable {
         List<BindableService> all = new ArrayList<>(services.direct());
         all.addAll(services.pooled());
         all.addAll(List.of(health.getHealthService(), ProtoReflectionServiceV1.newInstance(), legacyReflection()));
-        long objectBytes = loops.memory().limits().messageObjectBytes();
-        for (BindableService service : all) {
-            ServerServiceDefinition definition = service.bindService();
-            // A command may list every partition of a broker, and must pass whatever the heap of the controller is.
-            boolean commands = definition.getServiceDescriptor().getName().equals(ControllerServiceGrpc.SERVICE_NAME);
-            builder.addService(BoundedRequests.of(
-                    definition,
-                    commands ? Math.max(objectBytes, COMMAND_OBJECT_BYTES) : objectBytes,
-                    loops.memory().limits().decompressedBytes()));
-        }
+        all.forEach(service ->
+                builder.addService(bounded(service.bindService(), loops.memory().limits())));
         Set<String> pooledNames = new HashSet<>();
         services.pooled()
                 .forEach(service -> pooledNames.add(
@@ -137,6 +134,18 @@ public final class GrpcServer implements AutoCloseable {
             pool.shutdown();
             throw taken;
         }
+    }
+
+    private static ServerServiceDefinition bounded(ServerServiceDefinition service, MemoryLimits limits) {
+        String name = service.getServiceDescriptor().getName();
+        if (RpcPermissions.isHealth(name) || RpcPermissions.isReflection(name)) {
+            return BoundedRequests.of(service, NAME_REQUEST_BYTES, NAME_REQUEST_BYTES);
+        }
+        // A command may list every partition of a broker, and must pass whatever the heap of the controller is.
+        long objectBytes = name.equals(ControllerServiceGrpc.SERVICE_NAME)
+                ? Math.max(limits.messageObjectBytes(), COMMAND_OBJECT_BYTES)
+                : limits.messageObjectBytes();
+        return BoundedRequests.of(service, objectBytes, limits.decompressedBytes());
     }
 
     /** Reflection v1alpha, the only version that some clients speak. */

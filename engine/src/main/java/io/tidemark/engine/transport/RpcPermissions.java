@@ -104,6 +104,16 @@ final class RpcPermissions {
         }
     }
 
+    /** Takes the full name of a service or a method. */
+    static boolean isHealth(String name) {
+        return name.startsWith("grpc.health.");
+    }
+
+    /** Takes the full name of a service or a method. */
+    static boolean isReflection(String name) {
+        return name.startsWith("grpc.reflection.");
+    }
+
     /** Null for health checks, reflection and {@link #WITHOUT_ACL}. */
     static @Nullable Permission of(String fullMethodName) {
         return REQUIRED.get(fullMethodName);

@@ -3,22 +3,32 @@ package io.tidemark.engine.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthGrpc;
+import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
+import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.v1.FetchServiceGrpc;
 import io.tidemark.v1.ProduceResponse;
 import io.tidemark.v1.ProduceServiceGrpc;
 import io.tidemark.v1.ReplicaServiceGrpc;
+import io.tidemark.v1.SecurityServiceGrpc;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class CallLimitsTest {
     private final NodeMemory memory = NodeMemory.of(new MemoryLimits(1 << 20, 1 << 20));
@@ -32,12 +42,31 @@ class CallLimitsTest {
         Status.@Nullable Code status;
         boolean sent;
 
+        final int connection;
+
         Call(MethodDescriptor<Q, R> method) {
+            this(method, 1);
+        }
+
+        Call(MethodDescriptor<Q, R> method, int connection) {
             this.method = method;
-            listener = limits.interceptCall(this, new Metadata(), (call, headers) -> {
+            this.connection = connection;
+            ServerCallHandler<Q, R> handler = (call, headers) -> {
                 service = call;
                 return new Listener<>() {};
-            });
+            };
+            listener = new CallContext()
+                    .interceptCall(
+                            this, new Metadata(), (call, headers) -> limits.interceptCall(call, headers, handler));
+        }
+
+        @Override
+        public Attributes getAttributes() {
+            return Attributes.newBuilder()
+                    .set(
+                            Grpc.TRANSPORT_ATTR_REMOTE_ADDR,
+                            new InetSocketAddress(InetAddress.getLoopbackAddress(), connection))
+                    .build();
         }
 
         @Override
@@ -95,15 +124,36 @@ class CallLimitsTest {
         assertThat(fill(FetchServiceGrpc.getFetchMethod())).hasSize(2);
     }
 
+    static Stream<MethodDescriptor<?, ?>> callsWithoutPermission() {
+        return Stream.of(
+                HealthGrpc.getCheckMethod(),
+                HealthGrpc.getWatchMethod(),
+                ServerReflectionGrpc.getServerReflectionInfoMethod());
+    }
+
     @Test
-    void healthWatchesDoNotLockOutNodes() {
-        assertThat(fill(HealthGrpc.getWatchMethod())).isNotEmpty();
+    void callsThatNeedOnlyALoginCountAsThoseOfClients() {
+        assertThat(fill(SecurityServiceGrpc.getWhoAmIMethod()))
+                .hasSize(memory.limits().calls());
+        assertThat(fill(AdminServiceGrpc.getDescribeClusterMethod())).isEmpty();
+
+        assertThat(new Call<>(ControllerServiceGrpc.getBrokerHeartbeatsMethod()).status)
+                .isNull();
+    }
+
+    @ParameterizedTest
+    @MethodSource("callsWithoutPermission")
+    void healthAndReflectionLockOutNeitherNodesNorClientsNorProbes(MethodDescriptor<?, ?> method) {
+        assertThat(fill(method)).hasSizeBetween(1, OpenCalls.CONNECTION_MAX);
 
         assertThat(new Call<>(ControllerServiceGrpc.getBrokerHeartbeatsMethod()).status)
                 .isNull();
         assertThat(new Call<>(ReplicaServiceGrpc.getReplicaFetchMethod()).status)
                 .isNull();
-        assertThat(new Call<>(HealthGrpc.getCheckMethod()).status).isNull();
+        assertThat(fill(FetchServiceGrpc.getFetchMethod()))
+                .hasSize(memory.limits().calls());
+        Call<?, ?> probe = new Call<>(HealthGrpc.getCheckMethod(), 2);
+        assertThat(probe.status).isNull();
     }
 
     @Test

@@ -35,12 +35,18 @@ final class FrameReader {
     private long consumedBytes;
     private boolean claimed;
     private boolean parking;
+    private boolean budgeted = true;
 
     /** @param granted called on any thread when {@link #read} can continue */
     FrameReader(NodeMemory memory, String peer, Runnable granted) {
         this.reserved = memory.receive().lease(peer);
         this.parked = memory.paused().lease(peer);
         this.granted = granted;
+    }
+
+    /** Before a login, frames are small and the limit on such connections covers them, so they take nothing from the pools. */
+    void setBudgeted(boolean budgeted) {
+        this.budgeted = budgeted;
     }
 
     /** Lends the reader a network buffer while {@code consume} runs, and copies what is left of it. */
@@ -57,7 +63,7 @@ final class FrameReader {
         // Once the peer has closed its side, epoll delivers everything that the socket holds.
         if (inputBytes > 2 * SMALL_BYTES) {
             parking = true;
-            if (!parked.tryHold(inputBytes)) {
+            if (budgeted ? !parked.tryHold(inputBytes) : inputBytes > 2L * KafkaLogin.FRAME_MAX_BYTES) {
                 throw new BadConnectionException("there is no memory for the requests that it left behind");
             }
         }
@@ -93,7 +99,7 @@ final class FrameReader {
     }
 
     private boolean reserve() {
-        if (sizeBytes() <= SMALL_BYTES) {
+        if (sizeBytes() <= SMALL_BYTES || !budgeted) {
             return true;
         }
         boolean held = reserved.tryHold(sizeBytes());

@@ -228,6 +228,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         if (!frames.readPrefix() || (login != null && login.hasFailed())) {
             return false;
         }
+        boolean anonymous = login != null && !login.isIdentified();
+        frames.setBudgeted(!anonymous);
         boolean bareToken = login != null && login.expectsBareToken();
         KafkaApi api = bareToken
                 ? apis.find(ApiKeys.SASL_AUTHENTICATE.id, (short) 0)
@@ -255,9 +257,14 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         }
         WireCodec.Request request = bareToken
                 ? WireCodec.bareToken(frame)
-                : WireCodec.parse(api, frame, memory.limits().messageObjectBytes());
+                : WireCodec.parse(
+                        api,
+                        frame,
+                        anonymous
+                                ? KafkaLogin.OBJECTS_MAX_BYTES
+                                : memory.limits().messageObjectBytes());
         awaitedBytes = EXCHANGE_BYTES + request.weightBytes() + (api.key() == ApiKeys.PRODUCE ? 0 : frame.remaining());
-        if (!hold(lease, awaitedBytes)) {
+        if (!anonymous && !hold(lease, awaitedBytes)) {
             return false;
         }
         dispatch(api, request, lease);

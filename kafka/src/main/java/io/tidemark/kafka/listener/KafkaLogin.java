@@ -36,6 +36,12 @@ import org.jspecify.annotations.Nullable;
 final class KafkaLogin implements KafkaCall.ConnectionState {
     static final int FRAME_MAX_BYTES = Authenticator.CREDENTIAL_MAX_CHARS + (4 << 10);
 
+    /** The parsed size of a request that may precede the login. */
+    static final int OBJECTS_MAX_BYTES = 3 * FRAME_MAX_BYTES;
+
+    /** A login takes five requests at most. */
+    private static final int EARLY_REQUESTS_MAX = 16;
+
     private final Authenticator authenticator;
     private final WaitingConnections unauthenticated;
     private final Clock clock;
@@ -46,6 +52,8 @@ final class KafkaLogin implements KafkaCall.ConnectionState {
     private @Nullable String mechanism;
     private boolean bareTokens;
     private boolean failed;
+    private boolean identified;
+    private int earlyRequests;
 
     KafkaLogin(
             Authenticator authenticator, WaitingConnections unauthenticated, Clock clock, Channel channel, Peer peer) {
@@ -56,6 +64,7 @@ final class KafkaLogin implements KafkaCall.ConnectionState {
         this.peer = peer;
         try {
             authenticator.identify(peer);
+            identified = true;
             unauthenticated.remove(channel);
         } catch (LoginException needsSasl) {
             unauthenticated.add(channel);
@@ -92,6 +101,11 @@ final class KafkaLogin implements KafkaCall.ConnectionState {
     /** After version 0 of SaslHandshake, SASL messages travel in frames without a Kafka header. */
     boolean expectsBareToken() {
         return bareTokens && exchange != null;
+    }
+
+    /** Whether the peer has proved an identity, or needs none. */
+    boolean isIdentified() {
+        return identified;
     }
 
     /** Whether the connection must close once its response is sent. */
@@ -137,6 +151,7 @@ final class KafkaLogin implements KafkaCall.ConnectionState {
     /** Counts an admitted request and returns its caller. */
     Principal onRequest(ApiKeys key) {
         if (precedesLogin(key)) {
+            failed |= !identified && ++earlyRequests >= EARLY_REQUESTS_MAX;
             return Principal.ANONYMOUS;
         }
         Session current = Objects.requireNonNull(session);
@@ -188,6 +203,7 @@ final class KafkaLogin implements KafkaCall.ConnectionState {
                         refuse("re-authentication cannot change the user " + session.principal()));
             }
             session = next;
+            identified = true;
             exchange = null;
             unauthenticated.remove(channel);
             if (next.expiresAtMs() != Session.NEVER) {
@@ -226,5 +242,6 @@ final class KafkaLogin implements KafkaCall.ConnectionState {
     @Override
     public void close() {
         failed = true;
+        authenticator.abandon(peer);
     }
 }

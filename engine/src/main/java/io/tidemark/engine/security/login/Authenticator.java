@@ -3,6 +3,7 @@ package io.tidemark.engine.security.login;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.NamedThreads;
@@ -41,7 +42,7 @@ public final class Authenticator implements AutoCloseable {
     private final @Nullable TokenVerifier tokens;
     private final ScheduledExecutorService worker = new ScheduledThreadPoolExecutor(
             1, new NamedThreads("tidemark-login"), new ThreadPoolExecutor.DiscardPolicy());
-    private final LoginQueue queue = new LoginQueue(worker);
+    private final LoginQueue queue = new LoginQueue(worker, MemoryLimits.ofJvm().connections() / 2);
 
     /** Throws if the settings name a JWKS file that is unusable. A URL is fetched in the background. */
     public Authenticator(LoginSettings settings, Users users, LoginEvents events, Clock clock) throws IOException {
@@ -120,6 +121,11 @@ public final class Authenticator implements AutoCloseable {
         }
     }
 
+    /** Drops the queued logins of a connection that has closed. */
+    public void abandon(Peer peer) {
+        queue.abandon(peer);
+    }
+
     CompletableFuture<Session> password(Peer peer, String user, String password) {
         checkUsable(peer, LoginSettings.PLAIN, user.length() + password.length());
         Supplier<Password> stored = () -> Password.find(
@@ -145,7 +151,7 @@ public final class Authenticator implements AutoCloseable {
         }
         checkUsable(peer, LoginSettings.OAUTHBEARER, token.length());
         // The user is unknown until the token is verified, so each token takes its own turn.
-        return queue.submit(peer.host(), token, () -> CompletableFuture.completedFuture(token)
+        return queue.submit(peer, token, () -> CompletableFuture.completedFuture(token)
                 .thenCompose(verifier::verify)
                 .thenApply(session -> {
                     SaslMessages.checkAuthorizationId(
@@ -169,7 +175,7 @@ public final class Authenticator implements AutoCloseable {
     }
 
     private CompletableFuture<Session> submit(Peer peer, String user, Supplier<CompletableFuture<Session>> check) {
-        return queue.submit(peer.host(), user, check).whenComplete((session, failure) -> {
+        return queue.submit(peer, user, check).whenComplete((session, failure) -> {
             if (failure != null) {
                 report(peer, user, failure);
             }

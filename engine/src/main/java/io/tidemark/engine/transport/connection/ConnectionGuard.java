@@ -9,11 +9,13 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
@@ -76,6 +78,10 @@ final class ConnectionGuard extends ChannelDuplexHandler {
     private final Progress socket = new Progress();
     private final Progress frame = new Progress();
     private @Nullable ChannelHandlerContext context;
+
+    /** Null unless the connection still has to log in. */
+    private @Nullable LoginAllowance allowance;
+
     private long writtenBytes;
     private long readBytes;
     private boolean turnExpired;
@@ -88,8 +94,7 @@ final class ConnectionGuard extends ChannelDuplexHandler {
         this.http2 = (Http2ConnectionHandler) http2Context.handler();
         this.http2Context = http2Context;
         this.maxMessageBytes = maxMessageBytes;
-        this.aligner = new FrameAligner(
-                channel.alloc(), frames -> Objects.requireNonNull(context).fireChannelRead(frames));
+        this.aligner = new FrameAligner(channel.alloc(), this::deliver);
         MemoryPool pool = kind == ConnectionKind.CLIENT ? memory.receive() : memory.nodeReceive();
         this.budget =
                 new ReceiveBudget(pool, memory.paused(), String.valueOf(channel.remoteAddress()), this::settleLater);
@@ -113,7 +118,9 @@ final class ConnectionGuard extends ChannelDuplexHandler {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
-        channel.config().<ReadSizes>getRecvByteBufAllocator().shortenWhile(budget::wouldWait);
+        channel.config()
+                .<ReadSizes>getRecvByteBufAllocator()
+                .shortenWhile(() -> allowance != null || budget.wouldWait());
         http2.decoder().frameListener(new Frames());
         http2.connection().addListener(new Http2ConnectionAdapter() {
             @Override
@@ -122,8 +129,15 @@ final class ConnectionGuard extends ChannelDuplexHandler {
             }
 
             @Override
+            public void onStreamHalfClosed(Http2Stream stream) {
+                if (allowance != null) {
+                    planSettle();
+                }
+            }
+
+            @Override
             public void onStreamClosed(Http2Stream stream) {
-                if (receiving.remove(streams.remove(stream.id()))) {
+                if (receiving.remove(streams.remove(stream.id())) || allowance != null) {
                     planSettle();
                 }
             }
@@ -138,6 +152,37 @@ final class ConnectionGuard extends ChannelDuplexHandler {
         receiving.clear();
         aligner.close();
         budget.close();
+        if (allowance != null) {
+            allowance.close();
+        }
+    }
+
+    void awaitLogin() {
+        allowance = new LoginAllowance();
+    }
+
+    void onLogin() {
+        if (allowance != null) {
+            allowance.end();
+            planSettle();
+        }
+    }
+
+    private void deliver(ByteBuf frames) {
+        if (allowance == null) {
+            Objects.requireNonNull(context).fireChannelRead(frames);
+        } else {
+            allowance.offer(frames);
+        }
+    }
+
+    private boolean isPaused() {
+        return budget.isPaused() || (allowance != null && allowance.isHolding());
+    }
+
+    private long unsentBytes() {
+        ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
+        return outbound == null ? 0 : outbound.totalPendingWriteBytes();
     }
 
     @Override
@@ -151,7 +196,7 @@ final class ConnectionGuard extends ChannelDuplexHandler {
     /** Netty's HTTP/2 handler asks for another read whenever automatic reading is off. */
     @Override
     public void read(ChannelHandlerContext ctx) {
-        if (!budget.isPaused()) {
+        if (!isPaused()) {
             ctx.read();
         }
     }
@@ -168,6 +213,9 @@ final class ConnectionGuard extends ChannelDuplexHandler {
     @Override
     public void flush(ChannelHandlerContext ctx) {
         ctx.flush();
+        if (allowance != null && !allowance.hasEnded() && unsentBytes() > LoginAllowance.BYTES_MAX) {
+            ctx.close();
+        }
         if (!receiving.isEmpty() && budget.isContended()) {
             planSettle();
         }
@@ -191,17 +239,50 @@ final class ConnectionGuard extends ChannelDuplexHandler {
     /** Brings the claim on the budget up to date, refusing the newest requests until it fits. */
     private void settle() {
         settlePlanned = false;
+        if (allowance != null) {
+            settleWithin(allowance);
+        }
         for (StreamMeter excess = excessStream(); excess != null; excess = excessStream()) {
-            reset(excess, "no memory to receive its request");
+            reset(excess, Http2Error.ENHANCE_YOUR_CALM, "no memory to receive its request");
         }
         turnOver = false;
-        if (channel.config().isAutoRead() == budget.isPaused()) {
-            channel.config().setAutoRead(!budget.isPaused());
+        if (channel.config().isAutoRead() == isPaused()) {
+            channel.config().setAutoRead(!isPaused());
         }
+    }
+
+    /** Drops the streams whose response is complete, and passes on the frames that fit. */
+    private void settleWithin(LoginAllowance limit) {
+        for (StreamMeter meter : List.copyOf(streams.values())) {
+            if (meter.stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
+                reset(meter, Http2Error.NO_ERROR, "its response is complete");
+            }
+        }
+        ChannelHandlerContext ctx = Objects.requireNonNull(context);
+        boolean passed = false;
+        for (ByteBuf next = nextFrame(limit); next != null; next = nextFrame(limit)) {
+            ctx.fireChannelRead(next);
+            passed = true;
+        }
+        if (limit.hasEnded()) {
+            allowance = null;
+        }
+        if (passed) {
+            ctx.fireChannelReadComplete();
+        }
+    }
+
+    private @Nullable ByteBuf nextFrame(LoginAllowance limit) {
+        return limit.next(
+                streams.size(),
+                receiving.stream().mapToLong(StreamMeter::bufferedBytes).sum());
     }
 
     private @Nullable StreamMeter excessStream() {
         receiving.removeIf(meter -> meter.bufferedBytes() == 0);
+        if (allowance != null) {
+            return null;
+        }
         long needed = 0;
         long buffered = 0;
         StreamMeter newest = null;
@@ -221,11 +302,16 @@ final class ConnectionGuard extends ChannelDuplexHandler {
     }
 
     private void check() {
+        if (allowance != null) {
+            // The deadline of the login bounds a stall.
+            allowance.onCheck();
+            settle();
+            return;
+        }
         turnExpired = !budget.isPaused() && !receiving.isEmpty();
         int receivePatience = budget.isContended() ? CONTENDED_CHECKS : PATIENT_CHECKS;
         int sendPatience = sendPool != null && sendPool.isExhausted() ? CONTENDED_CHECKS : PATIENT_CHECKS;
-        ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
-        long unsentBytes = outbound == null ? 0 : outbound.totalPendingWriteBytes();
+        long unsentBytes = unsentBytes();
         if (socket.isStalled(unsentBytes > 0, writtenBytes - unsentBytes, sendPatience)
                 || frame.isStalled(isInLargeFrame() && !budget.isPaused(), readBytes, receivePatience)) {
             LOG.info(
@@ -240,16 +326,16 @@ final class ConnectionGuard extends ChannelDuplexHandler {
             for (StreamMeter meter : List.copyOf(streams.values())) {
                 if (meter.isRequestStalled(receivePatience)
                         || meter.isResponseStalled(channel.isWritable(), sendPatience)) {
-                    reset(meter, "it has stalled");
+                    reset(meter, Http2Error.ENHANCE_YOUR_CALM, "it has stalled");
                 }
             }
         }
         settle();
     }
 
-    private void reset(StreamMeter meter, String reason) {
+    private void reset(StreamMeter meter, Http2Error error, String reason) {
         int id = meter.stream.id();
-        long code = Http2Error.ENHANCE_YOUR_CALM.code();
+        long code = error.code();
         LOG.debug("Resetting stream {} of {}: {}", id, channel.remoteAddress(), reason);
         receiving.remove(meter);
         streams.remove(id);
@@ -289,6 +375,16 @@ final class ConnectionGuard extends ChannelDuplexHandler {
             previous = meter;
             ByteBuf passed = kept && sharesBuffer ? Unpooled.wrappedBuffer(ByteBufUtil.getBytes(data)) : data;
             return super.onDataRead(ctx, streamId, passed, padding, endOfStream);
+        }
+
+        /** The peer chooses the size of the table in which this side keeps the headers that it has sent. */
+        @Override
+        public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings) throws Http2Exception {
+            var headers = http2.encoder().configuration().headersConfiguration();
+            if (headers.maxHeaderTableSize() > Http2CodecUtil.DEFAULT_HEADER_TABLE_SIZE) {
+                headers.maxHeaderTableSize(Http2CodecUtil.DEFAULT_HEADER_TABLE_SIZE);
+            }
+            super.onSettingsRead(ctx, settings);
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.tidemark.wire.ConnectionKind;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +20,7 @@ public final class ConnectionLimits {
     private final MemoryLimits memory;
     private final Map<ConnectionKind, Integer> open = new EnumMap<>(ConnectionKind.class);
     private final ClientBlackout blackout = new ClientBlackout();
+    private BooleanSupplier evict = () -> false;
     private long refused;
 
     /** With the limits that follow from the node's memory. TLS buffers as much again per connection, which halves the clients. */
@@ -27,11 +29,16 @@ public final class ConnectionLimits {
         this.memory = memory;
     }
 
+    /** At the limit, a new client takes the place of a connection that {@code evict} closes, if it returns true. */
+    public synchronized void makeRoomWith(BooleanSupplier evict) {
+        this.evict = evict;
+    }
+
     /** Counts the connection until it closes. Returns false if its kind is at the limit. */
     public synchronized boolean admit(Channel connection, ConnectionKind kind) {
         int clientWeight = encrypted ? 2 : 1;
         int limit = memory.connections() / (kind == ConnectionKind.CLIENT ? clientWeight : CLIENTS_PER_NODE_CONNECTION);
-        if (open.getOrDefault(kind, 0) >= limit) {
+        if (open.getOrDefault(kind, 0) >= limit && !(kind == ConnectionKind.CLIENT && evict.getAsBoolean())) {
             if (Long.bitCount(++refused) == 1) {
                 LOG.warn(
                         "Refused a connection from {} ({} so far): this node's memory allows {} {} connections;"

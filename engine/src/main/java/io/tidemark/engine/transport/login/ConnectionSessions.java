@@ -7,6 +7,7 @@ import io.netty.channel.Channel;
 import io.tidemark.engine.security.login.LoginException;
 import io.tidemark.engine.security.login.Peer;
 import io.tidemark.engine.security.login.Session;
+import io.tidemark.engine.transport.connection.LoginAllowance;
 import io.tidemark.security.ScramVerifiers;
 import io.tidemark.v1.ScramMechanism;
 import java.nio.ByteBuffer;
@@ -39,6 +40,7 @@ final class ConnectionSessions {
 
     private final Set<SessionCall<?, ?>> calls = ConcurrentHashMap.newKeySet();
     private boolean closing;
+    private volatile boolean loggedIn;
 
     ConnectionSessions(Logins logins, Channel channel, Peer peer) {
         this.logins = logins;
@@ -48,11 +50,19 @@ final class ConnectionSessions {
         check();
         Future<?> checks =
                 channel.eventLoop().scheduleWithFixedDelay(this::check, CHECK_MS, CHECK_MS, TimeUnit.MILLISECONDS);
-        channel.closeFuture().addListener(closed -> checks.cancel(false));
+        channel.closeFuture().addListener(closed -> {
+            checks.cancel(false);
+            logins.authenticator().abandon(peer);
+        });
     }
 
     Peer peer() {
         return peer;
+    }
+
+    /** Whether any login has ever succeeded. */
+    boolean hasLoggedIn() {
+        return loggedIn;
     }
 
     Executor executor() {
@@ -104,6 +114,10 @@ final class ConnectionSessions {
         calls.forEach(SessionCall::checkSession);
         if (isAuthenticated()) {
             logins.unauthenticated().remove(channel);
+            if (!loggedIn) {
+                loggedIn = true;
+                LoginAllowance.lift(channel);
+            }
         } else {
             logins.unauthenticated().add(channel);
         }

@@ -8,7 +8,6 @@ import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import io.tidemark.engine.observe.HttpEndpoint;
 import io.tidemark.engine.observe.HttpPage;
 import io.tidemark.engine.security.login.Authenticator;
 import io.tidemark.engine.security.login.LoginException;
@@ -17,9 +16,6 @@ import io.tidemark.engine.security.login.Session;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,25 +31,24 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private final Authenticator authenticator;
     private final Peer peer;
     private final HttpRoutes routes;
-    private final WaitingConnections waiting;
-    private final Function<String, Executor> threadsOfPath;
+    private final Pages pages;
     private boolean requested;
 
-    HttpConnection(
-            Authenticator authenticator,
-            Peer peer,
-            HttpRoutes routes,
-            WaitingConnections waiting,
-            Function<String, Executor> threadsOfPath) {
+    /** Serves a page that the caller may read. */
+    interface Pages {
+        void serve(Channel channel, HttpReply reply, String path, Supplier<HttpPage> page);
+    }
+
+    HttpConnection(Authenticator authenticator, Peer peer, HttpRoutes routes, Pages pages) {
         this.authenticator = authenticator;
         this.peer = peer;
         this.routes = routes;
-        this.waiting = waiting;
-        this.threadsOfPath = threadsOfPath;
+        this.pages = pages;
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
+        ctx.channel().closeFuture().addListener(closed -> authenticator.abandon(peer));
         ctx.pipeline()
                 .addBefore(
                         ctx.name(),
@@ -84,14 +79,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             reply.send(HttpRoutes.error(
                     404, "the pages are " + new TreeSet<>(routes.pages().keySet())));
         } else if (routes.isOpen(path)) {
-            serve(channel, reply, path, page);
+            pages.serve(channel, reply, path, page);
         } else {
             login(request.headers().get("authorization"))
                     .handleAsync(
                             (session, failure) ->
                                     failure == null ? admit(session) : refusal(LoginException.of(failure)),
                             channel.eventLoop())
-                    .thenAccept(error -> error.ifPresentOrElse(reply::send, () -> serve(channel, reply, path, page)));
+                    .thenAccept(
+                            error -> error.ifPresentOrElse(reply::send, () -> pages.serve(channel, reply, path, page)));
         }
     }
 
@@ -115,15 +111,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private Optional<HttpPage> refusal(LoginException failure) {
         int finalStatus = peer.encrypted() ? 401 : 403;
         return Optional.of(HttpRoutes.error(failure.isRetriable() ? 503 : finalStatus, failure.reason()));
-    }
-
-    private void serve(Channel channel, HttpReply reply, String path, Supplier<HttpPage> page) {
-        try {
-            waiting.remove(channel);
-            threadsOfPath.apply(path).execute(() -> reply.send(HttpEndpoint.create(path, page)));
-        } catch (RejectedExecutionException full) {
-            reply.send(HttpRoutes.error(503, "too many HTTP requests are waiting; retry with back-off"));
-        }
     }
 
     @Override

@@ -31,7 +31,10 @@ public final class LoginInterceptor extends ServerTransportFilter implements Ser
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     private static final Attributes.Key<ConnectionSessions> SESSIONS = Attributes.Key.create("tidemark-sessions");
-    /** A call beyond this is refused as retriable. Its login continues, so the retry does not have to wait. */
+    /**
+     * A call beyond this is refused as retriable. Its login continues, so the retry does not have to wait. The calls that precede a
+     * connection's first login have their own limit, the {@code LoginAllowance}.
+     */
     private static final int DEFERRED_MAX = 1_024;
 
     private final Logins logins;
@@ -71,14 +74,15 @@ public final class LoginInterceptor extends ServerTransportFilter implements Ser
         if (login.isDone()) {
             return start(connection, login, call, headers, next);
         }
-        if (deferred.get() >= DEFERRED_MAX) {
+        int counted = connection.hasLoggedIn() ? 1 : 0;
+        if (counted > 0 && deferred.get() >= DEFERRED_MAX) {
             return refuse(call, LoginException.busy("too many calls are waiting for a login"));
         }
-        deferred.incrementAndGet();
+        deferred.addAndGet(counted);
         DeferredCall<Q, R> waiting = new DeferredCall<>(call);
         Future<?> unused = login.whenCompleteAsync(
                 (session, failure) -> {
-                    deferred.decrementAndGet();
+                    deferred.addAndGet(-counted);
                     waiting.start(() -> start(connection, login, waiting, headers, next));
                 },
                 Context.current().fixedContextExecutor(connection.executor()));

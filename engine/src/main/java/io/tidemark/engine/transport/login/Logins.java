@@ -7,6 +7,7 @@ import io.tidemark.engine.security.login.LoginException;
 import io.tidemark.engine.security.login.Peer;
 import io.tidemark.engine.transport.connection.ConnectionGate;
 import io.tidemark.engine.transport.connection.ConnectionObserver;
+import io.tidemark.engine.transport.connection.LoginAllowance;
 import io.tidemark.tls.NodeTls;
 import io.tidemark.tls.TlsPeer;
 import io.tidemark.wire.ConnectionKind;
@@ -27,6 +28,7 @@ public record Logins(NodeTls tls, Authenticator authenticator, WaitingConnection
             public void onAdmitted(Channel connection) {
                 if (ConnectionGate.kindOf(connection) == ConnectionKind.CLIENT) {
                     unauthenticated.add(connection);
+                    LoginAllowance.impose(connection);
                 }
             }
 

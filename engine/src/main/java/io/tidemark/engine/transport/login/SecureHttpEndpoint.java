@@ -10,13 +10,19 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.tidemark.engine.observe.HttpEndpoint;
+import io.tidemark.engine.observe.HttpPage;
 import io.tidemark.engine.runtime.NamedThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * The HTTP endpoint of a node with TLS. The JDK's server cannot serve HTTPS and plain probes on one port, and it spends a thread on
@@ -31,6 +37,8 @@ public final class SecureHttpEndpoint implements AutoCloseable {
 
     private final ExecutorService probes = pool("tidemark-http-probe");
     private final ExecutorService pages = pool("tidemark-http");
+    private final ExecutorService openPages = pool("tidemark-http-open");
+    private final Map<String, SharedProbe> probeByPath = new HashMap<>();
     private final WaitingConnections waiting = new WaitingConnections(WAITING_MAX, () -> {});
 
     private SecureHttpEndpoint() {}
@@ -64,10 +72,26 @@ public final class SecureHttpEndpoint implements AutoCloseable {
                                                 logins.authenticator(),
                                                 peer,
                                                 routes,
-                                                waiting,
-                                                path -> HttpRoutes.isProbe(path) ? probes : pages)));
+                                                (asking, reply, path, page) ->
+                                                        serve(routes, asking, reply, path, page))));
                     }
                 });
+    }
+
+    /** Pages that need no login have their own threads, so their slow readers delay no other. */
+    private void serve(HttpRoutes routes, Channel channel, HttpReply reply, String path, Supplier<HttpPage> page) {
+        waiting.remove(channel);
+        if (HttpRoutes.isProbe(path)) {
+            probeByPath
+                    .computeIfAbsent(path, first -> new SharedProbe(path, page, probes))
+                    .serve(channel, reply);
+            return;
+        }
+        try {
+            (routes.isOpen(path) ? openPages : pages).execute(() -> reply.send(HttpEndpoint.create(path, page)));
+        } catch (RejectedExecutionException full) {
+            reply.send(HttpRoutes.error(503, "too many HTTP requests are waiting; retry with back-off"));
+        }
     }
 
     private static ExecutorService pool(String name) {
@@ -79,6 +103,7 @@ public final class SecureHttpEndpoint implements AutoCloseable {
     public void close() {
         probes.shutdown();
         pages.shutdown();
+        openPages.shutdown();
         loop.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
     }
 }

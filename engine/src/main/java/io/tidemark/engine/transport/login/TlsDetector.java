@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.tidemark.engine.security.login.Peer;
 import io.tidemark.tls.NodeTls;
+import io.tidemark.tls.PendingHandshakes;
 import io.tidemark.tls.TlsPeer;
 import io.tidemark.tls.TlsRecords;
 import java.nio.channels.ClosedChannelException;
@@ -55,6 +56,7 @@ public final class TlsDetector extends ChannelInboundHandlerAdapter {
             return;
         }
         if (NodeTls.startsHandshake(bytes.getByte(bytes.readerIndex()))) {
+            WaitingConnections.reach(ctx.channel(), PendingHandshakes.Stage.HANDSHAKING);
             tls = logins.tls().newServerHandler(ctx.alloc());
             ctx.pipeline().addFirst(new TlsRecords(), tls);
         } else {
@@ -81,6 +83,7 @@ public final class TlsDetector extends ChannelInboundHandlerAdapter {
             TlsPeer peer = logins.tls().identify(session);
             Runnable unwatch = logins.tls().watch(session, peer, ctx.channel()::close);
             ctx.channel().closeFuture().addListener(closed -> unwatch.run());
+            WaitingConnections.reach(ctx.channel(), PendingHandshakes.Stage.ENCRYPTED);
             install(ctx, peer);
         } catch (CertificateException distrusted) {
             refuse(ctx, distrusted);

@@ -4,6 +4,8 @@ package io.tidemark.engine.transport.login;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AttributeKey;
 import io.tidemark.tls.PendingHandshakes;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -13,14 +15,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Bounds the number and the age of connections that have not logged in. At the limit, the host that has the most loses its oldest,
- * so a new client always gets its chance. Add and remove a connection on its own thread.
+ * Bounds the number and the age of connections that have not logged in. At the limit, one is evicted as in
+ * {@link PendingHandshakes}, so a new client always gets its chance. Add and remove a connection on its own thread.
  */
 // A failed channel operation closes its channel, and nothing else remains to be done.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class WaitingConnections {
     /** Checks are counted in place of time, so that a pause of this JVM harms no peer. */
     private static final int TIMEOUT_CHECKS = 10;
+
+    private static final AttributeKey<PendingHandshakes.Slot> SLOT =
+            AttributeKey.valueOf(WaitingConnections.class, "slot");
 
     private final PendingHandshakes slots;
     private final Runnable onClosed;
@@ -38,18 +43,35 @@ public final class WaitingConnections {
         if (cancellations.containsKey(channel) || !(channel.remoteAddress() instanceof InetSocketAddress remote)) {
             return;
         }
-        Runnable release = slots.add(remote.getAddress(), () -> {
+        PendingHandshakes.Slot slot = slots.enter(remote.getAddress(), () -> {
             onClosed.run();
             abort(channel);
         });
+        channel.attr(SLOT).set(slot);
+        if (channel.pipeline().get(SslHandler.class) != null) {
+            slot.reach(PendingHandshakes.Stage.ENCRYPTED);
+        }
         AtomicInteger checks = new AtomicInteger();
         Future<?> timer = channel.eventLoop()
                 .scheduleWithFixedDelay(() -> check(channel, checks.incrementAndGet()), 1, 1, TimeUnit.SECONDS);
         cancellations.put(channel, () -> {
-            release.run();
+            slot.leave();
             timer.cancel(false);
         });
         channel.closeFuture().addListener(forget);
+    }
+
+    /** Records the progress of a connection, if it is waiting. */
+    static void reach(Channel channel, PendingHandshakes.Stage stage) {
+        PendingHandshakes.Slot slot = channel.attr(SLOT).get();
+        if (slot != null) {
+            slot.reach(stage);
+        }
+    }
+
+    /** Closes one connection to make room for a new one. Returns false if none is waiting. Thread-safe. */
+    public boolean evict() {
+        return slots.evict();
     }
 
     /** The connection has logged in. */

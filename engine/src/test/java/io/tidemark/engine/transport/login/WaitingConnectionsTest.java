@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.Channel;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.transport.connection.ConnectionLimits;
+import io.tidemark.wire.ConnectionKind;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
@@ -35,6 +38,21 @@ class WaitingConnectionsTest {
                 .map(Channel::isOpen)
                 .containsExactly(true, false, false, true, true);
         assertThat(closed).hasValue(2);
+    }
+
+    @Test
+    void atTheNodesLimitANewClientDisplacesOneThatHasNotLoggedIn() {
+        ConnectionLimits limits = new ConnectionLimits(new MemoryLimits(320 << 10, 1 << 20), true);
+        limits.makeRoomWith(waiting::evict);
+        EmbeddedChannel loggedIn = connect(1);
+        EmbeddedChannel idle = connect(1);
+        assertThat(List.of(loggedIn, idle)).allMatch(channel -> limits.admit(channel, ConnectionKind.CLIENT));
+        waiting.remove(loggedIn);
+
+        assertThat(limits.admit(new EmbeddedChannel(), ConnectionKind.CLIENT)).isTrue();
+
+        assertThat(List.of(loggedIn, idle)).map(Channel::isOpen).containsExactly(true, false);
+        assertThat(limits.admit(new EmbeddedChannel(), ConnectionKind.CLIENT)).isFalse();
     }
 
     @Test

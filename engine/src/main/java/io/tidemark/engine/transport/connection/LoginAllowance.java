@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.transport.connection;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a gRPC connection may hold until its first login, in place of a claim on the memory pools. A frame beyond the allowance
+ * waits, and the connection is not read meanwhile. So a client that starts many calls or a large request loses nothing: they
+ * continue after its login. Runs on the connection's thread.
+ */
+public final class LoginAllowance {
+    /** Above the health calls of a connection, which wait for later frames. Every other call ends or waits for the login. */
+    static final int STREAMS_MAX = 32;
+
+    /** For the headers of open calls, for their requests, and for unsent responses, each. */
+    static final int BYTES_MAX = 16 << 10;
+
+    /** Bounds the work for calls that end at once. A login needs five frames, and a health check two. */
+    static final int FRAMES_BURST = 64;
+
+    static final int FRAMES_PER_CHECK = 16;
+
+    private static final int TYPE_OFFSET = 3;
+
+    private final Deque<ByteBuf> held = new ArrayDeque<>();
+    private boolean prefaceRead;
+    private int frames;
+    private long headerBytes;
+    private boolean lifted;
+
+    LoginAllowance() {}
+
+    /** Applies the allowance to an admitted connection, before gRPC has read from it. */
+    public static void impose(Channel connection) {
+        ConnectionGuard guard = connection.pipeline().get(ConnectionGuard.class);
+        if (guard != null) {
+            guard.awaitLogin();
+        }
+    }
+
+    /** The connection has logged in. */
+    public static void lift(Channel connection) {
+        ConnectionGuard guard = connection.pipeline().get(ConnectionGuard.class);
+        if (guard != null) {
+            guard.onLogin();
+        }
+    }
+
+    /** Takes ownership of a buffer from the {@link FrameAligner}. */
+    void offer(ByteBuf completeFrames) {
+        held.add(completeFrames);
+    }
+
+    /** The next frame; null if there is none or it has to wait. */
+    @Nullable
+    ByteBuf next(int openStreams, long requestBytes) {
+        ByteBuf first = held.peek();
+        if (first == null || lifted) {
+            return held.poll();
+        }
+        int bytes = FrameAligner.PREFACE_BYTES;
+        if (prefaceRead) {
+            if (first.readableBytes() < Http2CodecUtil.FRAME_HEADER_LENGTH) {
+                // Only the remains of an oversized frame, for which the decoder closes the connection.
+                return held.poll();
+            }
+            bytes = Http2CodecUtil.FRAME_HEADER_LENGTH + first.getUnsignedMedium(first.readerIndex());
+            if (!admit(first.getByte(first.readerIndex() + TYPE_OFFSET), bytes, openStreams, requestBytes)) {
+                return null;
+            }
+        }
+        prefaceRead = true;
+        return bytes >= first.readableBytes() ? held.poll() : first.readRetainedSlice(bytes);
+    }
+
+    private boolean admit(byte type, int bytes, int openStreams, long requestBytes) {
+        if (openStreams == 0) {
+            headerBytes = 0;
+        }
+        if (frames >= FRAMES_BURST
+                || (type == Http2FrameTypes.HEADERS && (openStreams >= STREAMS_MAX || headerBytes >= BYTES_MAX))
+                || (type == Http2FrameTypes.DATA && requestBytes >= BYTES_MAX)) {
+            return false;
+        }
+        frames++;
+        if (type == Http2FrameTypes.HEADERS || type == Http2FrameTypes.CONTINUATION) {
+            headerBytes += bytes;
+        }
+        return true;
+    }
+
+    /** Renews the frames that may be processed. */
+    void onCheck() {
+        frames = Math.max(0, frames - FRAMES_PER_CHECK);
+    }
+
+    boolean isHolding() {
+        return !held.isEmpty();
+    }
+
+    void end() {
+        lifted = true;
+    }
+
+    boolean hasEnded() {
+        return lifted;
+    }
+
+    void close() {
+        held.forEach(ByteBuf::release);
+        held.clear();
+    }
+}
