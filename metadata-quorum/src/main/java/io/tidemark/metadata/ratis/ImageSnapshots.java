@@ -33,6 +33,8 @@ import org.slf4j.LoggerFactory;
 final class ImageSnapshots implements StateMachineStorage {
     private static final Logger LOG = LoggerFactory.getLogger(ImageSnapshots.class);
     private static final Pattern NAME = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
+    /** A snapshot can wait, so it leaves this much free for the log and the vote, which cannot. */
+    private static final long LOG_ROOM_BYTES = 2 << 20;
 
     private @Nullable Path directory;
     private volatile @Nullable SingleFileSnapshotInfo latest;
@@ -63,7 +65,11 @@ final class ImageSnapshots implements StateMachineStorage {
     /** Writes a snapshot; it counts when this returns. */
     void save(TermIndex applied, ClusterImage image) throws IOException {
         Path file = opened().resolve("snapshot." + applied.getTerm() + "_" + applied.getIndex());
-        DurableFiles.replace(file, SnapshotFile.encode(image));
+        byte[] content = SnapshotFile.encode(image);
+        if (QuorumReserve.usableBytes(opened()).getAsLong() < content.length + LOG_ROOM_BYTES) {
+            throw new IOException("not enough disk space for " + file + "; the metadata log is kept instead");
+        }
+        DurableFiles.replace(file, content);
         MD5FileUtil.saveMD5File(file.toFile(), MD5FileUtil.computeMd5ForFile(file.toFile()));
         DurableFiles.forceDirectory(opened());
         rescan();

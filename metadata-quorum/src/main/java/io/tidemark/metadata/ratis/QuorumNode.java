@@ -14,7 +14,6 @@ import io.tidemark.tls.NodeTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -35,8 +34,7 @@ public final class QuorumNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumNode.class);
     private static final long TRANSFER_MS = 1500;
     private static final long CLOSE_MAX_MS = 10_000;
-    private static final long SPACE_MIN_BYTES = 32L << 20;
-    private static final long SPACE_LOOK_MS = 2000;
+    private static final long SPACE_LOOK_MS = 250;
 
     private final QuorumNodeConfig config;
     private final ImageFeed feed;
@@ -52,7 +50,7 @@ public final class QuorumNode implements AutoCloseable {
     private volatile @Nullable QuorumFounding founding;
     private volatile @Nullable QuorumOrigin origin;
 
-    private QuorumNode(QuorumNodeConfig config, ImageFeed feed, RaftEvents events) {
+    private QuorumNode(QuorumNodeConfig config, ImageFeed feed, RaftEvents events) throws IOException {
         this.config = config;
         this.feed = feed;
         this.division = new QuorumDivision();
@@ -63,7 +61,7 @@ public final class QuorumNode implements AutoCloseable {
         this.reserve = new QuorumReserve(
                 config.directory().path(),
                 config.reserveBytes(),
-                () -> QuorumReserve.usableBytes(config.directory().path()),
+                QuorumReserve.usableBytes(config.directory().path()),
                 config.fatalHandler());
         this.reentry = new VoterReentry(
                 config.directory().nodeId(), division, this::isRemoved, () -> reopen(events), events::onFatal);
@@ -78,12 +76,10 @@ public final class QuorumNode implements AutoCloseable {
      * @throws QuorumStartException with a one-line message that says what to do
      */
     public static QuorumNode start(QuorumNodeConfig config) throws QuorumStartException {
-        FormattedDirectory directory = config.directory();
         Relay events = new Relay(config.fatalHandler());
         QuorumNode node = null;
         try {
             checkListen(config.raftListen());
-            checkSpace(directory);
             node = new QuorumNode(config, new ImageFeed(), events);
             events.attach(node);
             node.reserve.take();
@@ -355,15 +351,6 @@ public final class QuorumNode implements AutoCloseable {
         return endpoints;
     }
 
-    /** A vote that is written to a full disk is lost, and the voter with it. */
-    private static void checkSpace(FormattedDirectory directory) throws IOException, QuorumStartException {
-        long usableBytes = Files.getFileStore(directory.path()).getUsableSpace();
-        if (usableBytes < SPACE_MIN_BYTES) {
-            throw new QuorumStartException("only " + (usableBytes >> 20) + " MiB are free in " + directory.path()
-                    + ", a quorum node needs " + (SPACE_MIN_BYTES >> 20) + ": free some space first");
-        }
-    }
-
     /** Ratis ends the whole process without a word when its port is taken. */
     private static void checkListen(Endpoint listen) throws IOException {
         try (ServerSocket socket = new ServerSocket()) {
@@ -448,11 +435,6 @@ public final class QuorumNode implements AutoCloseable {
 
         @Override
         public void onFatal(String reason, @Nullable Throwable cause) {
-            QuorumNode told = node;
-            if (told != null) {
-                // Whatever the fault, starting again must not fail for want of space.
-                told.reserve.release();
-            }
             fatalHandler.onFatal(reason, cause);
         }
     }
