@@ -113,7 +113,11 @@ final class PartitionFollower {
         }
     }
 
-    void onAppendRefused(long nowMs) {
+    /** Only the leader's log start frees space here, so it is adopted although the batches that came with it are not. */
+    void onAppendRefused(long nowMs, Effects out) {
+        if (log.isSettled()) {
+            adoptLimits(out);
+        }
         retryLater(nowMs);
     }
 

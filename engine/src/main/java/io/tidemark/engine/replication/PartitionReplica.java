@@ -182,7 +182,7 @@ public final class PartitionReplica {
             if (leader != null) {
                 leader.onAppendRefused(out);
             } else if (follower != null) {
-                follower.onAppendRefused(nowMs);
+                follower.onAppendRefused(nowMs, out);
             }
             takeRoleWhenSettled(nowMs, out);
         });
