@@ -252,11 +252,11 @@ final class ProducerPartition {
     }
 
     private void onSequenceGap(PendingBatch batch, WriteReply reply, long nowMs, Consumer<ProducerEffect> out) {
-        lastProblem = reply.reason();
         batch.onRefused();
         if (!batch.isSentAsOldest) {
             return; // Its predecessor was refused too, or had not arrived; it follows again.
         }
+        lastProblem = reply.reason();
         open.remove(batch);
         sequences.markStale();
         staleReason = reply.reason();

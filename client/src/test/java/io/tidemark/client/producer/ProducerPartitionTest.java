@@ -78,6 +78,21 @@ class ProducerPartitionTest {
         assertThat(send(0).identity()).isEqualTo(new BatchIdentity(8, (short) 0, 0));
     }
 
+    @Test
+    void aTimeoutNamesTheFullDiskAndNotTheSequenceGapBehindIt() {
+        ready(2);
+        SendBatch first = send(0);
+        SendBatch second = send(0);
+        reply(first, ErrorCode.ERROR_CODE_DISK_FULL, false, 0);
+        reply(second, ErrorCode.ERROR_CODE_OUT_OF_ORDER_SEQUENCE, false, 0);
+
+        partition.onTick(DEADLINE_MS, effects::add);
+
+        assertThat(failed(1, ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT, Outcome.NOT_WRITTEN)
+                        .message())
+                .contains("DISK_FULL");
+    }
+
     @Nested
     class Sending {
         @Test
