@@ -36,6 +36,10 @@ public final class AuditFiles implements AuditLog, AutoCloseable {
     private static final long CHANGES_INTERVAL_MS = 100;
     private static final long DENIALS_INTERVAL_MS = 1_000;
     private static final long CLOSE_WAIT_MS = 2_000;
+    /** Free space below which events are dropped, so that they cannot stop a node that shares the volume. */
+    private static final long CHANGES_LEAVE_BYTES = 2L << 20;
+
+    private static final long DENIALS_LEAVE_BYTES = 24L << 20;
 
     private final int nodeId;
     private final Clock clock;
@@ -62,8 +66,8 @@ public final class AuditFiles implements AuditLog, AutoCloseable {
         this.clock = clock;
         this.denialCount = denialCount;
         this.dropCount = dropCount;
-        this.changes = new Sink(settings, "changes.jsonl");
-        this.denials = new Sink(settings, "denials.jsonl");
+        this.changes = new Sink(settings, "changes.jsonl", CHANGES_LEAVE_BYTES);
+        this.denials = new Sink(settings, "denials.jsonl", DENIALS_LEAVE_BYTES);
     }
 
     /** Starts the periodic writes. */
@@ -175,10 +179,12 @@ public final class AuditFiles implements AuditLog, AutoCloseable {
     /** One file. A gap is marked by the next write that succeeds. */
     private final class Sink {
         private final RotatingFile file;
+        private final long leaveBytes;
         private long unreported;
         private boolean failing;
 
-        Sink(Settings settings, String name) throws IOException {
+        Sink(Settings settings, String name, long leaveBytes) throws IOException {
+            this.leaveBytes = leaveBytes;
             file = new RotatingFile(settings.directory().resolve(name), settings.fileBytes(), settings.fileCount());
             file.append(List.of());
         }
@@ -195,6 +201,7 @@ public final class AuditFiles implements AuditLog, AutoCloseable {
                 return;
             }
             try {
+                file.requireFree(leaveBytes);
                 file.append(lines);
                 unreported = 0;
                 failing = false;

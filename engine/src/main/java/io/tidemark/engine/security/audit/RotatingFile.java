@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.security.audit;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -33,13 +34,23 @@ record RotatingFile(Path path, long maxBytes, int fileCount) {
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
                 permissions("rw-------"))) {
             file.position(file.size());
-            if (endsMidLine(file)) {
+            if (!lines.isEmpty() && endsMidLine(file)) {
                 write(file, "");
             }
             for (String line : lines) {
                 write(file, line);
             }
             file.force(false);
+        }
+    }
+
+    /** Fails unless the volume has this much free, or an eighth of its size if that is less. */
+    void requireFree(long bytes) throws IOException {
+        // A missing directory has size 0 and passes.
+        File directory = path.toAbsolutePath().resolveSibling(".").toFile();
+        long neededBytes = Math.min(bytes, directory.getTotalSpace() / 8);
+        if (directory.getUsableSpace() < neededBytes) {
+            throw new IOException("less than " + (neededBytes >> 10) + " KiB of disk space are free");
         }
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.engine.security.audit;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -61,6 +62,34 @@ class AuditFilesTest {
         while (!Files.readString(file).contains(text) && System.nanoTime() - deadlineNs < 0) {
             LockSupport.parkNanos(5_000_000);
         }
+    }
+
+    @Test
+    void denialsAreDroppedBeforeTheyFillTheVolumeAndChangesAreStillWritten() throws Exception {
+        Files.createDirectories(directory);
+        assumeTrue(run("mount -t tmpfs -o size=64m tmpfs \"$0\""), "this process may not mount a file system");
+        try {
+            Files.write(directory.resolve("other"), new byte[60 << 20]);
+            AuditFiles audit = open();
+            audit.loginFailed(ALICE, "wrong password");
+            audit.changed(ALICE, "DeleteTopic", REQUEST, ERROR_CODE_UNSPECIFIED);
+            audit.writeDenials();
+            audit.writeChanges();
+
+            assertThat(directory.resolve("denials.jsonl")).isEmptyFile();
+            assertThat(registry.counter("dropped").count()).isEqualTo(1);
+            assertThat(changes).content().contains("DeleteTopic");
+            audit.close();
+        } finally {
+            assertThat(run("umount -l \"$0\"")).isTrue();
+        }
+    }
+
+    private boolean run(String script) throws Exception {
+        return new ProcessBuilder("sh", "-c", script, directory.toString())
+                        .start()
+                        .waitFor()
+                == 0;
     }
 
     @Test
