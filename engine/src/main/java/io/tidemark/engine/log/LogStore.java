@@ -37,6 +37,11 @@ public interface LogStore extends AutoCloseable {
         // Logs hold no files.
     }
 
+    /** Whether appends are refused for lack of disk space, or soon will be. */
+    default boolean isNearlyFull() {
+        return false;
+    }
+
     @Override
     void close() throws IOException;
 

@@ -25,6 +25,7 @@ final class Housekeeping {
     private static final long HINTS_MS = 5_000;
     private static final long REPORTS_MS = 1_000;
     private static final long REMOVED_MS = 10_000;
+    private static final long SPACE_MS = 2_000;
 
     private final ScheduledExecutorService thread;
     private final ExecutorService cleaner;
@@ -53,6 +54,7 @@ final class Housekeeping {
     void start(long retentionCheckMs) {
         repeat(this::writeHints, HINTS_MS);
         repeat(this::retain, retentionCheckMs);
+        repeat(this::freeSpace, SPACE_MS);
         repeat(directory::reportFailures, REPORTS_MS);
         repeat(() -> directory.reportLogEnds(image.get()), REPORTS_MS);
         repeat(() -> directory.repairDamaged(image.get()), REPORTS_MS);
@@ -73,14 +75,26 @@ final class Housekeeping {
         }
     }
 
+    /** On a full disk, writers should not wait for the next retention check. */
+    void freeSpace() {
+        if (directory.isDiskNearlyFull()) {
+            retain(false);
+        }
+        directory.openAwaitingSpace();
+    }
+
     void retain() {
+        retain(true);
+    }
+
+    private void retain(boolean compacts) {
         ClusterImage current = image.get();
         long wallMs = clock.wallMs();
         for (PartitionKey key : directory.assigned()) {
             TopicImage topic = current.topics().get(key.topicId());
             if (topic != null) {
                 RetentionPolicy policy = mayExpire(topic, key) ? settings.retention(topic) : KEEP_ALL;
-                CompactionPolicy compaction = isHeld(topic) ? null : settings.compaction(topic);
+                CompactionPolicy compaction = !compacts || isHeld(topic) ? null : settings.compaction(topic);
                 LogConfig layout = settings.logConfig(topic);
                 directory.shardFor(key).deliver(key, (host, nowMs) -> {
                     host.retain(policy, wallMs, nowMs);

@@ -2,10 +2,12 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.DamagedLogException;
+import io.tidemark.engine.log.DiskFullException;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.observe.PartitionSnapshot;
 import io.tidemark.engine.replication.PartitionAssignment;
 import io.tidemark.engine.replication.PartitionReplica;
+import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicationConfig;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
@@ -35,6 +37,9 @@ public final class PartitionDirectory {
     private final Map<PartitionKey, Assigned> assignments = new ConcurrentHashMap<>();
     private final Map<PartitionKey, String> offline = new ConcurrentHashMap<>();
     private final Set<PartitionKey> opened = ConcurrentHashMap.newKeySet();
+    /** Offline only because there was no disk space for their logs. */
+    private final Set<PartitionKey> awaitingSpace = ConcurrentHashMap.newKeySet();
+
     private final Shards shards;
     private final HostPorts ports;
     private final StoredLogs logs;
@@ -221,13 +226,44 @@ public final class PartitionDirectory {
             // Both are read on the shard, after the host is in: later news finds it there.
             shard.deliver(key, this::bringUpToDate);
         } catch (IOException | RuntimeException | InternalError failed) {
-            offline.put(key, String.valueOf(failed.getMessage()));
-            shardFor(key).markUnopened(key);
+            boolean isFirst = offline.put(key, String.valueOf(failed.getMessage())) == null;
+            if (failed instanceof DiskFullException && !logs.hasFailed(key)) {
+                awaitSpace(key, topic, isFirst);
+                return;
+            }
+            shardFor(key).markUnopened(key, ReplicaError.LOG_OFFLINE);
             LOG.error("Partition {}-{} is offline: {}", topic.name(), key.partition(), failed.getMessage());
             ports.metrics().partitionWentOffline();
             noteUnopened(key, failed);
             ports.failures().run();
         }
+    }
+
+    /** The replica has lost nothing, so the controller is not notified. */
+    private void awaitSpace(PartitionKey key, TopicImage topic, boolean isFirst) {
+        awaitingSpace.add(key);
+        if (isFirst) {
+            shardFor(key).markUnopened(key, ReplicaError.DISK_FULL);
+            LOG.warn("Partition {}-{} is offline until there is disk space for its log", topic.name(), key.partition());
+        }
+    }
+
+    /** Tries again to open the logs that found no disk space. */
+    void openAwaitingSpace() {
+        for (PartitionKey key : List.copyOf(awaitingSpace)) {
+            awaitingSpace.remove(key);
+            tasks.run(key, () -> {
+                Assigned assigned = assignments.get(key);
+                if (assigned != null && offline.containsKey(key)) {
+                    open(key, assigned.topic);
+                }
+            });
+        }
+    }
+
+    /** Whether appends are refused for lack of disk space, or soon will be. */
+    boolean isDiskNearlyFull() {
+        return logs.isDiskNearlyFull();
     }
 
     /** Damage that is met on the way: the log opens again without it, once nobody counts on what it held. */
@@ -278,6 +314,7 @@ public final class PartitionDirectory {
         tasks.runAfter(key, () -> shardFor(key).remove(key), removed -> {
             offline.remove(key);
             opened.remove(key);
+            awaitingSpace.remove(key);
             // Only here: an open that was under way may have failed since.
             ports.failures().forget(key);
             try {

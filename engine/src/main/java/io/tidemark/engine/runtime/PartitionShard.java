@@ -7,9 +7,10 @@ import io.tidemark.engine.observe.PartitionSnapshot;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -39,7 +40,9 @@ public final class PartitionShard implements Rounds {
     private final FatalListener fatal;
     private final TreeMap<PartitionKey, PartitionHost> hosts = new TreeMap<>();
     private final ProducerQuota producerQuota = new ProducerQuota(hosts.values());
-    private final Set<PartitionKey> unopened = new HashSet<>();
+    /** Partitions whose log could not be opened, with the error that writers get. */
+    private final Map<PartitionKey, ReplicaError> unopened = new HashMap<>();
+
     private final Set<Runnable> roundEnd = new LinkedHashSet<>();
     private final TreeSet<Long> askedTicksMs = new TreeSet<>();
     private long recentLimitBytes = Long.MAX_VALUE;
@@ -142,8 +145,8 @@ public final class PartitionShard implements Rounds {
     }
 
     /** The partition is here by right, but its log cannot be opened. */
-    void markUnopened(PartitionKey key) {
-        mailbox.putInner(nowMs -> unopened.add(key));
+    void markUnopened(PartitionKey key, ReplicaError writeError) {
+        mailbox.putInner(nowMs -> unopened.put(key, writeError));
         wake();
     }
 
@@ -251,8 +254,9 @@ public final class PartitionShard implements Rounds {
     private void applyOrReject(PartitionKey key, Reply reply, HostInput input, long nowMs) {
         PartitionHost host = hosts.get(key);
         if (host == null) {
-            reply.rejected(Rejection.withoutReplica(
-                    unopened.contains(key) ? ReplicaError.LOG_OFFLINE : ReplicaError.NOT_LEADER_OR_FOLLOWER));
+            ReplicaError error = unopened.getOrDefault(key, ReplicaError.NOT_LEADER_OR_FOLLOWER);
+            boolean isRead = error == ReplicaError.DISK_FULL && !(reply instanceof ProduceReply);
+            reply.rejected(Rejection.withoutReplica(isRead ? ReplicaError.LOG_OFFLINE : error));
         } else {
             input.apply(host, nowMs);
         }

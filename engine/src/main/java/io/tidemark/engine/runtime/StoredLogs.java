@@ -110,6 +110,15 @@ public final class StoredLogs {
         return log;
     }
 
+    /** Whether the log could not be recovered at startup. It stays offline until the next one. */
+    boolean hasFailed(PartitionKey key) {
+        return failed.containsKey(key);
+    }
+
+    boolean isDiskNearlyFull() {
+        return store.isNearlyFull();
+    }
+
     LogConfig configOf(TopicImage topic) {
         return settings.logConfig(topic);
     }

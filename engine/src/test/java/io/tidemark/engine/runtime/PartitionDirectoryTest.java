@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tidemark.engine.group.Groups;
 import io.tidemark.engine.log.DamagedLogException;
+import io.tidemark.engine.log.DiskFullException;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.LogStore;
@@ -554,6 +555,26 @@ class PartitionDirectoryTest {
         assertThat(directory.unopened()).isEmpty();
         assertThat(snapshot().state().role()).isEqualTo(Role.FOLLOWER);
         assertThat(sender.lastFetch().fetch().leaderEpoch()).isEqualTo(1);
+    }
+
+    @Test
+    void aLogThatFindsNoDiskSpaceOpensWhenThereIsSome() {
+        opening = () -> {
+            throw new DiskFullException("not enough disk space");
+        };
+        follow(TestCluster.image(5, TestCluster.topic(TestCluster.partition(1, 0, 0, List.of(1)))));
+        directory.openAwaitingSpace();
+        produce(1);
+        run();
+        assertThat(directory.unopened()).containsKey(KEY);
+        assertThat(replies).singleElement().asString().contains("DISK_FULL");
+
+        opening = () -> {};
+        directory.openAwaitingSpace();
+        run();
+        assertThat(directory.unopened()).isEmpty();
+        assertThat(snapshot().state().role()).isEqualTo(Role.LEADER);
+        assertThat(reported).isEmpty();
     }
 
     @Test

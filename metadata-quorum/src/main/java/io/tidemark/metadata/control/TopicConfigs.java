@@ -58,7 +58,7 @@ public final class TopicConfigs {
             "segment.bytes",
             "1073741824",
             bytes(65_536, Integer.MAX_VALUE),
-            "Size at which the log rolls to a new segment. Retention deletes whole segments.");
+            "Size at which the log rolls to a new segment, at most 1/64 of the volume. Retention deletes whole segments.");
 
     /** See {@link #segmentMs}. */
     public static final TopicConfigKey<Long> SEGMENT_MS = define(

@@ -4,6 +4,7 @@ package io.tidemark.engine.log.chronicle;
 import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.CompactionReport;
 import io.tidemark.engine.log.DamagedLogException;
+import io.tidemark.engine.log.DiskFullException;
 import io.tidemark.engine.log.EpochStart;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogFold;
@@ -12,6 +13,7 @@ import io.tidemark.engine.log.LogStore.StoredLog;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.RetentionPolicy;
 import io.tidemark.engine.log.TimestampedOffset;
+import io.tidemark.engine.log.chronicle.LogSpace.Write;
 import io.tidemark.record.ArrivalStamp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -46,7 +48,8 @@ final class ChronicleLog implements PartitionLog {
     private volatile boolean used = true;
     private volatile long lastUse;
 
-    ChronicleLog(LogPlace place, LogConfig config, Recovery recovery, AwakeLogs awakeLogs, Runnable onClosed) {
+    ChronicleLog(LogPlace place, LogConfig given, Recovery recovery, AwakeLogs awakeLogs, Runnable onClosed) {
+        LogConfig config = place.parts().volume().fit(given);
         LogState state = recovery.state();
         this.awakeLogs = awakeLogs;
         this.place = place;
@@ -141,18 +144,30 @@ final class ChronicleLog implements PartitionLog {
 
     @Override
     public long truncateTo(long endOffset, int leaderEpoch) throws IOException {
-        change(() -> noting(() -> appender.truncateTo(endOffset, leaderEpoch)));
+        change(() -> place.space().truncate(() -> noting(() -> appender.truncateTo(endOffset, leaderEpoch))));
         return logEndOffset();
     }
 
     @Override
     public void restartAt(long offset, @Nullable ByteBuffer folded) throws IOException {
-        change(() -> appender.restartAt(offset, folded));
+        Write restart = () -> appender.restartAt(offset, folded);
+        if (sizeBytes() > 0 && place.parts().volume().isNearlyFull()) {
+            change(() -> place.space().reclaim(restart));
+        } else {
+            change(restart);
+        }
     }
 
     @Override
     public void trimTo(long logStartOffset) throws IOException {
         change(() -> appender.trimTo(logStartOffset));
+        if (appender.isLastTrimmed() && place.parts().volume().isNearlyFull()) {
+            try {
+                rollIfDue();
+            } catch (DiskFullException full) {
+                LOGGER.debug("{}: no space to roll the trimmed segment yet", name(), full);
+            }
+        }
     }
 
     @Override
@@ -213,15 +228,11 @@ final class ChronicleLog implements PartitionLog {
 
     @Override
     public void rollIfDue() throws IOException {
-        if (appender.isRollDue()) {
+        if (appender.isLastTrimmed()) {
+            change(() -> place.space().reclaim(appender::roll));
+        } else if (appender.isRollDue()) {
             change(appender::roll);
         }
-    }
-
-    /** A use of the appender. */
-    @FunctionalInterface
-    private interface Write {
-        void run() throws IOException;
     }
 
     private void change(Write write) throws IOException {
@@ -269,7 +280,8 @@ final class ChronicleLog implements PartitionLog {
     }
 
     @Override
-    public void configure(LogConfig config) {
+    public void configure(LogConfig given) {
+        LogConfig config = place.parts().volume().fit(given);
         segmentBytes = config.segmentBytes();
         appender.configure(config);
     }

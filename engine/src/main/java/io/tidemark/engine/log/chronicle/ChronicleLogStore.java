@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
+import io.tidemark.engine.log.DamagedLogException;
+import io.tidemark.engine.log.DiskFullException;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogFold;
 import io.tidemark.engine.log.LogStore;
@@ -52,13 +54,18 @@ public final class ChronicleLogStore implements LogStore {
     }
 
     private ChronicleLogStore(
-            Path directory, SpaceSource space, LongSupplier clockMs, @Nullable Supplier<LogFold> folds, AwakeLogs awake)
+            Path directory,
+            SpaceSource space,
+            Volume volume,
+            LongSupplier clockMs,
+            @Nullable Supplier<LogFold> folds,
+            AwakeLogs awake)
             throws IOException {
         this.directory = directory;
         this.awake = awake;
         this.lock = lock(directory);
-        SpaceReserve reserve = new SpaceReserve(directory, space);
-        this.parts = new StoreParts(new SpareSpace(space, reserve), reserve, background, ahead, clockMs, folds);
+        SpaceReserve reserve = new SpaceReserve(directory, space, volume);
+        this.parts = new StoreParts(new SpareSpace(space, reserve), reserve, volume, background, ahead, clockMs, folds);
         this.deleted = new DeletedLogs(directory, background);
     }
 
@@ -76,8 +83,7 @@ public final class ChronicleLogStore implements LogStore {
      * @throws IOException if another process has it open, or it is not writable
      */
     public static ChronicleLogStore open(Path topicsDir) throws IOException {
-        Files.createDirectories(topicsDir);
-        return open(topicsDir, PortableSpace.bestFor(topicsDir), System::currentTimeMillis, null);
+        return openOnDisk(topicsDir, null);
     }
 
     /**
@@ -86,8 +92,18 @@ public final class ChronicleLogStore implements LogStore {
      * @param folds makes a fold of the only kind that its logs are asked for
      */
     public static ChronicleLogStore open(Path topicsDir, Supplier<LogFold> folds) throws IOException {
+        return openOnDisk(topicsDir, folds);
+    }
+
+    private static ChronicleLogStore openOnDisk(Path topicsDir, @Nullable Supplier<LogFold> folds) throws IOException {
         Files.createDirectories(topicsDir);
-        return open(topicsDir, PortableSpace.bestFor(topicsDir), System::currentTimeMillis, folds);
+        return open(topicsDir, PortableSpace.bestFor(topicsDir), Volume.of(topicsDir), folds);
+    }
+
+    static ChronicleLogStore open(Path topicsDir, SpaceSource space, Volume volume, @Nullable Supplier<LogFold> folds)
+            throws IOException {
+        AwakeLogs awake = new AwakeLogs(ProcessLimits.awakeLogs());
+        return start(new ChronicleLogStore(topicsDir, space, volume, System::currentTimeMillis, folds, awake));
     }
 
     static ChronicleLogStore open(
@@ -100,7 +116,12 @@ public final class ChronicleLogStore implements LogStore {
     static ChronicleLogStore open(
             Path topicsDir, SpaceSource space, LongSupplier clockMs, @Nullable Supplier<LogFold> folds, int awakeLogs)
             throws IOException {
-        ChronicleLogStore store = new ChronicleLogStore(topicsDir, space, clockMs, folds, new AwakeLogs(awakeLogs));
+        return start(
+                new ChronicleLogStore(topicsDir, space, Volume.unlimited(), clockMs, folds, new AwakeLogs(awakeLogs)));
+    }
+
+    private static ChronicleLogStore start(ChronicleLogStore store) throws IOException {
+        store.parts.reserve().releaseIfFull();
         store.parts.reserve().restore();
         store.findLogs();
         store.purgeDeleted();
@@ -132,11 +153,11 @@ public final class ChronicleLogStore implements LogStore {
         }
         try {
             LogPlace place = new LogPlace(identity, topic, new SegmentFiles(path), parts);
-            Recovery recovery = Recovery.run(place);
+            places.put(identity, path);
+            Recovery recovery = recover(place);
             recovery.state().rest();
             ChronicleLog log = new ChronicleLog(place, config, recovery, awake, () -> open.remove(identity));
             opening.log = log;
-            places.put(identity, path);
             Recovery.Outcome outcome = recovery.outcome();
             return new OpenedLog(log, outcome.clean(), outcome.damaged(), outcome.detail());
         } finally {
@@ -144,6 +165,25 @@ public final class ChronicleLogStore implements LogStore {
                 open.remove(identity);
             }
         }
+    }
+
+    /** @throws DiskFullException if there is no space for the log's files; opening it can be retried */
+    private Recovery recover(LogPlace place) throws IOException {
+        try {
+            return Recovery.run(place);
+        } catch (DiskFullException | DamagedLogException known) {
+            throw known;
+        } catch (IOException failed) {
+            if (parts.reserve().isDiskFull()) {
+                throw new DiskFullException("not enough disk space to open " + place.name() + ": " + failed);
+            }
+            throw failed;
+        }
+    }
+
+    @Override
+    public boolean isNearlyFull() {
+        return parts.volume().isNearlyFull();
     }
 
     @Override
@@ -185,7 +225,23 @@ public final class ChronicleLogStore implements LogStore {
     public void delete(UUID topicId, int partition) throws IOException {
         Path path = placeOfClosed(new LogIdentity(topicId, partition));
         if (path != null) {
+            rename(path);
+        }
+    }
+
+    /** The new name may need another block in the directory. */
+    private void rename(Path path) throws IOException {
+        try {
             deleted.add(path);
+        } catch (IOException failed) {
+            if (!parts.reserve().giveUp()) {
+                throw failed;
+            }
+            try {
+                deleted.add(path);
+            } finally {
+                parts.reserve().takeBack();
+            }
         }
     }
 
@@ -207,7 +263,7 @@ public final class ChronicleLogStore implements LogStore {
         }
         Path known = places.remove(identity);
         if (known != null) {
-            return known;
+            return Files.notExists(known) ? null : known;
         }
         for (Path path : directories()) {
             StoredLog stored = LogDirectory.parse(path.getFileName().toString());
@@ -272,7 +328,11 @@ public final class ChronicleLogStore implements LogStore {
                 failure = e;
             }
         }
-        stop();
+        try {
+            parts.reserve().releaseIfFull();
+        } finally {
+            stop();
+        }
         if (failure != null) {
             throw failure;
         }

@@ -22,15 +22,17 @@ final class CleanedWriter implements Closeable {
 
     private final Segment segment;
     private final Envelope envelope;
+    private final LogSpace space;
     private final Pace pace;
     private final FileChannel channel;
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
     private List<EpochStart> epochs = List.of();
     private long position;
 
-    CleanedWriter(Segment segment, LogIdentity identity, Pace pace) throws IOException {
+    CleanedWriter(Segment segment, LogPlace place, Pace pace) throws IOException {
         this.segment = segment;
-        this.envelope = new Envelope(identity);
+        this.envelope = new Envelope(place.identity());
+        this.space = place.space();
         this.pace = pace;
         this.channel = FileChannel.open(
                 segment.file().path(),
@@ -115,9 +117,11 @@ final class CleanedWriter implements Closeable {
     }
 
     private void writeAll(ByteBuffer bytes) throws IOException {
-        while (bytes.hasRemaining()) {
-            channel.write(bytes);
-        }
+        space.compact(segment.file().path(), bytes.remaining(), () -> {
+            while (bytes.hasRemaining()) {
+                channel.write(bytes);
+            }
+        });
     }
 
     /** Writes what is left and puts all of it on disk. */

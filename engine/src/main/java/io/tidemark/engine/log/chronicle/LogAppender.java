@@ -120,10 +120,18 @@ final class LogAppender implements Closeable {
         }
     }
 
+    /** Whether the last segment holds only deleted records, so that a roll frees its space. */
+    boolean isLastTrimmed() {
+        SegmentSpan last = state.view().last();
+        return last != null && isTrimmed(last.segment());
+    }
+
+    private boolean isTrimmed(Segment segment) {
+        return segment.batchBytes() > 0 && segment.endOffset() <= state.view().logStartOffset();
+    }
+
     private boolean mustRoll(Segment open, int batchBytes, long nowMs) {
-        boolean allBelowStart =
-                open.batchBytes() > 0 && open.endOffset() <= state.view().logStartOffset();
-        return allBelowStart
+        return isTrimmed(open)
                 || open.recordCount() >= SEGMENT_RECORDS_MAX
                 || config.rollsBefore(batchBytes, open.batchBytes(), nowMs - open.createdMs());
     }

@@ -197,7 +197,7 @@ final class LogCleaner {
         TailMarker marker = cleaned.marker();
         long[] appendMs = {cleaned.createdMs()};
         boolean changed = false;
-        try (CleanedWriter writer = new CleanedWriter(cleaned, place.identity(), pass.pace())) {
+        try (CleanedWriter writer = new CleanedWriter(cleaned, place, pass.pace())) {
             if (marker != null) {
                 writer.addMarker(marker, cleaned.createdMs());
             }

@@ -9,14 +9,15 @@ import java.util.function.LongSupplier;
  *
  * @param topic topic name
  * @param parts what it shares with the other logs of its store
+ * @param space where its disk blocks come from
  */
-record LogPlace(LogIdentity identity, String topic, SegmentFiles files, StoreParts parts) {
-    String name() {
-        return topic + "-" + identity.partition();
+record LogPlace(LogIdentity identity, String topic, SegmentFiles files, StoreParts parts, LogSpace space) {
+    LogPlace(LogIdentity identity, String topic, SegmentFiles files, StoreParts parts) {
+        this(identity, topic, files, parts, new LogSpace(parts, topic));
     }
 
-    SpaceSource space() {
-        return parts.space();
+    String name() {
+        return topic + "-" + identity.partition();
     }
 
     Executor background() {

@@ -42,7 +42,16 @@ final class PortableSpace implements SpaceSource {
 
     @Override
     public boolean allocate(Path file, long position, long lengthBytes) throws IOException {
-        if (freeBytes.getAsLong() < lengthBytes + HEADROOM_BYTES) {
+        return allocate(file, position, lengthBytes, HEADROOM_BYTES);
+    }
+
+    @Override
+    public boolean allocateToReclaim(Path file, long position, long lengthBytes) throws IOException {
+        return allocate(file, position, lengthBytes, SpaceReserve.BYTES);
+    }
+
+    private boolean allocate(Path file, long position, long lengthBytes, long marginBytes) throws IOException {
+        if (freeBytes.getAsLong() < lengthBytes + marginBytes) {
             return false;
         }
         lengthen(file, position + lengthBytes);

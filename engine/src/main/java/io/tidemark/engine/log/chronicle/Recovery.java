@@ -35,7 +35,9 @@ record Recovery(
     static Recovery run(LogPlace place) throws IOException {
         Path directory = place.files().directory();
         boolean isNew = Files.notExists(directory);
-        Files.createDirectories(directory);
+        if (isNew) {
+            place.space().create(directory, () -> Files.createDirectories(directory));
+        }
         MarkFile markFile = MarkFile.open(place.files().mark());
         try {
             return run(place, markFile, isNew);

@@ -103,6 +103,7 @@ final class SpaceGuard {
 
     private void extend(long need, boolean isNew) throws IOException {
         allocatedTo = Math.max(allocatedTo, ahead.take(file));
+        chunkBytes = limited(chunkBytes);
         if (startsSmall(need, isNew) && source.allocate(file, 0, SMALL_FILE_BYTES)) {
             allocatedTo = SMALL_FILE_BYTES;
             askAt = allocatedTo;
@@ -118,6 +119,10 @@ final class SpaceGuard {
             chunkBytes = Math.min(chunkBytes * 2, LAST_CHUNK_BYTES);
             askAt = Math.min(allocatedTo, need + chunkBytes / 8);
         }
+    }
+
+    private long limited(long aheadBytes) {
+        return Math.min(aheadBytes, Math.max(FIRST_CHUNK_BYTES, source.aheadLimitBytes()));
     }
 
     /** A mapped write needs blocks for its whole page, so the allocation must end where a page does. */
@@ -150,7 +155,8 @@ final class SpaceGuard {
     void prepare(Path next, long segmentBytes) {
         if (!next.equals(prepared)) {
             prepared = next;
-            ahead.request(next, 0, Math.min(LAST_CHUNK_BYTES, roundUp(segmentBytes + NEW_FILE_BYTES + SLACK_BYTES)));
+            long wholeBytes = roundUp(segmentBytes + NEW_FILE_BYTES + SLACK_BYTES);
+            ahead.request(next, 0, limited(Math.min(LAST_CHUNK_BYTES, wholeBytes)));
         }
     }
 

@@ -23,6 +23,7 @@ final class SpaceReserve {
     private final Path file;
     private final Path probe;
     private final SpaceSource source;
+    private final Volume volume;
     /** Read: blocks are got for appends. Write: the reserve's own come and go. */
     private final ReadWriteLock blocks = new ReentrantReadWriteLock();
 
@@ -37,6 +38,11 @@ final class SpaceReserve {
     }
 
     SpaceReserve(Path directory, SpaceSource source) {
+        this(directory, source, Volume.unlimited());
+    }
+
+    SpaceReserve(Path directory, SpaceSource source, Volume volume) {
+        this.volume = volume;
         this.file = directory.resolve(".reserve");
         this.probe = directory.resolve(".reserve-probe");
         this.source = source;
@@ -51,10 +57,50 @@ final class SpaceReserve {
         blocks.writeLock().lock();
         try {
             if (users == 0) {
-                become(isWhole() || source.allocate(file, 0, BYTES) ? State.HELD : State.OUT);
+                // Never the last free blocks, which the node needs for its small files.
+                boolean isHeld = isWhole() || (volume.usableBytes() >= 2 * BYTES && source.allocate(file, 0, BYTES));
+                become(isHeld ? State.HELD : State.OUT);
             }
         } catch (IOException e) {
             LOGGER.warn("Failed to reserve {} bytes in {}", BYTES, file, e);
+        } finally {
+            blocks.writeLock().unlock();
+        }
+    }
+
+    /** Releases the blocks if the disk has no others for the files that a node writes when it starts or stops. */
+    void releaseIfFull() throws IOException {
+        if (volume.usableBytes() < BYTES) {
+            release();
+        }
+    }
+
+    private void release() throws IOException {
+        blocks.writeLock().lock();
+        try {
+            become(State.OUT);
+        } finally {
+            blocks.writeLock().unlock();
+        }
+    }
+
+    /** Gives a file a few blocks that lead to a deletion, from the reserve if there are no others. */
+    boolean allocateToReclaim(Path target, long position, long lengthBytes) throws IOException {
+        if (source.allocateToReclaim(target, position, lengthBytes)) {
+            return true;
+        }
+        release();
+        return source.allocateToReclaim(target, position, lengthBytes);
+    }
+
+    /** Whether not even a small file can be created; false if the disk fails in another way. */
+    boolean isDiskFull() {
+        blocks.writeLock().lock();
+        try {
+            return !hasSpace();
+        } catch (IOException e) {
+            LOGGER.debug("Failed to write {}", probe, e);
+            return false;
         } finally {
             blocks.writeLock().unlock();
         }

@@ -13,6 +13,16 @@ interface SpaceSource {
      */
     boolean allocate(Path file, long position, long lengthBytes) throws IOException;
 
+    /** As {@link #allocate}, for a few blocks that lead to a deletion. It may use any margin that this source keeps. */
+    default boolean allocateToReclaim(Path file, long position, long lengthBytes) throws IOException {
+        return allocate(file, position, lengthBytes);
+    }
+
+    /** The most that a log should allocate before it needs it. */
+    default long aheadLimitBytes() {
+        return Long.MAX_VALUE;
+    }
+
     /** Makes a file at least so long, without blocks for what is added. Not while blocks for it are got elsewhere. */
     void lengthen(Path file, long lengthBytes) throws IOException;
 

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param space where disk blocks come from, but for the reserve's
  * @param reserve blocks for a full disk
+ * @param volume how much of the disk the logs may fill
  * @param background runs slow work that nobody waits for
  * @param ahead preallocates disk blocks and releases mapped pages; never waits for an fsync
  * @param clockMs wall clock, milliseconds since 1970-01-01 UTC
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 record StoreParts(
         SpaceSource space,
         SpaceReserve reserve,
+        Volume volume,
         Executor background,
         Executor ahead,
         LongSupplier clockMs,

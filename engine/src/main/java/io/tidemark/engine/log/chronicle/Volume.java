@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.log.chronicle;
+
+import io.tidemark.engine.log.LogConfig;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides how much of a file system the logs may fill. They leave a headroom free for the metadata quorum, for the node's
+ * small files and for the writes that free space. Thread-safe.
+ */
+final class Volume {
+    private static final Logger LOGGER = LoggerFactory.getLogger(Volume.class);
+    private static final long HEADROOM_MIN_BYTES = 32L << 20;
+    private static final long HEADROOM_MAX_BYTES = 256L << 20;
+    private static final long SEGMENT_MIN_BYTES = 1 << 20;
+    /** Neither one segment nor one preallocation takes more than this fraction of what there is. */
+    private static final int SHARES = 64;
+    /** A reclaim takes about 50 KiB until its deletion is done, so these fit in the {@link SpaceReserve}. */
+    private static final int RECLAIMS_MAX = 8;
+
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** What space is taken for. Each purpose must leave its part of the headroom free. */
+    enum Purpose {
+        /** Records from producers, leaders and imports. */
+        RECORDS(4),
+        /** The directory and first files of a new log. */
+        NEW_LOG(3),
+        /** Consumer group state, truncation and compaction, which readers and failovers depend on. */
+        UPKEEP(2),
+        /** The small segment that allows the segments before it to be deleted. */
+        RECLAIM(0);
+
+        private final int quarters;
+
+        Purpose(int quarters) {
+            this.quarters = quarters;
+        }
+    }
+
+    /** Reads a size in bytes from the file system. */
+    @FunctionalInterface
+    interface Gauge {
+        long bytes() throws IOException;
+    }
+
+    private final String name;
+    private final Gauge total;
+    private final Gauge usable;
+    /** Granted, and possibly not visible in the free space yet. */
+    private final AtomicLong claimedBytes = new AtomicLong();
+
+    private final Semaphore reclaims = new Semaphore(RECLAIMS_MAX);
+    private volatile long nextWarningNanos = System.nanoTime();
+    /** 0 if the file system reports no size; then nothing is kept free. */
+    private volatile long totalBytes;
+
+    Volume(String name, Gauge total, Gauge usable) {
+        this.name = name;
+        this.total = total;
+        this.usable = usable;
+        readTotal();
+    }
+
+    static Volume of(Path directory) {
+        try {
+            FileStore store = Files.getFileStore(directory);
+            return new Volume(directory.toString(), store::getTotalSpace, store::getUsableSpace);
+        } catch (IOException notInMountTable) {
+            return new Volume(
+                    directory.toString(), directory.toFile()::getTotalSpace, directory.toFile()::getUsableSpace);
+        }
+    }
+
+    /** A volume that refuses nothing. */
+    static Volume unlimited() {
+        return new Volume("", () -> 0, () -> 0);
+    }
+
+    private void readTotal() {
+        try {
+            totalBytes = total.bytes();
+        } catch (IOException e) {
+            LOGGER.debug("Failed to read the size of {}", name, e);
+        }
+    }
+
+    /** Unlimited if it cannot be read: a failing disk must not pass for a full one. */
+    long usableBytes() {
+        try {
+            return totalBytes == 0 ? Long.MAX_VALUE : usable.bytes();
+        } catch (IOException e) {
+            LOGGER.debug("Failed to read the free space of {}", name, e);
+            return Long.MAX_VALUE;
+        }
+    }
+
+    /** 1% of the volume, from 32 to 256 MiB, but at most a quarter of it. */
+    long headroomBytes() {
+        long size = totalBytes;
+        return Math.min(size / 4, Math.max(HEADROOM_MIN_BYTES, Math.min(size / 100, HEADROOM_MAX_BYTES)));
+    }
+
+    /** Whether records are refused or soon will be. Also notices a volume that was resized. */
+    boolean isNearlyFull() {
+        readTotal();
+        return usableBytes() < 2 * headroomBytes();
+    }
+
+    private long spareBytes(Purpose purpose) {
+        return usableBytes() - headroomBytes() / 4 * purpose.quarters;
+    }
+
+    /** Claims space that is about to be written. If this returns true, call {@link #release} after the write. */
+    boolean claim(Purpose purpose, long bytes) {
+        if (claimedBytes.addAndGet(bytes) <= spareBytes(purpose) || purpose == Purpose.RECLAIM) {
+            return true;
+        }
+        release(bytes);
+        warn();
+        return false;
+    }
+
+    void release(long bytes) {
+        claimedBytes.addAndGet(-bytes);
+    }
+
+    private void warn() {
+        long nowNanos = System.nanoTime();
+        if (nowNanos - nextWarningNanos >= 0) {
+            nextWarningNanos = nowNanos + WARNING_INTERVAL_NANOS;
+            LOGGER.warn(
+                    "Disk full: {} has {} MiB free, and writes must leave {} MiB for the node itself."
+                            + " Trim or delete a topic, lower its retention, or grow the volume",
+                    name,
+                    usableBytes() >> 20,
+                    headroomBytes() >> 20);
+        }
+    }
+
+    /** The largest preallocation, so that a few logs do not hold the space that the others need. */
+    long aheadLimitBytes() {
+        return Long.highestOneBit(Math.max(0, spareBytes(Purpose.RECORDS)) / SHARES);
+    }
+
+    /** Limits the segment size. Space is freed by the segment, so one that fills the volume could only be deleted entirely. */
+    LogConfig fit(LogConfig config) {
+        long size = totalBytes;
+        long limitBytes = Math.max(SEGMENT_MIN_BYTES, size / SHARES);
+        return size == 0 || config.segmentBytes() <= limitBytes
+                ? config
+                : new LogConfig(limitBytes, config.segmentMs(), config.maxBatchBytes());
+    }
+
+    /** Permits for {@link Purpose#RECLAIM}. Thousands of trimmed partitions must not use up the headroom at once. */
+    Semaphore reclaims() {
+        return reclaims;
+    }
+}

@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.integration.kafka;
+
+import static io.tidemark.integration.kafka.DataClients.await;
+import static io.tidemark.integration.kafka.DataClients.consumer;
+import static io.tidemark.integration.kafka.DataClients.producer;
+import static io.tidemark.integration.kafka.DataClients.values;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.engine.broker.Node;
+import io.tidemark.engine.broker.NodeConfig;
+import io.tidemark.metadata.ratis.DirectoryFormat;
+import io.tidemark.metadata.ratis.FreePorts;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node with both roles on a real volume of 64 MiB. Skipped where the process may not mount one. */
+@Timeout(120)
+class FullVolumeTest {
+    private static final String TOPIC = "t";
+    private static final String PADDING = "x".repeat(500_000);
+    private static final long RESERVE_BYTES = 16 << 20;
+
+    private final List<Integer> ports = FreePorts.take(3);
+    private final String grpc = "127.0.0.1:" + ports.get(0);
+    private final String kafka = "127.0.0.1:" + ports.get(1);
+    private final List<String> faults = new CopyOnWriteArrayList<>();
+    private final List<String> acknowledged = new ArrayList<>();
+    private Path volume;
+    private Node node;
+    private Admin admin;
+
+    @BeforeEach
+    @Timeout(120)
+    void mountAndStart(@TempDir Path directory) throws Exception {
+        assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=64m", "tmpfs", directory.toString()));
+        volume = directory;
+        DirectoryFormat.format(volume.resolve("data"), "full", 1);
+        start();
+        admin = Admin.create(ClientConfig.of(grpc));
+        admin.createTopic(TOPIC, 1, 1, Map.of());
+    }
+
+    @AfterEach
+    void stopAndUnmount() throws Exception {
+        if (admin != null) {
+            admin.close();
+        }
+        if (node != null) {
+            node.abandon();
+        }
+        if (volume != null) {
+            assertThat(run("umount", "-l", volume.toString())).isTrue();
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    private static boolean run(String... command) throws InterruptedException {
+        try {
+            return new ProcessBuilder(command)
+                            .redirectErrorStream(true)
+                            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                            .start()
+                            .waitFor()
+                    == 0;
+        } catch (IOException noSuchCommand) {
+            return false;
+        }
+    }
+
+    private void start() throws Exception {
+        Map<String, String> settings = Map.of(
+                "node.id",
+                "1",
+                "log.dirs",
+                volume.resolve("data").toString(),
+                "listeners",
+                grpc,
+                "kafka.listener",
+                kafka,
+                "broker.stall.timeout.ms",
+                "0",
+                "offsets.topic.num.partitions",
+                "2",
+                "log.retention.check.interval.ms",
+                "86400000",
+                "controller.quorum.voters",
+                "1@127.0.0.1:" + ports.get(2) + ":" + ports.get(0));
+        node = Node.start(NodeConfig.load(null, Map.of(), settings), (reason, cause) -> faults.add(reason));
+        await(() -> node.notReady().isEmpty());
+    }
+
+    private void write(String topic) throws Exception {
+        try (var producer = producer(kafka, Map.of())) {
+            producer.send(new ProducerRecord<>(topic, 0, null, PADDING)).get();
+        }
+    }
+
+    /** Writes until the node refuses. */
+    private void fill() throws Exception {
+        try (var producer = producer(kafka, Map.of("retries", 0, "enable.idempotence", false))) {
+            while (true) {
+                String value = acknowledged.size() + PADDING;
+                try {
+                    producer.send(new ProducerRecord<>(TOPIC, value)).get();
+                    acknowledged.add(value);
+                } catch (ExecutionException failed) {
+                    if (failed.getCause() instanceof KafkaStorageException refusal) {
+                        assertThat(refusal).hasMessageContaining("DISK_FULL").hasMessageContaining("trim or delete");
+                        return;
+                    }
+                }
+                assertThat(faults).isEmpty();
+            }
+        }
+    }
+
+    private void fillByAnotherProgram() throws IOException {
+        try (OutputStream other = Files.newOutputStream(volume.resolve("other"))) {
+            assertThatThrownBy(() -> other.write(new byte[64 << 20])).isInstanceOf(IOException.class);
+        }
+    }
+
+    private void assertNothingIsLost() {
+        try (var consumer = consumer(kafka, TOPIC, Map.of())) {
+            assertThat(values(consumer, acknowledged.size()).equals(acknowledged))
+                    .as("the acknowledged records are read in order")
+                    .isTrue();
+        }
+    }
+
+    private void trim(long beforeOffset) {
+        admin.deleteRecords(Map.of(new TopicPartition(TOPIC, 0), beforeOffset));
+    }
+
+    @Test
+    void refusesWritesKeepsServingAndRecoversByTrimming() throws Exception {
+        fill();
+        assertThat(volume.resolve("data/quorum-reserve")).hasSize(RESERVE_BYTES);
+        try (var consumer = consumer(kafka, TOPIC, Map.of("group.id", "g", "enable.auto.commit", false))) {
+            values(consumer, 1);
+            consumer.commitSync();
+            assertThat(consumer.committed(consumer.assignment()).values()).doesNotContainNull();
+        }
+
+        node.stop();
+        start();
+        node.abandon();
+        start();
+        assertNothingIsLost();
+
+        trim(acknowledged.size() / 2);
+        write(TOPIC);
+    }
+
+    @Test
+    @Tag("full")
+    void recoversByLoweringRetention() throws Exception {
+        fill();
+        admin.alterConfigs(TOPIC, Map.of("retention.bytes", "4000000"), List.of());
+        write(TOPIC);
+    }
+
+    @Test
+    @Tag("full")
+    void recoversByDeletingATopicWhoseGracePeriodIsCutShort() throws Exception {
+        admin.alterConfigs(TOPIC, Map.of("delete.grace.ms", "86400000"), List.of());
+        fill();
+        admin.deleteTopic(TOPIC);
+        admin.createTopic("wide", 700, 1, Map.of());
+        assertThat(volume.resolve("data/quorum-reserve")).hasSize(RESERVE_BYTES);
+
+        admin.undeleteTopic(TOPIC);
+        admin.alterConfigs(TOPIC, Map.of("delete.grace.ms", "0"), List.of());
+        admin.deleteTopic(TOPIC);
+
+        try (var producer = producer(kafka, Map.of())) {
+            assertThat(producer.send(new ProducerRecord<>("wide", 699, null, "last"))
+                            .get()
+                            .offset())
+                    .isZero();
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void startsOnAVolumeThatAnotherProgramFilled() throws Exception {
+        fill();
+        node.abandon();
+        fillByAnotherProgram();
+
+        start();
+        assertNothingIsLost();
+
+        trim(-1);
+        write(TOPIC);
+    }
+}
