@@ -6,11 +6,12 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * Takes all space of a disk. A voter ends then, before its vote could be lost, and is started again when there is space; a
- * node that is only a broker refuses writes and lives on.
+ * Takes all space of a disk. The node refuses writes. A voter exits if the reserve that it releases is taken too, and is
+ * started again when there is space.
  */
 final class FullDisk implements Nemesis {
-    private static final long LEFT_BYTES = 1 << 20;
+    /** Above the reserves that a node releases at once, and below the free space that it needs to accept records. */
+    private static final long LEFT_BYTES = 18 << 20;
 
     private final boolean isOfVoter;
 

@@ -19,6 +19,7 @@ final class NodeStorage {
     private static final long MEMORY_MIB = 384;
     private static final long IMAGE_BYTES = 1L << 30;
     private static final int FILL_BYTES = 1 << 16;
+    private static final long RESERVES_BYTES = 17 << 20;
     private static final String BOOT_ID = "/proc/sys/kernel/random/boot_id";
 
     private final NodePlan node;
@@ -126,8 +127,8 @@ final class NodeStorage {
                 file.write(zeros);
             }
         } catch (IOException e) {
-            // The node writes too: the last block need not fit, and then all space is taken.
-            if (usableBytes() > FILL_BYTES) {
+            // The node writes too: the last block need not fit. By now it may have released its reserves.
+            if (usableBytes() > RESERVES_BYTES + FILL_BYTES) {
                 throw e;
             }
         }
