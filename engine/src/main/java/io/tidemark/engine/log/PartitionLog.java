@@ -169,6 +169,11 @@ public interface PartitionLog extends Closeable {
         // Segments roll on append only.
     }
 
+    /** Sets whether appends are copies from a leader. On a nearly full disk those are refused later than new records. */
+    default void setFollower(boolean isFollower) {
+        // All appends are treated alike.
+    }
+
     /** Changes settings from the next append on. Owner thread. */
     default void configure(LogConfig config) {
         // Settings are those of the open.

@@ -292,7 +292,9 @@ public final class PartitionDirectory {
     private void assign(PartitionHost host, Assigned assigned, long nowMs) {
         host.rename(assigned.topic.name());
         host.log().configure(logs.configOf(assigned.topic));
-        boolean flushed = configs.apply(assigned.topic).flushBeforeCount();
+        ReplicationConfig config = configs.apply(assigned.topic);
+        host.log().setFollower(assigned.assignment.leader() != config.brokerId());
+        boolean flushed = config.flushBeforeCount();
         host.accept((r, now, out) -> r.onDurability(flushed, now, out), nowMs);
         host.accept((r, now, out) -> r.onAssignment(assigned.assignment, now, out), nowMs);
         if (ports.logEnds()

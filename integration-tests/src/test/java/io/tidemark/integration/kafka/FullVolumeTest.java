@@ -75,7 +75,7 @@ class FullVolumeTest {
         assertThat(faults).isEmpty();
     }
 
-    private static boolean run(String... command) throws InterruptedException {
+    static boolean run(String... command) throws InterruptedException {
         try {
             return new ProcessBuilder(command)
                             .redirectErrorStream(true)

@@ -286,6 +286,11 @@ final class ChronicleLog implements PartitionLog {
         appender.configure(config);
     }
 
+    @Override
+    public void setFollower(boolean isFollower) {
+        place.space().setFollower(isFollower);
+    }
+
     /** Before any use that may take a file. */
     private void touch() {
         long now = awakeLogs.now();

@@ -18,7 +18,7 @@ final class LogSpace extends ForwardingSpace {
 
     private final StoreParts parts;
     private final Volume volume;
-    private final Purpose usual;
+    private volatile Purpose usual;
     private volatile @Nullable Grant grant;
 
     /** Applies to one thread, so that preallocation in the background never takes the headroom. */
@@ -35,6 +35,12 @@ final class LogSpace extends ForwardingSpace {
         this.parts = parts;
         this.volume = parts.volume();
         this.usual = topic.equals(OFFSETS_TOPIC) ? Purpose.UPKEEP : Purpose.RECORDS;
+    }
+
+    void setFollower(boolean isFollower) {
+        if (usual != Purpose.UPKEEP) {
+            usual = isFollower ? Purpose.REPLICATION : Purpose.RECORDS;
+        }
     }
 
     @Override

@@ -30,19 +30,21 @@ final class Volume {
 
     /** What space is taken for. Each purpose must leave its part of the headroom free. */
     enum Purpose {
-        /** Records from producers, leaders and imports. */
-        RECORDS(4),
+        /** Records from producers and imports. */
+        RECORDS(8),
         /** The directory and first files of a new log. */
-        NEW_LOG(3),
+        NEW_LOG(7),
+        /** Records from a leader. Brokers that fill together must still be able to commit what their leaders accepted. */
+        REPLICATION(5),
         /** Consumer group state, truncation and compaction, which readers and failovers depend on. */
-        UPKEEP(2),
+        UPKEEP(4),
         /** The small segment that allows the segments before it to be deleted. */
         RECLAIM(0);
 
-        private final int quarters;
+        private final int eighths;
 
-        Purpose(int quarters) {
-            this.quarters = quarters;
+        Purpose(int eighths) {
+            this.eighths = eighths;
         }
     }
 
@@ -116,7 +118,7 @@ final class Volume {
     }
 
     private long spareBytes(Purpose purpose) {
-        return usableBytes() - headroomBytes() / 4 * purpose.quarters;
+        return usableBytes() - headroomBytes() / 8 * purpose.eighths;
     }
 
     /** Claims space that is about to be written. If this returns true, call {@link #release} after the write. */

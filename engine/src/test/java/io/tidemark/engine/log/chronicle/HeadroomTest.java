@@ -102,6 +102,20 @@ class HeadroomTest {
     }
 
     @Test
+    void aFollowerStoresWhatALeaderWithTheSameFreeSpaceWouldRefuse() throws IOException {
+        freeBytes = 24 * MIB;
+        log.setFollower(true);
+        append(log, 3);
+
+        log.setFollower(false);
+        assertThatThrownBy(() -> append(log, 10)).isInstanceOf(DiskFullException.class);
+
+        freeBytes = 20 * MIB;
+        log.setFollower(true);
+        assertThatThrownBy(() -> append(log, 10)).isInstanceOf(DiskFullException.class);
+    }
+
+    @Test
     void aFollowerCanTruncateWhileRecordsAreRefused() throws IOException {
         append(log, 3);
         freeBytes = 20 * MIB;
