@@ -9,15 +9,16 @@ import java.util.List;
 
 /**
  * Hands out blocks of producer ids, none of them twice. Producers also arrive from other clusters, and from the lost future
- * of a cluster that was rolled back. So a block starts at a random place above the current time times 2^20, and not at a
- * counter that a copy of the metadata would repeat. That is far above the ids of Kafka, which counts from 0.
+ * of a cluster that was rolled back. So a block starts at a random place above the current time times 2^11, and not at a
+ * counter that a copy of the metadata would repeat. That is far above the ids of Kafka, which counts from 0, and below
+ * 2^53, where JavaScript and JSON tools would round two ids to the same number.
  */
 final class ProducerIdBlocks {
     private static final int MAX_COUNT = 100_000;
-    private static final int IDS_PER_MS_BITS = 20;
-    /** The year 2109. Half of the ids are left after it, so a wrong clock cannot use them up. */
-    private static final long TIME_MAX_MS = 1L << 42;
-    /** About one second's worth of ids. */
+    private static final int IDS_PER_MS_BITS = 11;
+    /** The year 2074. A quarter of the ids below 2^53 are left after it, so a wrong clock cannot use them up. */
+    private static final long TIME_MAX_MS = 3L << 40;
+    /** About nine minutes' worth of ids. */
     private static final long GAP_MASK = (1L << 30) - 1;
 
     private ProducerIdBlocks() {}

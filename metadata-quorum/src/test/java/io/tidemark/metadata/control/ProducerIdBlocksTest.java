@@ -47,15 +47,16 @@ class ProducerIdBlocksTest {
             copy = allocate(copy, NOW_MS);
         }
 
-        assertThat(starts.first()).isGreaterThan(1L << 60);
+        assertThat(starts.first()).isGreaterThan(1L << 50);
     }
 
     @Test
     void aClusterThatWasRolledBackContinuesAboveTheIdsThatItForgot() {
         ClusterImage backup = allocate(counting(), NOW_MS);
-        long forgottenEnd = allocate(backup, NOW_MS + 60_000).nextProducerId();
+        long forgottenEnd = allocate(backup, NOW_MS + 600_000).nextProducerId();
 
-        assertThat(allocate(backup, NOW_MS + 70_000).nextProducerId() - COUNT).isGreaterThan(forgottenEnd);
+        assertThat(allocate(backup, NOW_MS + 1_200_000).nextProducerId() - COUNT)
+                .isGreaterThan(forgottenEnd);
     }
 
     @Test
@@ -65,6 +66,6 @@ class ProducerIdBlocksTest {
             image = allocate(image, timeMs);
         }
 
-        assertThat(image.nextProducerId()).isLessThan(Long.MAX_VALUE / 3 * 2);
+        assertThat(image.nextProducerId()).isLessThan(1L << 53);
     }
 }
