@@ -163,7 +163,8 @@ public final class Consume implements Callable<Integer> {
                 String.valueOf(Math.max(1, recordsMax)));
         OutputStream out = new BufferedOutputStream(session.terminal().rawOut(), OUT_BUFFER_SIZE);
         try (GroupConsumer consumer = session.clients().groupConsumer(cluster.clientConfig(settings))) {
-            RecordWriter writer = new RecordWriter(out, output.isJson(), keySeparator);
+            RecordWriter writer = new RecordWriter(
+                    out, output.isJson(), keySeparator, session.terminal().isInteractive());
             new GroupReader(session.terminal(), writer, out).copy(consumer, topic, maxRecords);
         } finally {
             out.flush();
@@ -204,7 +205,8 @@ public final class Consume implements Callable<Integer> {
     }
 
     private void copy(Consumer consumer, ReadGoal goal, OutputStream out) throws IOException {
-        RecordWriter writer = new RecordWriter(out, output.isJson(), keySeparator);
+        RecordWriter writer = new RecordWriter(
+                out, output.isJson(), keySeparator, session.terminal().isInteractive());
         while (!goal.isReached(consumer) && !session.terminal().isOutputGone()) {
             for (ConsumerRecord record : consumer.poll(POLL)) {
                 if (goal.takes(record)) {

@@ -3,6 +3,7 @@ package io.tidemark.cli.record;
 
 import io.tidemark.cli.terminal.Json;
 import io.tidemark.client.consumer.ConsumerRecord;
+import io.tidemark.text.ControlCharacters;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -20,6 +21,7 @@ final class RecordWriter {
 
     private final OutputStream out;
     private final boolean json;
+    private final boolean terminal;
     private final byte @Nullable [] keySeparator;
 
     /**
@@ -27,24 +29,34 @@ final class RecordWriter {
      *
      * @param json whether each line is a JSON object
      * @param keySeparator printed after the key; null when keys are not printed
+     * @param terminal whether {@code out} is a terminal, which a record must not control
      */
-    RecordWriter(OutputStream out, boolean json, @Nullable String keySeparator) {
+    RecordWriter(OutputStream out, boolean json, @Nullable String keySeparator, boolean terminal) {
         this.out = out;
         this.json = json;
+        this.terminal = terminal;
         this.keySeparator = keySeparator == null ? null : keySeparator.getBytes(StandardCharsets.UTF_8);
     }
 
     void write(ConsumerRecord record) throws IOException {
         if (json) {
-            out.write(Json.compact(json(record)).getBytes(StandardCharsets.UTF_8));
+            print(Json.compact(json(record)).getBytes(StandardCharsets.UTF_8));
         } else {
             if (keySeparator != null) {
-                out.write(record.key() == null ? NOTHING : record.key());
+                print(record.key() == null ? NOTHING : record.key());
                 out.write(keySeparator);
             }
-            out.write(record.value() == null ? NOTHING : record.value());
+            print(record.value() == null ? NOTHING : record.value());
         }
         out.write('\n');
+    }
+
+    private void print(byte[] bytes) throws IOException {
+        out.write(
+                terminal
+                        ? ControlCharacters.escapeKeepingLines(new String(bytes, StandardCharsets.UTF_8))
+                                .getBytes(StandardCharsets.UTF_8)
+                        : bytes);
     }
 
     private static RecordJson json(ConsumerRecord record) {

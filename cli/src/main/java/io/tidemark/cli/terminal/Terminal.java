@@ -70,7 +70,7 @@ public final class Terminal {
     /** Shows how far something is, in one line that is written over; nowhere unless a person looks at standard error. */
     public synchronized void progress(String text) {
         if (errInteractive) {
-            err.print(OVERWRITE + text);
+            err.print(OVERWRITE + Printable.inline(text));
             err.flush();
             hasProgress = true;
         }

@@ -11,6 +11,7 @@ import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.Uuids;
+import io.tidemark.text.ControlCharacters;
 import java.util.List;
 
 /** Renders one admin request within a size limit. Hides binary fields other than topic ids, and text that may be a credential. */
@@ -29,9 +30,10 @@ final class RequestJson {
         return new RequestJson().object(request);
     }
 
-    /** Shortens text from a client. Every valid name stays complete. */
+    /** Shortens text from a client and escapes it, because tools print JSON strings raw. Valid names stay complete. */
     static String bounded(String text) {
-        return text.length() <= TEXT_MAX_CHARS ? text : text.substring(0, TEXT_MAX_CHARS) + "...";
+        String escaped = ControlCharacters.escape(text.substring(0, Math.min(text.length(), TEXT_MAX_CHARS + 1)));
+        return escaped.length() <= TEXT_MAX_CHARS ? escaped : escaped.substring(0, TEXT_MAX_CHARS) + "...";
     }
 
     /** Includes zeros, which protobuf treats as absent: partition 0 and broker 0 are real. */

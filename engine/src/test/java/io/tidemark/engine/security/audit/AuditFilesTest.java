@@ -95,7 +95,35 @@ class AuditFilesTest {
                 JsonParser.parseString(Files.readAllLines(changes).get(0)).getAsJsonObject();
         assertThat(Stream.of("principal", "host", "client_id", "outcome")
                         .map(key -> event.get(key).getAsString()))
-                .containsExactly("User:alice", "10.0.0.1", ALICE.clientId(), "OK");
+                .containsExactly("User:alice", "10.0.0.1", "a\\n\"b", "OK");
+    }
+
+    @Test
+    void controlCharactersStayEscapedAfterTheJsonIsParsed() throws IOException {
+        String hostile = "a\u001b[2J\u009b" + (char) 0x202e;
+        try (AuditFiles audit = open()) {
+            audit.changed(
+                    ALICE,
+                    "DeleteTopic",
+                    DeleteTopicRequest.newBuilder().setName(hostile).build(),
+                    ERROR_CODE_UNSPECIFIED);
+            audit.loginFailed(ALICE, hostile);
+        }
+        Path denials = directory.resolve("denials.jsonl");
+        awaitText(denials, "login_failed");
+
+        String escaped = "a\\u001b[2J\\u009b\\u202e";
+        assertThat(JsonParser.parseString(Files.readString(denials))
+                        .getAsJsonObject()
+                        .get("reason")
+                        .getAsString())
+                .isEqualTo(escaped);
+        assertThat(JsonParser.parseString(Files.readString(changes))
+                        .getAsJsonObject()
+                        .getAsJsonObject("request")
+                        .get("name")
+                        .getAsString())
+                .isEqualTo(escaped);
     }
 
     @Test
