@@ -3,7 +3,9 @@ package io.tidemark.engine.security.login;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.NamedThreads;
 import java.io.ByteArrayOutputStream;
@@ -14,6 +16,10 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.ParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -142,10 +148,28 @@ final class SigningKeys implements AutoCloseable {
                     throw new IOException("the JWKS exceeds " + MAX_BYTES + " bytes or " + TIMEOUT_MS + " ms");
                 }
             }
-            return JWKSet.parse(json.toString(UTF_8)).toPublicJWKSet();
+            return usableKeys(json.toString(UTF_8));
         } catch (ParseException | RuntimeException malformed) {
             throw new IOException("the content is not a JSON Web Key Set", malformed);
         }
+    }
+
+    /** Skips keys that cannot be parsed (RFC 7517, section 5), so that one of them does not block a rotation. */
+    private JWKSet usableKeys(String json) throws ParseException {
+        List<JWK> keys = new ArrayList<>();
+        List<Object> entries =
+                Objects.requireNonNull(JSONObjectUtils.getJSONArray(JSONObjectUtils.parse(json), "keys"));
+        for (Object entry : entries) {
+            try {
+                keys.add(JWK.parse(JSONObjectUtils.getJSONObject(Map.of("key", entry), "key")));
+            } catch (ParseException | RuntimeException unusable) {
+                LOG.debug("Skipping a key of the JWKS from {}", location, unusable);
+            }
+        }
+        if (keys.isEmpty() && !entries.isEmpty()) {
+            throw new ParseException("none of its keys is usable", 0);
+        }
+        return new JWKSet(keys).toPublicJWKSet();
     }
 
     @Override

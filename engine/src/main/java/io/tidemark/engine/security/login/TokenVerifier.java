@@ -41,7 +41,9 @@ final class TokenVerifier implements AutoCloseable {
     CompletableFuture<Session> verify(String text) {
         SignedJWT token = parse(text);
         List<JWK> known = candidates(token, keys.current());
-        if (!known.isEmpty()) {
+        // Without a key id, only a failed signature reveals that the provider has replaced its key.
+        boolean named = token.getHeader().getKeyID() != null;
+        if (known.stream().anyMatch(key -> named || isSignedBy(token, key))) {
             return CompletableFuture.completedFuture(verify(token, known));
         }
         return keys.refresh().thenApplyAsync(fresh -> verify(token, candidates(token, fresh)), worker);

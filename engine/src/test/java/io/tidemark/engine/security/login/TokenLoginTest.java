@@ -109,6 +109,39 @@ class TokenLoginTest {
     }
 
     @Test
+    void unusableKeysDoNotHideTheOthers(@TempDir Path directory) throws Exception {
+        ECKey key = key("good");
+        String usable = key.toPublicJWK().toJSONString();
+        String keys = String.join(
+                ",",
+                usable.replace("P-256", "brainpoolP256r1"),
+                usable.replace("{", "{\"x5c\":[\"AAAA\"],"),
+                "{}",
+                "7",
+                "null",
+                usable);
+        Path file = Files.writeString(directory.resolve("keys"), "{\"keys\":[" + keys + "]}");
+
+        try (Authenticator logins = trusting(file.toUri())) {
+            assertThat(outcome(logins.login(TLS, sign(key, claims())))).isEqualTo("User:alice");
+        }
+    }
+
+    @Test
+    void followsARotationOfAKeyWithoutAnId(@TempDir Path directory) throws Exception {
+        ECKey old = new ECKeyGenerator(Curve.P_256).generate();
+        ECKey next = new ECKeyGenerator(Curve.P_256).generate();
+        Path file = Files.writeString(directory.resolve("keys"), new JWKSet(old).toString());
+        try (Authenticator logins = trusting(file.toUri())) {
+            Files.writeString(file, new JWKSet(next).toString());
+
+            assertThat(outcome(logins.login(TLS, sign(next, claims())))).isEqualTo("User:alice");
+            node.nowMs.addAndGet(SigningKeys.FETCH_GAP_MS);
+            assertThat(outcome(logins.login(TLS, sign(old, claims())))).contains("signature is invalid");
+        }
+    }
+
+    @Test
     void followsAKeyRotationAndKeepsItsKeysWhileTheProviderFails() throws Exception {
         ECKey old = key("old");
         ECKey next = key("next");
