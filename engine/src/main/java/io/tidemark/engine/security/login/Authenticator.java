@@ -83,11 +83,7 @@ public final class Authenticator implements AutoCloseable {
         if (certificate != null) {
             Instant expiry = certificate.getNotAfter().toInstant();
 
-            return Session.until(
-                    settings.rules()
-                            .userOf(certificate.getSubjectX500Principal().getName()),
-                    expiry.toEpochMilli(),
-                    clock);
+            return Session.until(settings.rules().userOf(certificate), expiry.toEpochMilli(), clock);
         }
         if (!peer.encrypted() && !settings.plaintextAllowed()) {
             throw LoginException.refused("this node requires TLS; enable it in the client");

@@ -1,21 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.security.login;
 
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Kafka's {@code ssl.principal.mapping.rules} (KIP-371): the first rule that matches a certificate's subject gives the user name. */
+/**
+ * Kafka's {@code ssl.principal.mapping.rules} (KIP-371): the first rule that matches a certificate's subject gives the user name.
+ * A {@code URI:} rule matches the certificate's only URI name instead, such as a SPIFFE id.
+ */
 public final class PrincipalRules {
     private static final String PART = "((?:[^\\\\/]|\\\\.)*+)";
     private static final Pattern RULE =
-            Pattern.compile("\\s*(?:DEFAULT|RULE:" + PART + "/" + PART + "/([LU]?))\\s*(?:,|$)");
+            Pattern.compile("\\s*(?:DEFAULT|(RULE|URI):" + PART + "/" + PART + "/([LU]?))\\s*(?:,|$)");
+
+    private static final int URI_NAME_TYPE = 6;
 
     private final List<Rule> rules;
 
-    private record Rule(Pattern pattern, String replacement, String letterCase) {}
+    private record Rule(boolean byUri, Pattern pattern, String replacement, String letterCase) {}
 
     private PrincipalRules(List<Rule> rules) {
         this.rules = rules;
@@ -28,27 +37,27 @@ public final class PrincipalRules {
         int at = 0;
         do {
             if (!next.region(at, text.length()).lookingAt()) {
-                throw new IllegalArgumentException(
-                        "rule " + (rules.size() + 1) + " must be DEFAULT or RULE:pattern/replacement/[L|U]");
+                throw new IllegalArgumentException("rule " + (rules.size() + 1)
+                        + " must be DEFAULT or RULE:pattern/replacement/[L|U], or the same with URI:");
             }
             rules.add(
                     next.group(1) == null
-                            ? rule("(?s).*", "$0", "")
-                            : rule(next.group(1), next.group(2), next.group(3)));
+                            ? rule("RULE", "(?s).*", "$0", "")
+                            : rule(next.group(1), next.group(2), next.group(3), next.group(4)));
             at = next.end();
         } while (at < text.length());
         return new PrincipalRules(rules);
     }
 
-    private static Rule rule(String pattern, String replacement, String letterCase) {
+    private static Rule rule(String kind, String pattern, String replacement, String letterCase) {
         try {
-            Rule rule = new Rule(Pattern.compile(pattern), replacement, letterCase);
+            Rule rule = new Rule(kind.equals("URI"), Pattern.compile(pattern), replacement, letterCase);
             // The empty alternative always matches, so the replacement is checked now and not at a login.
             String unused = Pattern.compile("|" + pattern).matcher("").replaceFirst(replacement);
             return rule;
         } catch (IllegalArgumentException | IndexOutOfBoundsException invalid) {
             throw new IllegalArgumentException(
-                    "RULE:" + pattern + "/" + replacement + "/ is invalid: "
+                    kind + ":" + pattern + "/" + replacement + "/ is invalid: "
                             + String.valueOf(invalid.getMessage())
                                     .lines()
                                     .findFirst()
@@ -57,10 +66,31 @@ public final class PrincipalRules {
         }
     }
 
-    /** The user name for a subject in RFC 2253 form. */
+    String userOf(X509Certificate certificate) {
+        List<String> uris;
+        try {
+            Collection<List<?>> names = Objects.requireNonNullElse(certificate.getSubjectAlternativeNames(), List.of());
+            uris = names.stream()
+                    .filter(name -> name.get(0).equals(URI_NAME_TYPE))
+                    .map(name -> (String) name.get(1))
+                    .toList();
+        } catch (CertificateParsingException malformed) {
+            uris = List.of();
+        }
+        return userOf(certificate.getSubjectX500Principal().getName(), uris);
+    }
+
     String userOf(String subject) {
+        return userOf(subject, List.of());
+    }
+
+    /** The user name for a subject in RFC 2253 form. A certificate with several URI names has no URI identity. */
+    String userOf(String subject, List<String> uris) {
         for (Rule rule : rules) {
-            Matcher matcher = rule.pattern.matcher(subject);
+            if (rule.byUri && uris.size() != 1) {
+                continue;
+            }
+            Matcher matcher = rule.pattern.matcher(rule.byUri ? uris.get(0) : subject);
             if (matcher.matches()) {
                 StringBuilder name = new StringBuilder();
                 matcher.appendReplacement(name, rule.replacement);

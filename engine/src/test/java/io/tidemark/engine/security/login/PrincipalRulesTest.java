@@ -4,6 +4,8 @@ package io.tidemark.engine.security.login;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.pki.CertificateAuthority;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,5 +27,23 @@ class PrincipalRulesTest {
     @ValueSource(strings = {"", "default", "RULE:a/b", "RULE:(/b/", "RULE:(a)/$2/", "RULE:a/b/X", "DEFAULT,x"})
     void aBadRuleIsRejectedWhenItIsConfigured(String text) {
         assertThatThrownBy(() -> PrincipalRules.parse(text)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void aUriRuleMapsTheOnlyUriName() {
+        PrincipalRules rules = PrincipalRules.parse("URI:spiffe:\\/\\/prod\\/sa\\/(.*)/$1/,RULE:CN=(.*)/$1/");
+
+        assertThat(rules.userOf("", List.of("spiffe://prod/sa/billing"))).isEqualTo("billing");
+        assertThat(rules.userOf("CN=bob", List.of("spiffe://test/sa/admin"))).isEqualTo("bob");
+        assertThatThrownBy(() -> rules.userOf("O=SPIRE", List.of("spiffe://prod/sa/a", "spiffe://prod/sa/b")))
+                .hasMessageContaining("no rule");
+        assertThat(rules.userOf(
+                        CertificateAuthority.create("ca").issueUser("spiffe").certificate()))
+                .isEqualTo("spiffe");
+        assertThat(PrincipalRules.parse("URI:.*\\/(.*)/node-$1/")
+                        .userOf(CertificateAuthority.create("ca")
+                                .issueNode(7, List.of("a"))
+                                .certificate()))
+                .isEqualTo("node-7");
     }
 }
