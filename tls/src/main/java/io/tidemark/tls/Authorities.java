@@ -8,15 +8,22 @@ import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** A set of trusted CAs. */
-record Authorities(X509ExtendedTrustManager verifier) {
+/** A set of trusted CAs, and the certificates that they have revoked. */
+record Authorities(X509ExtendedTrustManager verifier, Revocations revocations) {
+    /** The JDK's limit for a chain in a handshake. It bounds the signature checks. */
+    private static final int CHAIN_MAX = 10;
+
     /** @param file null for the JVM's trust store */
-    static Authorities load(@Nullable Path file) throws TlsException {
-        List<X509Certificate> certificates = file == null ? List.of() : Pem.certificates(file);
+    static Authorities load(@Nullable Path file, @Nullable String password, Revocations revocations)
+            throws TlsException {
+        List<X509Certificate> certificates = file == null
+                ? List.of()
+                : KeyStores.isStore(file) ? KeyStores.trusted(file, password) : Pem.certificates(file);
         try {
             KeyStore store = KeyStore.getInstance("PKCS12");
             store.load(null, null);
@@ -25,7 +32,7 @@ record Authorities(X509ExtendedTrustManager verifier) {
             }
             TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
             factory.init(file == null ? null : store);
-            return new Authorities((X509ExtendedTrustManager) factory.getTrustManagers()[0]);
+            return new Authorities((X509ExtendedTrustManager) factory.getTrustManagers()[0], revocations);
         } catch (GeneralSecurityException | IOException e) {
             throw new TlsException(
                     "cannot use the CAs in " + (file == null ? "the JVM's trust store" : file) + ": " + e.getMessage(),
@@ -37,11 +44,65 @@ record Authorities(X509ExtendedTrustManager verifier) {
         return List.of(verifier.getAcceptedIssuers());
     }
 
+    /** Whether every peer that {@code other} accepts is still accepted. */
     boolean includes(Authorities other) {
-        return equals(other) || certificates().containsAll(other.certificates());
+        return equals(other)
+                || (certificates().containsAll(other.certificates()) && revocations.equals(other.revocations));
     }
 
     void checkClient(X509Certificate[] chain) throws CertificateException {
         verifier.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+        checkRestrictions(chain);
+    }
+
+    /** Checks what the JDK omits for a chain that it accepts: revocations, and the path length of the trusted CA itself. */
+    void checkRestrictions(X509Certificate[] chain) throws CertificateException {
+        for (X509Certificate certificate : chain) {
+            revocations.check(certificate);
+        }
+        if (chain.length > 1 && !leadsToCa(chain)) {
+            throw new CertificateException(
+                    "the chain has more intermediate CAs than the path length of its trusted CA allows");
+        }
+    }
+
+    /** A breadth-first search, because peers send chains in any order and with surplus certificates. */
+    private boolean leadsToCa(X509Certificate[] chain) {
+        List<X509Certificate> trusted = certificates();
+        List<X509Certificate> level = List.of(chain[0]);
+        for (int intermediates = 0; intermediates < CHAIN_MAX; intermediates++) {
+            for (X509Certificate ca : trusted) {
+                // Version 1 roots and pinned certificates have no constraint.
+                int limit = ca.getBasicConstraints();
+                if (level.contains(ca) || ((limit < 0 || intermediates <= limit) && issuedAny(ca, level))) {
+                    return true;
+                }
+            }
+            List<X509Certificate> below = level;
+            level = Stream.of(chain)
+                    .limit(CHAIN_MAX)
+                    .filter(each -> each.getBasicConstraints() >= 0
+                            && !trusted.contains(each)
+                            && !below.contains(each)
+                            && issuedAny(each, below))
+                    .toList();
+        }
+        return false;
+    }
+
+    private static boolean issuedAny(X509Certificate issuer, List<X509Certificate> certificates) {
+        return certificates.stream().anyMatch(certificate -> issued(issuer, certificate));
+    }
+
+    private static boolean issued(X509Certificate issuer, X509Certificate certificate) {
+        if (!certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())) {
+            return false;
+        }
+        try {
+            certificate.verify(issuer.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException otherKey) {
+            return false;
+        }
     }
 }

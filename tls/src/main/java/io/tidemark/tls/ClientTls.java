@@ -38,17 +38,34 @@ public final class ClientTls {
             @Nullable String keyPassword,
             boolean verifyHost)
             throws TlsException {
+        return load(ca, certificate, key, new StorePasswords(keyPassword, null, null), null, verifyHost);
+    }
+
+    /**
+     * Loads and checks PEM files or stores. {@code ca} and {@code certificate} may be PKCS#12 or JKS files.
+     *
+     * @param revocations certificate revocation lists; null for none
+     */
+    public static ClientTls load(
+            @Nullable Path ca,
+            @Nullable Path certificate,
+            @Nullable Path key,
+            StorePasswords passwords,
+            @Nullable Path revocations,
+            boolean verifyHost)
+            throws TlsException {
         if (certificate == null && key != null) {
             throw new TlsException("the private key " + key + " has no certificate; set ssl.certificate.location");
         }
         Reloading.Loader<Material> loader = () -> {
             Optional<KeyMaterial> identity = certificate == null
                     ? Optional.empty()
-                    : Optional.of(KeyMaterial.load(certificate, key == null ? certificate : key, keyPassword));
-            Trust trust = new Trust(Authorities.load(ca), verifyHost);
+                    : Optional.of(KeyMaterial.load(certificate, key == null ? certificate : key, passwords));
+            Trust trust =
+                    new Trust(Authorities.load(ca, passwords.trustStore(), Revocations.load(revocations)), verifyHost);
             return new Material(identity, trust, Contexts.forClient(identity, trust));
         };
-        return new ClientTls(new Reloading<>(loader, ca, certificate, key));
+        return new ClientTls(new Reloading<>(loader, ca, certificate, key, revocations));
     }
 
     /** For {@code NettyChannelBuilder.sslContext}. */

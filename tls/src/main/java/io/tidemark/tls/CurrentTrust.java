@@ -27,6 +27,7 @@ final class CurrentTrust extends X509ExtendedTrustManager {
         } else {
             policy.servers().verifier().checkServerTrusted(chain, authType);
         }
+        policy.servers().checkRestrictions(chain);
         policy.checkServer(chain[0]);
     }
 

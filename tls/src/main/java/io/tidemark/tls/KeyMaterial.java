@@ -8,13 +8,14 @@ import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** A certificate, followed by its intermediate CAs, and its private key. */
 record KeyMaterial(List<X509Certificate> chain, PrivateKey key) {
-    /** Fails unless the key belongs to the certificate and the certificate is valid now. */
-    static KeyMaterial load(Path certificateFile, Path keyFile, @Nullable String password) throws TlsException {
-        KeyMaterial material = new KeyMaterial(Pem.certificates(certificateFile), Pem.privateKey(keyFile, password));
+    /** Reads PEM files or a key store. Fails unless the key belongs to the certificate and the certificate is valid now. */
+    static KeyMaterial load(Path certificateFile, Path keyFile, StorePasswords passwords) throws TlsException {
+        KeyMaterial material = KeyStores.isStore(certificateFile)
+                ? KeyStores.identity(certificateFile, passwords)
+                : new KeyMaterial(Pem.certificates(certificateFile), Pem.privateKey(keyFile, passwords.key()));
         if (!material.keyMatches()) {
             throw new TlsException(
                     "the private key in " + keyFile + " does not match the first certificate in " + certificateFile

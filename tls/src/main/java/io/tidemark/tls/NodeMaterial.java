@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.tls;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -8,11 +9,14 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /** One version of a node's files, checked so that other nodes with the same CAs will accept it. */
 record NodeMaterial(KeyMaterial key, NodeTrust trust, Contexts server, Contexts client) {
     static NodeMaterial load(NodeFiles files, int nodeId, Set<String> hosts) throws TlsException {
-        KeyMaterial key = KeyMaterial.load(files.certificate(), files.key(), null);
+        StorePasswords passwords =
+                new StorePasswords(password(files.keyPassword()), null, password(files.trustStorePassword()));
+        KeyMaterial key = KeyMaterial.load(files.certificate(), files.key(), passwords);
         String subject = "the certificate in " + files.certificate();
         OptionalInt named = NodeIdentity.of(key.certificate());
         if (named.orElse(-1) != nodeId) {
@@ -21,8 +25,10 @@ record NodeMaterial(KeyMaterial key, NodeTrust trust, Contexts server, Contexts 
                             + "; this node needs the subject alternative name URI:" + NodeIdentity.uri(nodeId));
         }
         Path clientCa = files.clientCa();
-        NodeTrust trust =
-                new NodeTrust(Authorities.load(files.nodeCa()), clientCa == null ? null : Authorities.load(clientCa));
+        Revocations revocations = Revocations.load(files.revocations());
+        NodeTrust trust = new NodeTrust(
+                Authorities.load(files.nodeCa(), passwords.trustStore(), revocations),
+                clientCa == null ? null : Authorities.load(clientCa, passwords.trustStore(), revocations));
         try {
             trust.servers().checkClient(key.chain().toArray(X509Certificate[]::new));
         } catch (CertificateException e) {
@@ -47,5 +53,13 @@ record NodeMaterial(KeyMaterial key, NodeTrust trust, Contexts server, Contexts 
             }
         }
         return material;
+    }
+
+    private static @Nullable String password(@Nullable Path file) throws TlsException {
+        return file == null
+                ? null
+                : new String(Pem.read(file), StandardCharsets.UTF_8)
+                        .replaceFirst("^\uFEFF", "")
+                        .strip();
     }
 }

@@ -88,7 +88,10 @@ public final class NodeTls implements NodeDialer, AutoCloseable {
                         files.certificate(),
                         files.key(),
                         files.nodeCa(),
-                        files.clientCa()),
+                        files.clientCa(),
+                        files.keyPassword(),
+                        files.trustStorePassword(),
+                        files.revocations()),
                 mode,
                 plaintextClients);
     }
@@ -181,7 +184,7 @@ public final class NodeTls implements NodeDialer, AutoCloseable {
     }
 
     /**
-     * Closes a connection if a CA is removed and its peer can no longer be verified.
+     * Closes a connection if its peer can no longer be verified, because of a removed CA or a revocation.
      *
      * @param peer the result of {@link #identify}
      * @param close called on any thread

@@ -10,12 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -28,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 public final class Pem {
     private static final int FILE_MAX_BYTES = 1 << 20;
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
+
+    private static final Pattern DEK_INFO = Pattern.compile("DEK-Info: *([\\w-]+),(\\p{XDigit}+)");
 
     private Pem() {}
 
@@ -57,7 +61,7 @@ public final class Pem {
     /**
      * The only private key of a file: RSA or EC, in PKCS#8, PKCS#1 or SEC1 format.
      *
-     * @param password decrypts an encrypted PKCS#8 key; ignored for other keys
+     * @param password decrypts an encrypted key; ignored for other keys
      */
     public static PrivateKey privateKey(Path file, @Nullable String password) throws TlsException {
         List<Block> keys = blocks(file, "PRIVATE KEY");
@@ -65,17 +69,23 @@ public final class Pem {
             throw new TlsException(file + " holds " + keys.size() + " private keys; keep only the certificate's key");
         }
         Block key = keys.get(0);
-        boolean encrypted = key.label().startsWith("ENCRYPTED");
-        if (key.body().contains("Proc-Type:") || (encrypted && password == null)) {
-            throw new TlsException("the private key in " + file + " is encrypted; decrypt it with `openssl pkey`");
+        boolean encrypted = key.label().startsWith("ENCRYPTED") || key.body().contains("Proc-Type:");
+        if (encrypted && password == null) {
+            throw new TlsException("the private key in " + file
+                    + " is encrypted; set its password, or decrypt it with `openssl pkey`");
         }
         try {
+            byte[] der = encrypted ? decrypt(key, Objects.requireNonNull(password)) : key.decode();
             return switch (key.label()) {
-                case "RSA PRIVATE KEY" -> KeyFormats.fromPkcs1(key.decode());
-                case "EC PRIVATE KEY" -> KeyFormats.fromSec1(key.decode());
-                case "ENCRYPTED PRIVATE KEY" -> KeyFormats.decrypt(key.decode(), Objects.requireNonNull(password));
-                default -> KeyFormats.fromPkcs8(key.decode());
+                case "RSA PRIVATE KEY" -> KeyFormats.fromPkcs1(der);
+                case "EC PRIVATE KEY" -> KeyFormats.fromSec1(der);
+                default -> KeyFormats.fromPkcs8(der);
             };
+        } catch (NoSuchAlgorithmException e) {
+            throw new TlsException(
+                    "the private key in " + file + " is encrypted with " + e.getMessage()
+                            + "; convert it with `openssl pkcs8 -topk8`",
+                    e);
         } catch (GeneralSecurityException | IOException | RuntimeException e) {
             throw new TlsException(
                     encrypted
@@ -85,6 +95,21 @@ public final class Pem {
                                     + " is corrupt or of an unsupported type; use an RSA key, or an EC key on P-256 or P-384",
                     e);
         }
+    }
+
+    private static byte[] decrypt(Block key, String password) throws GeneralSecurityException, IOException {
+        Matcher header = DEK_INFO.matcher(key.body());
+        if (!header.find()) {
+            return KeyEncryption.decryptPkcs8(key.decode(), password);
+        }
+        byte[] encrypted = new Block(key.label(), key.body().substring(header.end())).decode();
+        return KeyEncryption.decryptTraditional(
+                header.group(1), HexFormat.of().parseHex(header.group(2)), encrypted, password);
+    }
+
+    /** The decoded blocks of one kind; at least one. Bad Base64 causes an {@link IllegalArgumentException}. */
+    static List<byte[]> contents(Path file, String kind) throws TlsException {
+        return blocks(file, kind).stream().map(Block::decode).toList();
     }
 
     /** The blocks whose label ends with {@code kind}; at least one. */
@@ -108,7 +133,7 @@ public final class Pem {
             throw new TlsException(file
                     + (text.isBlank()
                             ? " is empty; it must hold a " + kind + " in PEM format"
-                            : " is not a PEM file; convert DER, PKCS#12 or JKS files with openssl or keytool"));
+                            : " is not a PEM file; convert it with openssl"));
         }
         if (blocks.isEmpty()) {
             throw new TlsException(file + " holds no " + kind + ", only " + String.join(" and ", labels)

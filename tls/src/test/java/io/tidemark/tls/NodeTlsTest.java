@@ -9,21 +9,35 @@ import io.tidemark.pki.CertificateAuthority;
 import io.tidemark.pki.CertifiedKey;
 import io.tidemark.pki.Validity;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.cert.X509v2CRLBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v2CRLBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.ContentSigner;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeTlsTest {
     private static final String HOST = "node.example";
@@ -162,5 +176,146 @@ class NodeTlsTest {
 
         assertThat(closed).containsExactly("user");
         assertThat(tls.identify(connect(client, HOST)).certificate()).isEqualTo(reissued.certificate());
+    }
+
+    private Path store(String type, String name, CertifiedKey key, String keyPassword) throws Exception {
+        KeyStore store = KeyStore.getInstance(type);
+        store.load(null, null);
+        if (keyPassword.isEmpty()) {
+            store.setCertificateEntry("ca", key.certificate());
+        } else {
+            store.setKeyEntry(
+                    "key",
+                    key.privateKey(),
+                    keyPassword.toCharArray(),
+                    key.chain().toArray(X509Certificate[]::new));
+        }
+        try (OutputStream out = Files.newOutputStream(directory.resolve(name))) {
+            store.store(out, "store".toCharArray());
+        }
+        return directory.resolve(name);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PKCS12", "JKS"})
+    void nodesAndClientsReadStores(String type) throws Exception {
+        CertifiedKey alice = CLIENT_CA.issueUser("alice");
+        Path trust = store(type, "trust", NODE_CA.key(), "");
+        Path user = store(type, "user", alice, "key");
+        Path node = store(type, "node", NODE, "store");
+        Path password = Files.writeString(directory.resolve("password"), "\uFEFFstore\r\n");
+
+        ClientTls client = ClientTls.load(trust, user, null, new StorePasswords("key", "store", "store"), null, true);
+
+        assertThat(tls.identify(connect(client, HOST)).certificate()).isEqualTo(alice.certificate());
+        assertThat(NodeMaterial.load(new NodeFiles(node, node, trust, null, password, password, null), 1, Set.of(HOST))
+                        .key()
+                        .certificate())
+                .isEqualTo(NODE.certificate());
+        Map.of(
+                        new StorePasswords("wrong", "store", "store"), "key's password",
+                        new StorePasswords("key", "wrong", "store"), "store's password",
+                        new StorePasswords("key", "store", "wrong"), "store's password")
+                .forEach((passwords, reason) -> assertThatThrownBy(
+                                () -> ClientTls.load(trust, user, null, passwords, null, true))
+                        .hasMessageContaining(reason));
+    }
+
+    private static ContentSigner signer(CertificateAuthority ca) throws Exception {
+        return new JcaContentSignerBuilder("SHA256withECDSA").build(ca.key().privateKey());
+    }
+
+    private Path revoke(CertificateAuthority ca, CertifiedKey... keys) throws Exception {
+        X509v2CRLBuilder list =
+                new JcaX509v2CRLBuilder(ca.certificate(), ca.certificate().getNotBefore());
+        for (CertifiedKey key : keys) {
+            list.addCRLEntry(
+                    key.certificate().getSerialNumber(), key.certificate().getNotBefore(), 0);
+        }
+        return Files.write(directory.resolve("crl"), list.build(signer(ca)).getEncoded());
+    }
+
+    @Test
+    void aRevocationClosesConnectionsAndRefusesNewOnes() throws Exception {
+        CertifiedKey alice = CLIENT_CA.issueUser("alice");
+        NodeFiles withList = new NodeFiles(
+                files.certificate(), files.key(), files.nodeCa(), files.clientCa(), null, null, revoke(CLIENT_CA));
+        List<String> closed = new ArrayList<>();
+        try (NodeTls revoking = NodeTls.load(withList, 1, Set.of(HOST), TlsMode.REQUIRE, false)) {
+            SSLSession session = connect(client(alice), HOST);
+            SSLSession other = connect(client(CLIENT_CA.issueUser("bob")), HOST);
+            revoking.watch(session, revoking.identify(session), () -> closed.add("alice"));
+            revoking.watch(other, revoking.identify(other), () -> closed.add("bob"));
+
+            revoke(CLIENT_CA, alice);
+            revoking.reload();
+
+            assertThat(closed).containsExactly("alice");
+            assertThatThrownBy(() -> revoking.identify(session)).hasMessageContaining("is revoked");
+        }
+    }
+
+    @Test
+    void aClientRefusesARevokedNode() throws Exception {
+        Path list = revoke(NODE_CA, NODE);
+        Files.writeString(
+                list,
+                "-----BEGIN X509 CRL-----\n" + Base64.getMimeEncoder().encodeToString(Files.readAllBytes(list))
+                        + "\n-----END X509 CRL-----\n");
+        ClientTls client = ClientTls.load(files.nodeCa(), null, null, new StorePasswords(null, null, null), list, true);
+
+        assertThatThrownBy(() -> connect(client, HOST)).rootCause().hasMessageContaining("is revoked");
+    }
+
+    /** A CA with the key of {@link #FOREIGN_CA}, signed by {@code parent}. */
+    private static X509Certificate intermediate(CertificateAuthority parent) throws Exception {
+        X509Certificate model = FOREIGN_CA.certificate();
+        return new JcaX509CertificateConverter()
+                .getCertificate(new JcaX509v3CertificateBuilder(
+                                parent.certificate(),
+                                BigInteger.TWO,
+                                model.getNotBefore(),
+                                model.getNotAfter(),
+                                model.getSubjectX500Principal(),
+                                model.getPublicKey())
+                        .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
+                        .build(signer(parent)));
+    }
+
+    @Test
+    void thePathLengthOfATrustedCaIsEnforced() throws Exception {
+        CertifiedKey user = FOREIGN_CA.issueUser("admin");
+        CertifiedKey alice = CLIENT_CA.issueUser("alice");
+
+        assertThatThrownBy(() -> identify(
+                        new CertifiedKey(user.privateKey(), List.of(user.certificate(), intermediate(CLIENT_CA)))))
+                .isInstanceOf(SSLException.class);
+        assertThat(identify(new CertifiedKey(alice.privateKey(), List.of(alice.certificate(), CLIENT_CA.certificate())))
+                        .certificate())
+                .isEqualTo(alice.certificate());
+    }
+
+    @Test
+    void aCaWithoutAPathLengthMayHaveIntermediates() throws Exception {
+        X509Certificate root = CLIENT_CA.certificate();
+        X509Certificate unlimited = new JcaX509CertificateConverter()
+                .getCertificate(new JcaX509v3CertificateBuilder(
+                                root,
+                                BigInteger.ONE,
+                                root.getNotBefore(),
+                                root.getNotAfter(),
+                                root.getSubjectX500Principal(),
+                                root.getPublicKey())
+                        .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
+                        .build(signer(CLIENT_CA)));
+        new CertificateAuthority(new CertifiedKey(CLIENT_CA.key().privateKey(), List.of(unlimited)))
+                .writeCertificate(directory.resolve("clients.crt"));
+        tls.reload();
+        CertifiedKey user = FOREIGN_CA.issueUser("carol");
+
+        assertThat(identify(new CertifiedKey(
+                                user.privateKey(), List.of(user.certificate(), intermediate(CLIENT_CA), unlimited)))
+                        .certificate())
+                .isEqualTo(user.certificate());
     }
 }

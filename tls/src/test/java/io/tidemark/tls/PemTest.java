@@ -15,6 +15,7 @@ import java.security.PrivateKey;
 import java.security.interfaces.ECPrivateKey;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.Set;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
@@ -47,7 +48,9 @@ class PemTest {
         Path file = file(
                 "\uFEFF" + (USER.certificatePem() + "Bag Attributes: é\n" + USER.keyPem()).replace("\n", "\r\n  "));
 
-        assertThat(KeyMaterial.load(file, file, null).certificate()).isEqualTo(USER.certificate());
+        assertThat(KeyMaterial.load(file, file, new StorePasswords(null, null, null))
+                        .certificate())
+                .isEqualTo(USER.certificate());
     }
 
     @Test
@@ -120,9 +123,60 @@ class PemTest {
                 7,
                 Set.of("a.nodes.example", "::1", "[::1]"));
 
-        assertThat(KeyMaterial.load(certificate, encrypted, "secret").chain())
+        assertThat(KeyMaterial.load(certificate, encrypted, new StorePasswords("secret", null, null))
+                        .chain())
                 .isEqualTo(node.key().chain());
         assertThatThrownBy(() -> Pem.privateKey(encrypted, "wrong")).hasMessageContaining("check the password");
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "pkcs8 -topk8",
+                "pkcs8 -topk8 -v2 des3",
+                "pkcs8 -topk8 -v2 aes192 -v2prf hmacWithSHA512",
+                "pkcs8 -topk8 -v2 aes128 -v2prf hmacWithSHA1",
+                "pkcs8 -topk8 -v1 PBE-SHA1-3DES",
+                "pkey -traditional -des3",
+                "pkey -traditional -aes128",
+                "pkey -traditional -aes256"
+            })
+    void decryptsWhatOpensslEncrypts(String encrypt) throws Exception {
+        for (String generate : List.of("genrsa -out key 2048", "ecparam -genkey -name prime256v1 -out key")) {
+            openssl(generate);
+            openssl("req -x509 -key key -out crt -subj /CN=n");
+            openssl(encrypt + " -in key -out encrypted -passout pass:secret");
+            Path encrypted = directory.resolve("encrypted");
+
+            assertThat(KeyMaterial.load(directory.resolve("crt"), encrypted, new StorePasswords("secret", null, null)))
+                    .hasToString("CN=n");
+            assertThatThrownBy(() -> Pem.privateKey(encrypted, "wrong")).hasMessageContaining("check the password");
+        }
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(strings = {"pkcs8 -topk8 -scrypt", "pkcs8 -topk8 -v2 camellia128", "pkey -traditional -camellia128"})
+    void anUnsupportedSchemeIsNotReportedAsAWrongPassword(String encrypt) throws Exception {
+        openssl("ecparam -genkey -name prime256v1 -out key");
+        openssl(encrypt + " -in key -out encrypted -passout pass:secret");
+
+        assertThatThrownBy(() -> Pem.privateKey(directory.resolve("encrypted"), "secret"))
+                .hasMessageContaining("other than");
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(strings = {"pass:secret", "pass:secret -certpbe PBE-SHA1-3DES -keypbe PBE-SHA1-3DES", "pass:"})
+    void readsTheStoresThatOpensslExports(String options) throws Exception {
+        openssl("req -x509 -newkey rsa:2048 -nodes -keyout key -out crt -subj /CN=n");
+        openssl("pkcs12 -export -inkey key -in crt -out store -passout " + options);
+        Path store = directory.resolve("store");
+
+        assertThat(KeyMaterial.load(
+                        store, store, new StorePasswords(null, options.equals("pass:") ? null : "secret", null)))
+                .hasToString("CN=n");
     }
 
     private void openssl(String arguments) throws Exception {

@@ -240,14 +240,14 @@ public final class ClientKeys {
             "ssl.ca.location",
             "",
             FILE,
-            "PEM file with the CA certificates that nodes must chain to. If empty, the JVM's trust store is used.");
+            "PEM file or trust store with the CAs that nodes must chain to. If empty, the JVM's trust store is used.");
 
     /** PEM file with the client's certificate chain. */
     public static final ConfigKey<String> SSL_CERTIFICATE = define(
             "ssl.certificate.location",
             "",
             FILE,
-            "PEM file with the client's certificate chain. New connections use its current content.");
+            "PEM file or key store with the client's certificate chain. New connections use its current content.");
 
     /** PEM file with the client's private key. */
     public static final ConfigKey<String> SSL_KEY = define(
@@ -259,6 +259,18 @@ public final class ClientKeys {
     /** Password of an encrypted private key. */
     public static final ConfigKey<String> SSL_KEY_PASSWORD =
             define("ssl.key.password", "", ValueType.TEXT, "Password of an encrypted private key.");
+
+    static final ConfigKey<String> SSL_KEY_STORE_PASSWORD =
+            define("ssl.keystore.password", "", ValueType.TEXT, "Password of a PKCS#12 or JKS key store.");
+
+    static final ConfigKey<String> SSL_TRUST_STORE_PASSWORD =
+            define("ssl.truststore.password", "", ValueType.TEXT, "Password of a PKCS#12 or JKS trust store.");
+
+    static final ConfigKey<String> SSL_CRL = define(
+            "ssl.crl.location",
+            "",
+            FILE,
+            "Certificate revocation lists. A node with a revoked certificate is refused.");
 
     /** Whether a node's certificate must list the host that the client connects to. */
     public static final ConfigKey<Boolean> SSL_VERIFY_HOST = define(
@@ -317,8 +329,8 @@ public final class ClientKeys {
         SETTINGS.hint("partitions are always assigned by the broker; remove it", "group.protocol");
         SETTINGS.hint("topics are never created automatically; remove it", "allow.auto.create.topics");
         SETTINGS.hint("transactions are not supported", "transactional.id", "transaction.", "isolation.level");
-        SETTINGS.hint("use ssl.ca.location with a PEM file", "ssl.truststore.");
-        SETTINGS.hint("use ssl.certificate.location and ssl.key.location with PEM files", "ssl.keystore.");
+        SETTINGS.hint("use ssl.ca.location, with a PEM file or a store", "ssl.truststore.");
+        SETTINGS.hint("use ssl.certificate.location, with a PEM file or a store", "ssl.keystore.");
         SETTINGS.hint("use sasl.username and sasl.password", "sasl.jaas.config");
         SETTINGS.hint(
                 "use sasl.oauthbearer.token.file or ClientConfig.withTokenSupplier",

@@ -10,12 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
-/** Reads client settings from a {@code .properties} file. */
+/** Reads client settings from a {@code .properties} file, which may spell credentials as Kafka's Java clients do. */
 public final class ClientProperties {
     private static final List<ConfigKey<String>> PATHS = List.of(
             ClientKeys.SSL_CA,
             ClientKeys.SSL_CERTIFICATE,
             ClientKeys.SSL_KEY,
+            ClientKeys.SSL_CRL,
             ClientKeys.SASL_PASSWORD_FILE,
             ClientKeys.SASL_TOKEN_FILE);
 
@@ -28,6 +29,11 @@ public final class ClientProperties {
      */
     public static SortedMap<String, String> read(Path file) throws IOException {
         SortedMap<String, String> settings = TextFiles.readProperties(file);
+        try {
+            KafkaCredentials.translate(settings);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(file + ": " + e.getMessage(), e);
+        }
         if (mayHaveStraySecret(settings)) {
             throw new IOException(
                     file + " has a line that is not a known SETTING=VALUE; keep each value on the line of its setting");

@@ -9,6 +9,7 @@ import io.grpc.netty.NettySslContextChannelCredentials;
 import io.tidemark.client.security.AuthorizationHeader;
 import io.tidemark.client.security.SecretFile;
 import io.tidemark.tls.ClientTls;
+import io.tidemark.tls.StorePasswords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +67,7 @@ public final class ClientSecurity {
 
     /** Whether a setting's value must not be shown. */
     public static boolean isSecret(String name) {
-        return name.endsWith(".password") || name.endsWith(".token");
+        return name.endsWith(".password") || name.endsWith(".token") || name.equals("sasl.jaas.config");
     }
 
     /** Whether connections use TLS: as {@code security.protocol} says, otherwise if any security setting is present. */
@@ -111,7 +112,11 @@ public final class ClientSecurity {
                 path(ClientKeys.SSL_CA),
                 path(ClientKeys.SSL_CERTIFICATE),
                 path(ClientKeys.SSL_KEY),
-                has(ClientKeys.SSL_KEY_PASSWORD) ? config.get(ClientKeys.SSL_KEY_PASSWORD) : null,
+                new StorePasswords(
+                        text(ClientKeys.SSL_KEY_PASSWORD),
+                        text(ClientKeys.SSL_KEY_STORE_PASSWORD),
+                        text(ClientKeys.SSL_TRUST_STORE_PASSWORD)),
+                path(ClientKeys.SSL_CRL),
                 config.get(ClientKeys.SSL_VERIFY_HOST));
     }
 
@@ -148,6 +153,10 @@ public final class ClientSecurity {
 
     private boolean has(ConfigKey<String> key) {
         return !config.get(key).isEmpty();
+    }
+
+    private @Nullable String text(ConfigKey<String> key) {
+        return has(key) ? config.get(key) : null;
     }
 
     private @Nullable Path path(ConfigKey<String> key) {

@@ -77,4 +77,53 @@ class ClientSecurityTest {
                 .hasMessageContaining("SETTING=VALUE")
                 .hasMessageNotContaining("hunter2");
     }
+
+    @Test
+    void aFileForKafkasToolsIsUnderstood(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("c.properties"), """
+                security.protocol=SASL_SSL
+                sasl.mechanism=SCRAM-SHA-512
+                sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required \\
+                    username=alice password='a "b;=/';
+                ssl.truststore.type=JKS
+                ssl.truststore.location=ca.jks
+                ssl.truststore.password=changeit
+                ssl.enabled.protocols=TLSv1.2,TLSv1.3
+                """);
+
+        assertThat(ClientProperties.read(file))
+                .isEqualTo(Map.of(
+                        "security.protocol",
+                        "SASL_SSL",
+                        "sasl.mechanism",
+                        "SCRAM-SHA-512",
+                        "sasl.username",
+                        "alice",
+                        "sasl.password",
+                        "a \"b;=/",
+                        "ssl.ca.location",
+                        directory.resolve("ca.jks").toString(),
+                        "ssl.truststore.password",
+                        "changeit"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "MODULE required username=a password=hunter2",
+                "MODULE required password=hunter2;",
+                "MODULE required username=a password=hunter2 tokenauth=true;",
+                "Krb5LoginModule required username=a password=hunter2;",
+                "MODULE required username=a password=hunter2;\nsasl.password=other"
+            })
+    void anUnusableJaasConfigIsExplainedWithoutTheSecret(String jaas, @TempDir Path directory) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("c.properties"),
+                "sasl.jaas.config="
+                        + jaas.replace("MODULE", "org.apache.kafka.common.security.plain.PlainLoginModule"));
+
+        assertThatThrownBy(() -> ClientProperties.read(file))
+                .hasMessageContaining("sasl.jaas.config")
+                .hasMessageNotContaining("hunter2");
+    }
 }

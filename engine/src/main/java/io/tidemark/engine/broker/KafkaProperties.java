@@ -104,7 +104,8 @@ final class KafkaProperties {
         settings.hint("transactions are not supported; remove it", "transaction.");
         settings.hint("share groups are not supported; remove it", "share.");
         settings.hint(
-                "TLS uses PEM files: set ssl.certificate.location, ssl.key.location and ssl.ca.location",
+                "set ssl.certificate.location and ssl.ca.location to PEM files or stores, with ssl.key.password.file and"
+                        + " ssl.truststore.password.file",
                 "ssl.keystore.",
                 "ssl.truststore.",
                 "ssl.key.password");

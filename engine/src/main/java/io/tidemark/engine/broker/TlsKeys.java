@@ -18,12 +18,15 @@ import org.jspecify.annotations.Nullable;
 /** The node's TLS settings. The names of the files are librdkafka's. */
 final class TlsKeys {
     private static final ValueType<Optional<Path>> FILE =
-            ValueType.<Path>of("a PEM file", Path::of).optional();
+            ValueType.<Path>of("a file", Path::of).optional();
 
     private final Setting<Optional<Path>> certificate;
     private final Setting<Optional<Path>> key;
     private final Setting<Optional<Path>> nodeCa;
     private final Setting<Optional<Path>> clientCa;
+    private final Setting<Optional<Path>> keyPassword;
+    private final Setting<Optional<Path>> trustStorePassword;
+    private final Setting<Optional<Path>> revocations;
     private final Setting<Optional<TlsMode>> mode;
     private final Setting<Boolean> plaintextClients;
     private final Setting<Long> reloadIntervalMs;
@@ -33,12 +36,9 @@ final class TlsKeys {
                 "ssl.certificate.location",
                 "",
                 FILE,
-                "This node's certificate, followed by any intermediate CAs. Enables TLS on every port.");
+                "This node's certificate, followed by any intermediate CAs, or a PKCS#12 or JKS store. Enables TLS on every port.");
         key = all.define(
-                "ssl.key.location",
-                "",
-                FILE,
-                "The certificate's unencrypted private key. Defaults to the certificate's file.");
+                "ssl.key.location", "", FILE, "The certificate's private key. Defaults to the certificate's file.");
         nodeCa = all.define(
                 "ssl.ca.location",
                 "",
@@ -49,6 +49,18 @@ final class TlsKeys {
                 "",
                 FILE,
                 "The CAs that issue users' certificates. If empty, such certificates are refused.");
+        keyPassword = all.define(
+                "ssl.key.password.file", "", FILE, "Holds the password of an encrypted key or of its store.");
+        trustStorePassword = all.define(
+                "ssl.truststore.password.file",
+                "",
+                FILE,
+                "Holds the password of CA files that are PKCS#12 or JKS stores.");
+        revocations = all.define(
+                "ssl.crl.location",
+                "",
+                FILE,
+                "Certificate revocation lists. Revoked nodes and users are refused, and their connections are closed.");
         mode = all.define(
                 "ssl.node.mode",
                 "",
@@ -86,7 +98,8 @@ final class TlsKeys {
 
     void check(NodeConfig config) throws ConfigException {
         if (!isEnabled(config)) {
-            for (Setting<?> setting : List.of(key, nodeCa, clientCa, mode)) {
+            for (Setting<?> setting :
+                    List.of(key, nodeCa, clientCa, keyPassword, trustStorePassword, revocations, mode)) {
                 if (!config.text(setting).isEmpty()) {
                     throw new ConfigException(
                             setting.name() + " needs ssl.certificate.location; without it, TLS is off");
@@ -112,7 +125,10 @@ final class TlsKeys {
                 chain,
                 config.get(key).orElse(chain),
                 config.get(nodeCa).orElseThrow(),
-                config.get(clientCa).orElse(null));
+                config.get(clientCa).orElse(null),
+                config.get(keyPassword).orElse(null),
+                config.get(trustStorePassword).orElse(null),
+                config.get(revocations).orElse(null));
         try {
             return NodeTls.load(files, config.nodeId(), hosts(config), mode(config), config.get(plaintextClients));
         } catch (IOException unusable) {
