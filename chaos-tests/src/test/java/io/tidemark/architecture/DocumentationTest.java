@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Documents name only what exists: every link to a file is alive, and every class that is named is there. */
 class DocumentationTest {
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#]+)(#[^)]*)?\\)");
+    private static final Pattern HEADING_LINK = Pattern.compile("\\]\\(([^)#:]+\\.md)?#([^)]+)\\)");
     private static final Pattern METHOD = Pattern.compile("`(?:[a-z]+\\.)*([A-Z]\\w+)#(\\w+)`");
 
     private static final Pattern CLASS_NAME =
@@ -41,6 +43,42 @@ class DocumentationTest {
             }
         }
         assertThat(dead).isEmpty();
+    }
+
+    @Test
+    void everyLinkToAHeadingIsAlive() throws IOException {
+        List<String> dead = new ArrayList<>();
+        for (Path document : documents()) {
+            Matcher links = HEADING_LINK.matcher(Files.readString(document));
+            while (links.find()) {
+                Path page = links.group(1) == null ? document : document.resolveSibling(links.group(1));
+                if (Files.readAllLines(page).stream()
+                        .noneMatch(line -> line.startsWith("#") && anchor(line).equals(links.group(2)))) {
+                    dead.add(Repository.ROOT.relativize(document) + " -> " + links.group());
+                }
+            }
+        }
+        assertThat(dead).isEmpty();
+    }
+
+    private static String anchor(String heading) {
+        return heading.toLowerCase(Locale.ROOT)
+                .replaceAll("[^\\w -]", "")
+                .strip()
+                .replace(' ', '-');
+    }
+
+    @Test
+    void theIndexListsEveryPage() throws IOException {
+        Path docs = Repository.ROOT.resolve("docs");
+        String index = Files.readString(docs.resolve("README.md"));
+
+        // The architecture page lists the design decisions.
+        assertThat(documents().stream()
+                        .filter(page -> page.startsWith(docs) && !page.startsWith(docs.resolve("internals/adr")))
+                        .map(page -> docs.relativize(page).toString())
+                        .filter(page -> !index.contains("(" + page + ")")))
+                .containsExactly("README.md");
     }
 
     @Test
