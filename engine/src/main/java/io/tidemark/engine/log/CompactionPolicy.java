@@ -12,6 +12,7 @@ package io.tidemark.engine.log;
  * @param keepTombstonesFrom tombstones at or above this offset stay whatever their age: a follower has not copied them yet
  * @param minLagMs a segment is not compacted until this long after its last record arrived
  * @param maxLagMs a segment of this age is compacted whatever share of the bytes is new
+ * @param retentionMs the age at which retention deletes a segment; -1 if it does not
  */
 public record CompactionPolicy(
         long deleteRetentionMs,
@@ -20,7 +21,23 @@ public record CompactionPolicy(
         long bytesPerSecond,
         long keepTombstonesFrom,
         long minLagMs,
-        long maxLagMs) {
+        long maxLagMs,
+        long retentionMs) {
+    /** Merging delays the deletion of a record by at most the retention time divided by this. */
+    private static final int AGE_CLASSES = 20;
+
+    /** A policy for a log without retention by time. */
+    public CompactionPolicy(
+            long deleteRetentionMs,
+            double minDirtyShare,
+            int memoryBytes,
+            long bytesPerSecond,
+            long keepTombstonesFrom,
+            long minLagMs,
+            long maxLagMs) {
+        this(deleteRetentionMs, minDirtyShare, memoryBytes, bytesPerSecond, keepTombstonesFrom, minLagMs, maxLagMs, -1);
+    }
+
     /** A policy without lag limits. */
     public CompactionPolicy(
             long deleteRetentionMs,
@@ -39,12 +56,21 @@ public record CompactionPolicy(
     /** This policy, but keeping every tombstone at or above {@code offset}. */
     public CompactionPolicy keepingTombstonesFrom(long offset) {
         return new CompactionPolicy(
-                deleteRetentionMs, minDirtyShare, memoryBytes, bytesPerSecond, offset, minLagMs, maxLagMs);
+                deleteRetentionMs, minDirtyShare, memoryBytes, bytesPerSecond, offset, minLagMs, maxLagMs, retentionMs);
     }
 
     /** Whether a pass must stop before this segment, because it has uncompacted records within the minimum lag. */
     public boolean isTooRecent(RetainedSegment segment, long dirtyOffset, long nowMs) {
         return minLagMs > 0 && segment.endOffset() > dirtyOffset && nowMs - segment.lastAppendMs() < minLagMs;
+    }
+
+    /**
+     * Whether two segments may become one, which is as young as the younger. Time is cut into fixed intervals, because with a
+     * limit on the difference a merged segment would be renewed again by every pass.
+     */
+    public boolean mayMerge(RetainedSegment one, RetainedSegment other) {
+        long intervalMs = Math.max(1, retentionMs / AGE_CLASSES);
+        return retentionMs < 0 || one.newestMs() / intervalMs == other.newestMs() / intervalMs;
     }
 
     /** Whether an uncompacted segment has reached the maximum lag. */

@@ -71,7 +71,8 @@ public final class TopicSettings {
                 COMPACTION_BYTES_PER_SECOND,
                 Long.MAX_VALUE,
                 number(topic, "min.compaction.lag.ms", 0),
-                number(topic, "max.compaction.lag.ms", Long.MAX_VALUE));
+                number(topic, "max.compaction.lag.ms", Long.MAX_VALUE),
+                retention(topic).retentionMs());
     }
 
     private String cleanupPolicy(TopicImage topic) {

@@ -60,6 +60,25 @@ class StoredProducersTest {
         }
     }
 
+    @Test
+    void headersThatAnEarlierReleaseLeftGoWithoutAnotherWrite(@TempDir Path directory) throws IOException {
+        // A log without producer state compacts as 0.2.0 did.
+        try (ChronicleLogStore store = ChronicleLogStore.open(directory);
+                PartitionLog log = open(store)) {
+            rewriteAllKeys(log, 1);
+            rewriteAllKeys(log, 2);
+            assertThat(producersOfEmptyBatches(log)).hasSize(50);
+        }
+        try (ChronicleLogStore store = ChronicleLogStore.open(directory, this::fold);
+                PartitionLog log = open(store)) {
+            log.compact(POLICY, nowMs.get(), log.logEndOffset());
+
+            assertThat(producersOfEmptyBatches(log)).hasSize(5);
+            assertThat(log.compact(POLICY, nowMs.get(), log.logEndOffset()).bytesBefore())
+                    .isZero();
+        }
+    }
+
     private ProducerFold fold() {
         return new ProducerFold(EXPIRY_MS, nowMs.get());
     }

@@ -14,6 +14,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,21 +60,19 @@ final class LogCleaner {
                 .toList();
         Pace pace = new Pace(policy.bytesPerSecond());
         long expiryEndOffset = Math.min(dirtyOffset, policy.keepTombstonesFrom());
-        if (!isDirty(sealed, dirtyOffset, policy, nowMs) && nextHorizonMs(sealed, expiryEndOffset, pace) > nowMs) {
+        if (!isDirty(sealed, dirtyOffset, policy, nowMs)
+                && nextHorizonMs(view, sealed, expiryEndOffset, pace) > nowMs) {
             return CompactionReport.nothing(dirtyOffset);
         }
         nextHorizonMs = NOT_KNOWN;
-        LogFold producers = sealed.isEmpty()
-                ? null
-                : replay.below(view, sealed.get(sealed.size() - 1).endOffset());
-        Compactor compactor = new Compactor(policy, dirtyOffset, upperOffset, nowMs, producers);
+        Compactor compactor = new Compactor(policy, dirtyOffset, upperOffset, nowMs, producersAfter(view, sealed));
         map(sealed, compactor, pace);
         long bytesBefore = 0;
         long bytesAfter = 0;
         List<SegmentSpan> left = sealed;
         while (!left.isEmpty() && left.get(0).baseOffset() < compactor.mappedEndOffset()) {
             List<SegmentSpan> group = new ArrayList<>();
-            long[] sizes = clean(left, group, segmentBytes, new Pass(compactor, pace));
+            long[] sizes = clean(left, group, segmentBytes, new Pass(compactor, pace, policy));
             left = left.subList(group.size(), left.size());
             if (sizes.length == 0) {
                 return new CompactionReport(state.cleanedEndOffset(), bytesBefore, bytesAfter);
@@ -92,6 +92,12 @@ final class LogCleaner {
                 bytesAfter,
                 bytesBefore);
         return new CompactionReport(state.cleanedEndOffset(), bytesBefore, bytesAfter);
+    }
+
+    private @Nullable LogFold producersAfter(LogView view, List<SegmentSpan> sealed) throws IOException {
+        return sealed.isEmpty()
+                ? null
+                : replay.below(view, sealed.get(sealed.size() - 1).endOffset());
     }
 
     private static List<SegmentSpan> sealed(LogView view, long upperOffset) {
@@ -120,16 +126,21 @@ final class LogCleaner {
         return dirtyBytes > 0 && (isOverdue || (double) dirtyBytes / bytes >= policy.minDirtyShare());
     }
 
-    /** Deletions whose time has come are worth it too, however little is new. */
-    private long nextHorizonMs(List<SegmentSpan> sealed, long endOffset, Pace pace) throws IOException {
+    /** Deletions whose time has come are worth it too, however little is new. So are headers that no producer needs. */
+    private long nextHorizonMs(LogView view, List<SegmentSpan> sealed, long endOffset, Pace pace) throws IOException {
         if (nextHorizonMs == NOT_KNOWN || endOffset != horizonEndOffset) {
             long[] first = {Long.MAX_VALUE};
+            LogFold producers = producersAfter(view, sealed);
+            Predicate<ByteBuffer> needed = producers == null ? null : producers.neededHeaders();
             for (SegmentSpan span : sealed) {
                 forEach(span, span.baseOffset(), at -> {
                     ByteBuffer batch = at.batch();
                     pace.used(RecordBatch.HEADER_BYTES);
                     boolean cleaned = RecordBatch.endOffset(batch) <= endOffset;
-                    first[0] = cleaned ? Math.min(first[0], CompactedBatches.tombstonesDueMs(batch)) : first[0];
+                    boolean isHeader = RecordBatch.count(batch) == 0 && !CompactedBatches.isPlaceholder(batch);
+                    boolean isUnneeded = isHeader && needed != null && !needed.test(batch);
+                    long dueMs = isUnneeded ? 0 : CompactedBatches.tombstonesDueMs(batch);
+                    first[0] = cleaned ? Math.min(first[0], dueMs) : first[0];
                     return cleaned;
                 });
             }
@@ -153,7 +164,7 @@ final class LogCleaner {
         }
     }
 
-    private record Pass(Compactor compactor, Pace pace) {}
+    private record Pass(Compactor compactor, Pace pace, CompactionPolicy policy) {}
 
     /**
      * Writes as many segments anew as fit into one.
@@ -210,6 +221,7 @@ final class LogCleaner {
             DenseBatches dense = new DenseBatches(writer::addBatch, cleaned.baseOffset());
             for (SegmentSpan span : left) {
                 boolean fits = cleaned.batchBytes() + span.sizeBytes() <= segmentBytes
+                        && pass.policy().mayMerge(left.get(0).retained(), span.retained())
                         && span.baseOffset() < pass.compactor().mappedEndOffset();
                 if (!group.isEmpty() && !fits) {
                     break;
