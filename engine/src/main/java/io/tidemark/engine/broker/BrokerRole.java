@@ -74,6 +74,7 @@ final class BrokerRole {
     private final NodeConfig config;
     private final FormattedDirectory directory;
     private final Parts parts;
+    private final ProducerIds producerIds;
     private final BrokerIdentity identity;
     private final ReplicaFetchClient fetchClient;
     private final TopicSettings settings;
@@ -107,6 +108,7 @@ final class BrokerRole {
         this.config = config;
         this.directory = directory;
         this.parts = parts;
+        this.producerIds = new ProducerIds(parts.metadata());
         decoding = Executors.newFixedThreadPool(
                 ThreadCounts.ofJvm().workers(config.shardCount()), new NamedThreads("tidemark-decode"));
         starting = new StartingBrokers(parts.clock());
@@ -213,7 +215,7 @@ final class BrokerRole {
                 parts.metadata(),
                 shared,
                 settings,
-                new ProducerIds(parts.metadata()),
+                producerIds,
                 new GroupRequests(groups, config.groups(), parts.metadata()::image, parts.clock(), admin.authorizer()),
                 admin,
                 parts.loops(),
@@ -276,6 +278,7 @@ final class BrokerRole {
             untold.told();
             registeredBoot.registered();
             volumeStamp.registered();
+            producerIds.prefetch();
         } catch (IOException failed) {
             parts.fatal().onFatal("failed to persist the registration: " + failed.getMessage(), failed);
         }

@@ -11,18 +11,23 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Hands out producer ids from blocks taken from the controller: one command for many ids. Thread-safe. */
+/**
+ * Hands out producer ids from blocks taken from the controller: one command for many ids. It requests the next block when half
+ * of one is left, so that producers can start during a quorum outage. Thread-safe.
+ */
 public final class ProducerIds {
     static final int BLOCK_SIZE = 1_000;
     private static final long TIMEOUT_MS = 10_000;
 
     private final MetadataClient metadata;
     private final Deque<CompletableFuture<CommandAnswer>> waiting = new ArrayDeque<>();
-    private long nextId;
-    private long endId;
+    private final Deque<Long> blockStarts = new ArrayDeque<>();
+    /** Ids that were taken from the first block. */
+    private int taken;
+
     private boolean asking;
 
-    /** Without a block; the first id asks for one. */
+    /** Without a block; {@link #prefetch} or the first id requests one. */
     public ProducerIds(MetadataClient metadata) {
         this.metadata = metadata;
     }
@@ -32,49 +37,54 @@ public final class ProducerIds {
      */
     public CompletableFuture<CommandAnswer> next() {
         CompletableFuture<CommandAnswer> future = new CompletableFuture<>();
-        boolean ask;
         synchronized (this) {
-            if (waiting.isEmpty() && nextId < endId) {
-                future.complete(idAnswer(nextId++));
-                return future;
+            if (blockStarts.isEmpty()) {
+                waiting.add(future);
+            } else {
+                future.complete(take());
             }
-            waiting.add(future);
-            ask = !asking;
-            asking = true;
         }
-        if (ask) {
-            ask();
-        }
+        prefetch();
         return future;
     }
 
-    private void ask() {
+    /** Requests a block if few ids are left. After a failure, the next id or call requests it again. */
+    public void prefetch() {
+        synchronized (this) {
+            if (asking || blockStarts.size() * BLOCK_SIZE - taken > BLOCK_SIZE / 2) {
+                return;
+            }
+            asking = true;
+        }
         metadata.submit(new AllocateProducerIds(BLOCK_SIZE), TIMEOUT_MS).whenComplete(this::answered);
     }
 
+    private CommandAnswer take() {
+        long id = blockStarts.element() + taken++;
+        if (taken == BLOCK_SIZE) {
+            blockStarts.remove();
+            taken = 0;
+        }
+        return idAnswer(id);
+    }
+
     private void answered(@Nullable CommandAnswer answer, @Nullable Throwable failure) {
+        CommandAnswer result = answer == null ? unavailable(failure) : answer;
         List<Runnable> outcomes = new ArrayList<>();
-        boolean askAgain;
         synchronized (this) {
-            if (answer == null || !answer.isOk()) {
-                CommandAnswer refusal = answer == null ? unavailable(failure) : answer;
-                waiting.forEach(future -> outcomes.add(() -> future.complete(refusal)));
-                waiting.clear();
-            } else {
-                nextId = answer.firstProducerId();
-                endId = nextId + BLOCK_SIZE;
-                while (!waiting.isEmpty() && nextId < endId) {
-                    CompletableFuture<CommandAnswer> future = waiting.remove();
-                    CommandAnswer granted = idAnswer(nextId++);
-                    outcomes.add(() -> future.complete(granted));
-                }
+            asking = false;
+            if (result.isOk()) {
+                blockStarts.add(result.firstProducerId());
             }
-            askAgain = !waiting.isEmpty();
-            asking = askAgain;
+            while (!waiting.isEmpty() && !(result.isOk() && blockStarts.isEmpty())) {
+                CompletableFuture<CommandAnswer> future = waiting.remove();
+                CommandAnswer outcome = result.isOk() ? take() : result;
+                outcomes.add(() -> future.complete(outcome));
+            }
         }
         outcomes.forEach(Runnable::run);
-        if (askAgain) {
-            ask();
+        if (result.isOk()) {
+            prefetch();
         }
     }
 

@@ -31,16 +31,38 @@ class ProducerIdsTest {
     }
 
     @Test
-    void asksForTheNextBlockWhenOneIsUsedUp() {
-        CompletableFuture<CommandAnswer> first = ids.next();
+    void hasIdsBeforeTheFirstProducerAndBeforeABlockIsUsedUp() {
+        ids.prefetch();
         metadata.answers.get(0).complete(block(0));
-        assertThat(first).isCompleted();
-        for (int i = 1; i < ProducerIds.BLOCK_SIZE; i++) {
-            assertThat(ids.next()).isCompleted();
-        }
+        ids.prefetch();
+        assertThat(metadata.commands).hasSize(1);
+        take(0, ProducerIds.BLOCK_SIZE / 2);
 
+        metadata.answers.get(1).complete(block(70_000));
+
+        take(ProducerIds.BLOCK_SIZE / 2, ProducerIds.BLOCK_SIZE);
+        take(70_000, 70_000 + ProducerIds.BLOCK_SIZE);
         assertThat(ids.next()).isNotCompleted();
+        assertThat(metadata.commands).hasSize(3);
+    }
+
+    @Test
+    void aFailedPrefetchCostsNoIdAndIsRepeated() {
+        ids.prefetch();
+        metadata.answers.get(0).complete(block(0));
+        take(0, ProducerIds.BLOCK_SIZE / 2);
+
+        metadata.answers.get(1).completeExceptionally(new IllegalStateException("no leader"));
         assertThat(metadata.commands).hasSize(2);
+
+        take(ProducerIds.BLOCK_SIZE / 2, ProducerIds.BLOCK_SIZE);
+        assertThat(metadata.commands).hasSize(3);
+    }
+
+    private void take(long firstId, long endId) {
+        for (long id = firstId; id < endId; id++) {
+            assertThat(ids.next().getNow(block(-1)).firstProducerId()).isEqualTo(id);
+        }
     }
 
     @Test
