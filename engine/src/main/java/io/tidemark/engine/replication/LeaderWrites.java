@@ -30,6 +30,9 @@ final class LeaderWrites {
             return;
         }
         SequenceCheck sequence = log.producers().check(input.batch());
+        if (input.mayResume() && sequence.error() == ReplicaError.UNKNOWN_PRODUCER_ID) {
+            sequence = SequenceCheck.next();
+        }
         // A retry of a batch that was written before the state changed must not be reported as not written.
         if (!leadership.isWritable() && !sequence.isDuplicate()) {
             leadership.reject(input.replyToken(), ReplicaError.TOPIC_NOT_WRITABLE, false, out);

@@ -4,6 +4,7 @@ package io.tidemark.engine.replication;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -308,6 +309,11 @@ public final class PartitionReplica {
         return log.producers().snapshots();
     }
 
+    /** As {@link #producers}, without a copy of them all. Consume it before the next input. */
+    public Stream<ProducerStates.Snapshot> producerStream() {
+        return log.producers().stream();
+    }
+
     /** How long an idle producer's state is kept, in milliseconds. */
     public long producerExpiryMs() {
         return config.producerExpiryMs();
@@ -320,7 +326,7 @@ public final class PartitionReplica {
 
     /** Whether this replica leads, and appending the batch would add a producer. */
     public boolean startsProducer(ByteBuffer batch) {
-        return leader != null && log.producers().isFirstOfUnknown(batch);
+        return leader != null && log.producers().isOfUnknown(batch);
     }
 
     private int pendingFetches() {

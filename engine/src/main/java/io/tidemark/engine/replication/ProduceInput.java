@@ -12,10 +12,17 @@ import java.util.OptionalInt;
  * @param acks 0, 1 or -1 (all)
  * @param leaderEpoch leader epoch the client knows; empty means unchecked
  * @param deadlineMs time at which waiting for replicas ends, in the shard's clock
+ * @param mayResume whether a producer without state may start at this batch's sequence, and not only at 0
  */
-public record ProduceInput(long replyToken, ByteBuffer batch, int acks, OptionalInt leaderEpoch, long deadlineMs) {
+public record ProduceInput(
+        long replyToken, ByteBuffer batch, int acks, OptionalInt leaderEpoch, long deadlineMs, boolean mayResume) {
     static final int ACKS_NONE = 0;
     static final int ACKS_LEADER = 1;
+
+    /** A write whose producer must start at sequence 0 if it has no state. */
+    public ProduceInput(long replyToken, ByteBuffer batch, int acks, OptionalInt leaderEpoch, long deadlineMs) {
+        this(replyToken, batch, acks, leaderEpoch, deadlineMs, false);
+    }
 
     /** Whether every in-sync replica is to have the batch before it is acknowledged. */
     public boolean isAcksAll() {

@@ -40,9 +40,16 @@ public final class ProducerStates {
      *
      * @param batches its last batches, 1 to 5, oldest first
      * @param lastArrivalMs arrival time of its last batch, in epoch milliseconds; -1 if unknown
+     * @param lastTimestampMs largest record timestamp of its last batch; -1 if there is none or it is unknown
      */
-    public record Snapshot(long producerId, short producerEpoch, List<Batch> batches, long lastArrivalMs) {
-        /** A producer whose last arrival time is unknown. */
+    public record Snapshot(
+            long producerId, short producerEpoch, List<Batch> batches, long lastArrivalMs, long lastTimestampMs) {
+        /** A producer whose last timestamp is unknown. */
+        public Snapshot(long producerId, short producerEpoch, List<Batch> batches, long lastArrivalMs) {
+            this(producerId, producerEpoch, batches, lastArrivalMs, UNKNOWN_TIME);
+        }
+
+        /** A producer whose times are unknown. */
         public Snapshot(long producerId, short producerEpoch, List<Batch> batches) {
             this(producerId, producerEpoch, batches, UNKNOWN_TIME);
         }
@@ -96,11 +103,9 @@ public final class ProducerStates {
         return copy;
     }
 
-    /** Whether this is the first batch of a producer that has no state here. */
-    boolean isFirstOfUnknown(ByteBuffer batch) {
-        return RecordBatch.baseSequence(batch) == 0
-                && isSequenced(batch)
-                && !windows.containsKey(RecordBatch.producerId(batch));
+    /** Whether the batch is of a producer that has no state here. */
+    boolean isOfUnknown(ByteBuffer batch) {
+        return isSequenced(batch) && !windows.containsKey(RecordBatch.producerId(batch));
     }
 
     /** Number of producers. */
@@ -159,11 +164,12 @@ public final class ProducerStates {
         short producerEpoch = RecordBatch.producerEpoch(batch);
         ProducerWindow before = windows.get(producerId);
         boolean continues = before != null && before.producerEpoch == producerEpoch;
+        long timestampMs = RecordBatch.maxTimestampMs(batch);
         long knownMs = Math.max(UNKNOWN_TIME, arrivalMs);
         put(
                 continues && before != null
-                        ? before.with(taken, writeMs, knownMs)
-                        : ProducerWindow.first(producerId, producerEpoch, taken, writeMs, knownMs));
+                        ? before.with(taken, writeMs, knownMs, timestampMs)
+                        : ProducerWindow.first(producerId, producerEpoch, taken, writeMs, knownMs, timestampMs));
         return before;
     }
 

@@ -21,14 +21,18 @@ final class ProducerWindow {
     final long lastWriteMs;
     /** Arrival time of the last batch, in epoch milliseconds; negative if unknown. */
     final long arrivalMs;
+    /** Largest record timestamp of the last batch. It is only reported. */
+    private final long timestampMs;
     /** Per batch two words: first and last sequence, base offset. */
     private final long[] batches;
 
-    private ProducerWindow(long producerId, short producerEpoch, long lastWriteMs, long arrivalMs, long[] batches) {
+    private ProducerWindow(
+            long producerId, short producerEpoch, long lastWriteMs, long arrivalMs, long timestampMs, long[] batches) {
         this.producerId = producerId;
         this.producerEpoch = producerEpoch;
         this.lastWriteMs = lastWriteMs;
         this.arrivalMs = arrivalMs;
+        this.timestampMs = timestampMs;
         this.batches = batches;
     }
 
@@ -40,28 +44,39 @@ final class ProducerWindow {
             batches[at++] = batch.baseOffset();
         }
         return new ProducerWindow(
-                snapshot.producerId(), snapshot.producerEpoch(), NOT_TIMED, snapshot.lastArrivalMs(), batches);
+                snapshot.producerId(),
+                snapshot.producerEpoch(),
+                NOT_TIMED,
+                snapshot.lastArrivalMs(),
+                snapshot.lastTimestampMs(),
+                batches);
     }
 
     static ProducerWindow first(
-            long producerId, short producerEpoch, ProducerStates.Batch batch, long writeMs, long arrivalMs) {
+            long producerId,
+            short producerEpoch,
+            ProducerStates.Batch batch,
+            long writeMs,
+            long arrivalMs,
+            long timestampMs) {
         long[] batches = {packed(batch.firstSequence(), batch.lastSequence()), batch.baseOffset()};
-        return new ProducerWindow(producerId, producerEpoch, writeMs, arrivalMs, batches);
+        return new ProducerWindow(producerId, producerEpoch, writeMs, arrivalMs, timestampMs, batches);
     }
 
     /** The window after one more batch of the same producer epoch. */
-    ProducerWindow with(ProducerStates.Batch batch, long writeMs, long nextArrivalMs) {
+    ProducerWindow with(ProducerStates.Batch batch, long writeMs, long nextArrivalMs, long nextTimestampMs) {
         boolean full = size() == CAPACITY;
         int kept = full ? batches.length - WORDS_PER_BATCH : batches.length;
         long[] next = new long[kept + WORDS_PER_BATCH];
         System.arraycopy(batches, batches.length - kept, next, 0, kept);
         next[kept] = packed(batch.firstSequence(), batch.lastSequence());
         next[kept + 1] = batch.baseOffset();
-        return new ProducerWindow(producerId, producerEpoch, writeMs, nextArrivalMs, next);
+        return new ProducerWindow(producerId, producerEpoch, writeMs, nextArrivalMs, nextTimestampMs, next);
     }
 
     ProducerWindow timedAt(long nowMs, long wallMs) {
-        return new ProducerWindow(producerId, producerEpoch, writeTimeMs(arrivalMs, nowMs, wallMs), arrivalMs, batches);
+        return new ProducerWindow(
+                producerId, producerEpoch, writeTimeMs(arrivalMs, nowMs, wallMs), arrivalMs, timestampMs, batches);
     }
 
     /** An arrival time on the monotonic clock; now if it is unknown or in the future. */
@@ -98,7 +113,7 @@ final class ProducerWindow {
         for (int i = 0; i < size(); i++) {
             all.add(new ProducerStates.Batch(firstSequenceOf(i), lastSequenceOf(i), baseOffsetOf(i)));
         }
-        return new ProducerStates.Snapshot(producerId, producerEpoch, List.copyOf(all), arrivalMs);
+        return new ProducerStates.Snapshot(producerId, producerEpoch, List.copyOf(all), arrivalMs, timestampMs);
     }
 
     private int size() {

@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.OptionalInt;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 /** Writes: validates a batch on the caller's thread, charges it to the produce budget and hands it to its shard. Thread-safe. */
 public final class ProduceRequests {
@@ -108,7 +109,19 @@ public final class ProduceRequests {
 
     /** Writes and charges one batch without any delay, for a listener that waits out {@link ByteRateQuota#throttleMs} before it reads a request. */
     public void produceUnpaced(RequestContext context, ProduceRequest request, Consumer<ProduceResponse> answer) {
-        write(context, resolve(context, request), request, answer);
+        produceUnpaced(context, request, leaderEpoch -> false, answer);
+    }
+
+    /**
+     * As {@link #produceUnpaced(RequestContext, ProduceRequest, Consumer)}, for a listener that lets a producer without state
+     * resume at any sequence.
+     *
+     * @param mayResume given the leader epoch, whether no earlier batch of the producer can still be unwritten. It runs on
+     *     the shard, after every batch that was submitted earlier has been appended or refused, and must not block.
+     */
+    public void produceUnpaced(
+            RequestContext context, ProduceRequest request, IntPredicate mayResume, Consumer<ProduceResponse> answer) {
+        write(context, resolve(context, request), request, mayResume, answer);
     }
 
     /**
@@ -119,6 +132,16 @@ public final class ProduceRequests {
      */
     public boolean produceUnlessOpening(
             RequestContext context, ProduceRequest request, int brokerId, Consumer<ProduceResponse> answer) {
+        return produceUnlessOpening(context, request, brokerId, leaderEpoch -> false, answer);
+    }
+
+    /** As above, with the {@code mayResume} of {@link #produceUnpaced(RequestContext, ProduceRequest, IntPredicate, Consumer)}. */
+    public boolean produceUnlessOpening(
+            RequestContext context,
+            ProduceRequest request,
+            int brokerId,
+            IntPredicate mayResume,
+            Consumer<ProduceResponse> answer) {
         TopicAccess.Resolved target = resolve(context, request);
         TopicImage topic = target.topic();
         PartitionKey key = target.key();
@@ -128,7 +151,7 @@ public final class ProduceRequests {
                 && topic.partitions().get(key.partition()).leader() == brokerId) {
             return false;
         }
-        write(context, target, request, answer);
+        write(context, target, request, mayResume, answer);
         return true;
     }
 
@@ -143,6 +166,7 @@ public final class ProduceRequests {
             RequestContext context,
             TopicAccess.Resolved target,
             ProduceRequest request,
+            IntPredicate mayResume,
             Consumer<ProduceResponse> answer) {
         TopicImage topic = target.topic();
         PartitionKey key = target.key();
@@ -169,7 +193,8 @@ public final class ProduceRequests {
         }
         path.metrics().produced(batch.remaining());
         Consumer<ProduceResponse> charged = charge(context, batch.remaining(), answer);
-        if (!submit(topic, key, request, batch, new ProduceCall(key, batch, topics, path.metrics(), lease, charged))) {
+        if (!submit(
+                topic, key, request, mayResume, new ProduceCall(key, batch, topics, path.metrics(), lease, charged))) {
             lease.release();
             overloaded(charged, DataPath.SHARD_FULL);
         }
@@ -196,7 +221,8 @@ public final class ProduceRequests {
     }
 
     private boolean submit(
-            TopicImage topic, PartitionKey key, ProduceRequest request, ByteBuffer batch, ProduceCall call) {
+            TopicImage topic, PartitionKey key, ProduceRequest request, IntPredicate mayResume, ProduceCall call) {
+        ByteBuffer batch = call.batch();
         int timeoutMs = request.getTimeoutMs() == 0 ? DEFAULT_TIMEOUT_MS : request.getTimeoutMs();
         int acks = acksOf(request.getAcks());
         OptionalInt leaderEpoch =
@@ -208,8 +234,12 @@ public final class ProduceRequests {
                 if (stamps) {
                     call.stamp(clock.wallMs());
                 }
+                boolean resumes = host.replica().startsProducer(batch)
+                        && mayResume.test(host.replica().leaderEpoch());
                 host.produce(
-                        call, token -> new ProduceInput(token, batch, acks, leaderEpoch, nowMs + timeoutMs), nowMs);
+                        call,
+                        token -> new ProduceInput(token, batch, acks, leaderEpoch, nowMs + timeoutMs, resumes),
+                        nowMs);
             } else {
                 call.tooManyProducers();
             }

@@ -106,6 +106,9 @@ public final class ReplicaWire {
         if (producer.lastArrivalMs() >= 0) {
             known.setLastArrivalMs(producer.lastArrivalMs());
         }
+        if (producer.lastTimestampMs() >= 0) {
+            known.setLastTimestampMs(producer.lastTimestampMs());
+        }
         return known.build();
     }
 
@@ -120,7 +123,8 @@ public final class ReplicaWire {
                     producer.getProducerId(),
                     (short) producer.getProducerEpoch(),
                     batches,
-                    producer.hasLastArrivalMs() ? producer.getLastArrivalMs() : -1));
+                    producer.hasLastArrivalMs() ? producer.getLastArrivalMs() : -1,
+                    producer.hasLastTimestampMs() ? producer.getLastTimestampMs() : -1));
         }
         return List.copyOf(snapshots);
     }

@@ -293,7 +293,8 @@ public final class PartitionHost implements EffectHandler {
         return replica.producers();
     }
 
-    PartitionReplica replica() {
+    /** Its replica, for queries only: inputs go through this host. */
+    public PartitionReplica replica() {
         return replica;
     }
 

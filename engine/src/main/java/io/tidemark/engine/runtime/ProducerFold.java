@@ -16,13 +16,13 @@ import org.slf4j.LoggerFactory;
  * The producer state of a log, as the log saves it (guard G41: a cache, never the truth). It holds every producer that has not
  * expired, so the leader's {@link ProducerQuota} bounds it.
  *
- * <p>A snapshot lists the producers, and then their arrival times. Releases before 0.3.0 neither write nor read the times, so
+ * <p>A snapshot lists the producers, then their arrival times, and then their last timestamps. Releases before 0.3.0 neither write nor read the times, so
  * either version opens the other's snapshots.
  */
 public final class ProducerFold implements LogFold {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerFold.class);
 
-    /** At up to 150 bytes each, so many fit the largest message that a follower accepts. */
+    /** At up to 160 bytes each, so many fit the largest message that a follower accepts. */
     private static final int TRANSFERRED_MAX = 400_000;
 
     private static final byte VERSION = 1;
@@ -108,8 +108,9 @@ public final class ProducerFold implements LogFold {
                         .mapToInt(
                                 producer -> PRODUCER_BYTES + producer.batches().size() * BATCH_BYTES)
                         .sum();
-        ByteBuffer out = ByteBuffer.allocate(timesAt + count * Long.BYTES);
+        ByteBuffer out = ByteBuffer.allocate(timesAt + 2 * count * Long.BYTES);
         ByteBuffer times = out.duplicate().position(timesAt);
+        ByteBuffer timestamps = out.duplicate().position(timesAt + count * Long.BYTES);
         out.put(VERSION).putInt(count);
         states.stream().forEachOrdered(producer -> {
             out.putLong(producer.producerId()).putShort(producer.producerEpoch());
@@ -118,6 +119,7 @@ public final class ProducerFold implements LogFold {
                 out.putInt(batch.firstSequence()).putInt(batch.lastSequence()).putLong(batch.baseOffset());
             }
             times.putLong(producer.lastArrivalMs());
+            timestamps.putLong(producer.lastTimestampMs());
         });
         return out.rewind();
     }
@@ -141,20 +143,23 @@ public final class ProducerFold implements LogFold {
             int batches = times.get(times.position() + PRODUCER_BYTES - 1);
             times.position(times.position() + PRODUCER_BYTES + batches * BATCH_BYTES);
         }
+        ByteBuffer timestamps =
+                times.duplicate().position(Math.min(times.limit(), times.position() + count * Long.BYTES));
         clear();
         for (int i = 0; i < count; i++) {
             long arrivalMs = times.hasRemaining() ? times.getLong() : UNKNOWN_TIME;
-            states.add(producer(in, arrivalMs < 0 ? Math.max(UNKNOWN_TIME, arrivedByMs) : arrivalMs));
+            long timestampMs = timestamps.hasRemaining() ? timestamps.getLong() : UNKNOWN_TIME;
+            states.add(producer(in, arrivalMs < 0 ? Math.max(UNKNOWN_TIME, arrivedByMs) : arrivalMs, timestampMs));
         }
     }
 
-    private static Snapshot producer(ByteBuffer in, long arrivalMs) {
+    private static Snapshot producer(ByteBuffer in, long arrivalMs, long timestampMs) {
         long producerId = in.getLong();
         short producerEpoch = in.getShort();
         List<Batch> batches = new ArrayList<>();
         for (int left = in.get(); left > 0; left--) {
             batches.add(new Batch(in.getInt(), in.getInt(), in.getLong()));
         }
-        return new Snapshot(producerId, producerEpoch, batches, arrivalMs);
+        return new Snapshot(producerId, producerEpoch, batches, arrivalMs, timestampMs);
     }
 }

@@ -101,8 +101,9 @@ class ReplicaWireTest {
                 .list()
                 .ofMinSize(1)
                 .ofMaxSize(5);
+        Arbitrary<Long> times = Arbitraries.longs().greaterOrEqual(-1);
         Arbitrary<Short> epochs = Arbitraries.shorts().between((short) 0, Short.MAX_VALUE);
-        return Combinators.combine(offsets, epochs, batches, Arbitraries.longs().greaterOrEqual(-1))
+        return Combinators.combine(offsets, epochs, batches, times, times)
                 .as(Snapshot::new)
                 .list()
                 .ofMaxSize(20);

@@ -312,7 +312,7 @@ class HostLogTest {
         log().reads().answerOutOfRange(new Effect.AnswerOutOfRange(1, 7, 4, 4, 5, false), outcome);
         shard.runOnce();
         var batches = List.of(new ProducerStates.Batch(0, 0, 3));
-        assertThat(outcome.told).containsExactly(new Snapshot(PRODUCER, (short) 0, batches, nowMs));
+        assertThat(outcome.told).containsExactly(new Snapshot(PRODUCER, (short) 0, batches, nowMs, 1));
     }
 
     @Test

@@ -208,7 +208,6 @@ class KafkaDataTest {
 
     @Test
     void batchesBehindARefusedFirstOneAreOutOfOrderAndARetryIsWrittenOnce() throws IOException {
-        assertThat(errorOf(idempotent(5, 1))).isEqualTo(Errors.UNKNOWN_PRODUCER_ID);
         assertThat(errorOf(idempotent(0, 1 << 20))).isEqualTo(Errors.MESSAGE_TOO_LARGE);
         assertThat(errorOf(idempotent(1, 1))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         for (int sequence : List.of(0, 1, 0, 1, 2)) {

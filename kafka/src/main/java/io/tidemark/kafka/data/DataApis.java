@@ -6,6 +6,7 @@ import io.tidemark.engine.broker.KafkaSettings;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaEndpoints;
 import java.util.List;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -22,12 +23,14 @@ public final class DataApis {
     public static List<KafkaApi> of(BrokerContext broker, KafkaSettings settings, KafkaEndpoints endpoints) {
         MetadataApi metadata = new MetadataApi(broker, settings, endpoints);
         ProduceApi produce = new ProduceApi(broker, endpoints);
+        DescribeProducersApi producers = new DescribeProducersApi(broker.dataPath());
         FetchApi fetch = new FetchApi(broker, settings, endpoints);
         OffsetApis offsets = new OffsetApis(broker.dataPath());
         return List.of(
                 KafkaApi.of(ApiKeys.METADATA, 0, 12, MetadataRequestData.class, metadata::metadata),
                 KafkaApi.of(ApiKeys.PRODUCE, 3, 11, ProduceRequestData.class, produce::produce),
                 KafkaApi.of(ApiKeys.INIT_PRODUCER_ID, 0, 4, InitProducerIdRequestData.class, produce::initProducerId),
+                KafkaApi.of(ApiKeys.DESCRIBE_PRODUCERS, 0, 0, DescribeProducersRequestData.class, producers::describe),
                 KafkaApi.of(ApiKeys.FETCH, 4, 16, FetchRequestData.class, fetch::fetch),
                 KafkaApi.of(ApiKeys.LIST_OFFSETS, 1, 8, ListOffsetsRequestData.class, offsets::listOffsets),
                 KafkaApi.of(

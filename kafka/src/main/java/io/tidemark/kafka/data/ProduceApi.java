@@ -21,6 +21,7 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -43,6 +44,13 @@ final class ProduceApi {
 
     /** Further errors of a response have only a code, so that a response cannot be much larger than its request. */
     private static final int MESSAGES_MAX = 64;
+
+    /** A broker without ids soon returns a retriable error, since another broker may have some. */
+    private static final long ID_WAIT_MS = 500;
+
+    private static final InitProducerIdResponse NO_ID = InitProducerIdResponse.newBuilder()
+            .setError(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE)
+            .build();
 
     private final int brokerId;
     private final DataPath path;
@@ -79,6 +87,9 @@ final class ProduceApi {
         }
         CompletableFuture<InitProducerIdResponse> allocated = new CompletableFuture<>();
         writes.initProducerId(call.context(), allocated::complete);
+        if (!allocated.isDone()) {
+            Future<?> unused = Calls.after(call, ID_WAIT_MS).thenRun(() -> allocated.complete(NO_ID));
+        }
         return allocated.thenApply(id -> switch (id.getError()) {
             case ERROR_CODE_UNSPECIFIED ->
                 new InitProducerIdResponseData()
@@ -123,7 +134,7 @@ final class ProduceApi {
             this.refused = call.connectionState(
                     RefusedSequences.class,
                     () -> new RefusedSequences(
-                            path.memory().open().lease(call.context().peer())));
+                            path.memory().open().lease(call.context().peer()), clock::monotonicMs));
         }
 
         CompletableFuture<ProduceResponseData> start(ProduceRequestData request) {
@@ -184,9 +195,14 @@ final class ProduceApi {
                     .setTimeoutMs((int) Math.max(1, leftMs))
                     .setBatch(detach(write.batch()))
                     .build();
+            IntPredicate mayResume = leaderEpoch -> sequence != null
+                    && refused.mayResume(
+                            partition,
+                            sequence,
+                            leaderEpoch > 0 && path.image().get().brokers().size() > 1);
             if (leftMs <= Math.max(0, timeoutMs - OPENING_WAIT_MS)) {
-                writes.produceUnpaced(call.context(), request, outcome::complete);
-            } else if (!writes.produceUnlessOpening(call.context(), request, brokerId, outcome::complete)) {
+                writes.produceUnpaced(call.context(), request, mayResume, outcome::complete);
+            } else if (!writes.produceUnlessOpening(call.context(), request, brokerId, mayResume, outcome::complete)) {
                 return false;
             }
             if (leftMs > 0 && outcome.isDone() && outcome.join().getError() == ErrorCode.ERROR_CODE_OVERLOADED) {

@@ -7,22 +7,29 @@ import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection's refused idempotent batches, the lowest per partition. If a producer's first batch is refused, the leader
- * does not know the producer of the batches behind it. librdkafka treats UNKNOWN_PRODUCER_ID for those as fatal, whereas every
- * client resends in order after OUT_OF_ORDER_SEQUENCE_NUMBER. Thread-safe.
+ * One connection's refused idempotent batches, the lowest per partition. As in Kafka, a producer of which the leader has no
+ * state may resume at any sequence. Unlike in Kafka, a batch must not overtake an unwritten earlier one that way. Thread-safe.
  */
 final class RefusedSequences implements KafkaCall.ConnectionState {
     private static final int ENTRY_BYTES = 400;
     private static final int ENTRIES_MAX = 4_096;
 
-    private final Map<TopicPartition, Sequence> refused = new LinkedHashMap<>();
+    /** By then the client has resent a refused batch, possibly to another leader, or has given it up. */
+    private static final long RELEVANT_MS = 300_000;
+
+    private final Map<TopicPartition, Refused> refused = new LinkedHashMap<>();
     private final MemoryPool.Lease lease;
+    private final LongSupplier clockMs;
     private boolean closed;
+    private boolean hasEvicted;
+
+    private record Refused(Sequence batch, long atMs) {}
 
     /** A batch's place in its producer's stream. */
     record Sequence(long producerId, short producerEpoch, int first) {
@@ -44,25 +51,46 @@ final class RefusedSequences implements KafkaCall.ConnectionState {
         }
     }
 
-    RefusedSequences(MemoryPool.Lease lease) {
+    RefusedSequences(MemoryPool.Lease lease, LongSupplier clockMs) {
         this.lease = lease;
+        this.clockMs = clockMs;
     }
 
-    /** Records a batch's outcome and returns the error to report. */
+    /**
+     * Whether the batch may be the first of its producer in the partition. If earlier batches may have been refused where this
+     * connection cannot see it, the batch must be refused once: clients retry in order, so a repeated batch is their oldest.
+     *
+     * @param hadOtherLeader whether another broker may have led the partition
+     */
+    synchronized boolean mayResume(TopicPartition partition, Sequence batch, boolean hadOtherLeader) {
+        Sequence lowest = lowestRefused(partition);
+        if (closed || batch.follows(lowest)) {
+            return false;
+        }
+        return batch.equals(lowest) || !(hadOtherLeader || hasEvicted);
+    }
+
+    private @Nullable Sequence lowestRefused(TopicPartition partition) {
+        Refused lowest = refused.get(partition);
+        return lowest == null || clockMs.getAsLong() - lowest.atMs() > RELEVANT_MS ? null : lowest.batch();
+    }
+
+    /** Records a batch's outcome and returns the error to report. Several clients treat UNKNOWN_PRODUCER_ID as fatal. */
     synchronized Errors onOutcome(TopicPartition partition, Sequence batch, Errors error) {
         if (error == Errors.NONE) {
             if (refused.remove(partition) != null) {
                 lease.shrinkTo((long) refused.size() * ENTRY_BYTES);
             }
-        } else if (batch.follows(refused.get(partition))) {
+        } else if (batch.follows(lowestRefused(partition))) {
             return error == Errors.UNKNOWN_PRODUCER_ID ? Errors.OUT_OF_ORDER_SEQUENCE_NUMBER : error;
         } else if (!closed) {
-            refused.put(partition, batch);
+            refused.put(partition, new Refused(batch, clockMs.getAsLong()));
             if (refused.size() > ENTRIES_MAX || !lease.tryHold((long) refused.size() * ENTRY_BYTES)) {
                 refused.remove(refused.keySet().iterator().next());
+                hasEvicted = true;
             }
         }
-        return error;
+        return error == Errors.UNKNOWN_PRODUCER_ID ? Errors.NOT_LEADER_OR_FOLLOWER : error;
     }
 
     @Override
