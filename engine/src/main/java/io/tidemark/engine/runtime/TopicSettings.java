@@ -75,6 +75,12 @@ public final class TopicSettings {
                 retention(topic).retentionMs());
     }
 
+    /** Whether its logs are compacted and not also deleted by age or size. */
+    public boolean isOnlyCompacted(TopicImage topic) {
+        String policy = cleanupPolicy(topic);
+        return policy.contains("compact") && !policy.contains("delete");
+    }
+
     private String cleanupPolicy(TopicImage topic) {
         return value(topic, "cleanup.policy", "delete");
     }
