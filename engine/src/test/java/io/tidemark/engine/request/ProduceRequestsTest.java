@@ -9,6 +9,7 @@ import io.tidemark.engine.runtime.SteppedBroker;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.ProduceRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -65,6 +66,23 @@ class ProduceRequestsTest {
     }
 
     @Test
+    void aQueuedBatchDecidesWhetherToResumeAfterTheOneBeforeItWasRefused() {
+        List<String> events = new ArrayList<>();
+        for (int sequence : List.of(40, 41)) {
+            broker.writes()
+                    .produceUnpaced(
+                            RequestContext.LOCAL,
+                            idempotent(0, 7, sequence),
+                            leaderEpoch -> events.add("decide " + sequence) && sequence == 41,
+                            response -> events.add(response.getError().name()));
+        }
+        broker.run();
+
+        assertThat(events)
+                .containsExactly("decide 40", "ERROR_CODE_UNKNOWN_PRODUCER_ID", "decide 41", "ERROR_CODE_UNSPECIFIED");
+    }
+
+    @Test
     void onlyAnAuthorizedWriteToTheLeaderWaitsForTheLogToOpen() {
         List<ErrorCode> outcomes = new ArrayList<>();
         broker.whileOpening(0, () -> {
@@ -89,12 +107,16 @@ class ProduceRequestsTest {
     }
 
     private ErrorCode write(int partition, long producerId, int sequence) {
+        return broker.produce(idempotent(partition, producerId, sequence));
+    }
+
+    private static ProduceRequest idempotent(int partition, long producerId, int sequence) {
         BatchBuilder batch = new BatchBuilder(Compression.NONE);
         batch.producer(producerId, (short) 0, sequence);
         batch.append(1, null, new byte[1], List.of());
-        return broker.produce(SteppedBroker.write(partition, Compression.NONE, 1, 1).toBuilder()
+        return SteppedBroker.write(partition, Compression.NONE, 1, 1).toBuilder()
                 .setBatch(ByteString.copyFrom(batch.build(0, -1)))
-                .build());
+                .build();
     }
 
     @ParameterizedTest
