@@ -12,10 +12,15 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ListedOffset;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
@@ -24,14 +29,28 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** ListOffsets and OffsetForLeaderEpoch. Thread-safe. */
 final class OffsetApis {
-    /** A new leader withholds its latest offset for a moment, and not every client retries. */
+    /** Earlier versions lack OFFSET_NOT_AVAILABLE, and not all their clients retry while a new leader withholds its offset. */
+    private static final int RETRIABLE_VERSION = 5;
+
     private static final int RETRIES = 20;
 
+    /** The version that introduced each special timestamp. */
+    private static final Map<Long, Integer> SPECIAL_TIMESTAMPS = Map.of(
+            ListOffsetsRequest.LATEST_TIMESTAMP, 1,
+            ListOffsetsRequest.EARLIEST_TIMESTAMP, 1,
+            ListOffsetsRequest.MAX_TIMESTAMP, 7,
+            ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP, 8,
+            ListOffsetsRequest.LATEST_TIERED_TIMESTAMP, 9,
+            ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP, 11);
+
     private static final long RETRY_MS = 100;
+    private static final Comparator<TopicPartition> BY_NAME =
+            Comparator.comparingInt(TopicPartition::partition).thenComparing(TopicPartition::topic);
 
     private final OffsetRequests offsets;
 
@@ -40,6 +59,7 @@ final class OffsetApis {
     }
 
     CompletableFuture<ListOffsetsResponseData> listOffsets(KafkaCall call, ListOffsetsRequestData request) {
+        Set<TopicPartition> repeated = repeatedIn(request);
         List<OffsetQuery> queries = new ArrayList<>();
         for (var topic : request.topics()) {
             String name = Calls.boundedName(topic.name());
@@ -52,26 +72,58 @@ final class OffsetApis {
                         wanted.timestamp()));
             }
         }
-        return lookUp(call, queries, RETRIES).thenApply(results -> {
-            ListOffsetsResponseData response = new ListOffsetsResponseData();
-            for (var topic : request.topics()) {
-                ListOffsetsTopicResponse partitions = new ListOffsetsTopicResponse().setName(topic.name());
-                response.topics().add(partitions);
-                for (var wanted : topic.partitions()) {
-                    ListedOffset result = results.next();
-                    partitions
-                            .partitions()
-                            .add(new ListOffsetsPartitionResponse()
-                                    .setPartitionIndex(wanted.partitionIndex())
-                                    .setErrorCode(DataErrors.offsets(result.getError(), call.version())
-                                            .code())
-                                    .setOffset(result.getOffset())
-                                    .setTimestamp(result.getTimestampMs())
-                                    .setLeaderEpoch(call.version() >= 4 ? epochOf(result) : -1));
+        return lookUp(call, queries, call.version() < RETRIABLE_VERSION ? RETRIES : 0)
+                .thenApply(results -> {
+                    ListOffsetsResponseData response = new ListOffsetsResponseData();
+                    for (var topic : request.topics()) {
+                        ListOffsetsTopicResponse partitions = new ListOffsetsTopicResponse().setName(topic.name());
+                        response.topics().add(partitions);
+                        for (var wanted : topic.partitions()) {
+                            boolean isRepeated =
+                                    repeated.contains(new TopicPartition(topic.name(), wanted.partitionIndex()));
+                            partitions
+                                    .partitions()
+                                    .add(listed(results.next(), wanted.timestamp(), isRepeated, call.version())
+                                            .setPartitionIndex(wanted.partitionIndex()));
+                        }
+                    }
+                    return response;
+                });
+    }
+
+    private static Set<TopicPartition> repeatedIn(ListOffsetsRequestData request) {
+        Set<TopicPartition> seen = new TreeSet<>(BY_NAME);
+        Set<TopicPartition> repeated = new TreeSet<>(BY_NAME);
+        for (var topic : request.topics()) {
+            for (var wanted : topic.partitions()) {
+                TopicPartition partition = new TopicPartition(Calls.boundedName(topic.name()), wanted.partitionIndex());
+                if (!seen.add(partition)) {
+                    repeated.add(partition);
                 }
             }
-            return response;
-        });
+        }
+        return repeated;
+    }
+
+    /** The errors have Kafka's order of precedence. */
+    private static ListOffsetsPartitionResponse listed(
+            ListedOffset result, long timestamp, boolean isRepeated, short version) {
+        ListOffsetsPartitionResponse listed = new ListOffsetsPartitionResponse();
+        Errors error = DataErrors.offsets(result.getError(), version);
+        if (error != Errors.TOPIC_AUTHORIZATION_FAILED && isRepeated) {
+            error = Errors.INVALID_REQUEST;
+        } else if (error != Errors.TOPIC_AUTHORIZATION_FAILED
+                && timestamp < 0
+                && version < SPECIAL_TIMESTAMPS.getOrDefault(timestamp, Integer.MAX_VALUE)) {
+            error = Errors.UNSUPPORTED_VERSION;
+        }
+        // Without tiered storage, no offset has been uploaded or awaits that.
+        if (error != Errors.NONE || timestamp <= ListOffsetsRequest.LATEST_TIERED_TIMESTAMP) {
+            return listed.setErrorCode(error.code());
+        }
+        return listed.setOffset(result.getOffset())
+                .setTimestamp(result.getTimestampMs())
+                .setLeaderEpoch(version >= 4 ? epochOf(result) : -1);
     }
 
     CompletableFuture<OffsetForLeaderEpochResponseData> epochEnds(
@@ -113,11 +165,11 @@ final class OffsetApis {
         if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
             return Spec.LATEST;
         }
-        if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP
-                || timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
-            return Spec.EARLIEST;
+        if (timestamp == ListOffsetsRequest.MAX_TIMESTAMP) {
+            return Spec.MAX_TIMESTAMP;
         }
-        return timestamp == ListOffsetsRequest.MAX_TIMESTAMP ? Spec.MAX_TIMESTAMP : Spec.TIMESTAMP;
+        // The special timestamps that have no offset still need the checks of a look-up.
+        return timestamp < 0 ? Spec.EARLIEST : Spec.TIMESTAMP;
     }
 
     private static OffsetQuery query(String topic, int partition, int leaderEpoch, Spec spec, long argument) {
