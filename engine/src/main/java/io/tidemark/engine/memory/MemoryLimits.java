@@ -46,6 +46,11 @@ public record MemoryLimits(long heapBytes, long directBytes) {
         return heapBytes / 8;
     }
 
+    /** The largest Kafka request, where that is more than the size which every node accepts. Kafka's own limit is 100 MiB. */
+    public long largeRequestBytes() {
+        return Math.min(100L << 20, heapBytes / 8);
+    }
+
     /** The state of open fetches, offset look-ups and deletions. */
     public long openRequestBytes() {
         return heapBytes / 8;

@@ -16,6 +16,7 @@ import java.util.List;
  * @param paused bytes already read from client connections that wait for {@code receive}
  * @param nodeReceive partly received requests of other nodes
  * @param responses unsent responses other than those of fetches
+ * @param largeReceive Kafka requests that are too large for {@code receive}, where they would hold up all other clients
  */
 public record NodeMemory(
         MemoryLimits limits,
@@ -27,7 +28,34 @@ public record NodeMemory(
         MemoryPool receive,
         MemoryPool paused,
         MemoryPool nodeReceive,
-        MemoryPool responses) {
+        MemoryPool responses,
+        MemoryPool largeReceive) {
+    /** With a pool for large requests that is sized for the limits. */
+    public NodeMemory(
+            MemoryLimits limits,
+            MemoryPool fetch,
+            MemoryPool replicaSend,
+            MemoryPool replicaReceive,
+            MemoryPool produce,
+            MemoryPool open,
+            MemoryPool receive,
+            MemoryPool paused,
+            MemoryPool nodeReceive,
+            MemoryPool responses) {
+        this(
+                limits,
+                fetch,
+                replicaSend,
+                replicaReceive,
+                produce,
+                open,
+                receive,
+                paused,
+                nodeReceive,
+                responses,
+                new MemoryPool("large_receive", limits.largeRequestBytes(), 1));
+    }
+
     /** Empty pools, sized for the limits. */
     public static NodeMemory of(MemoryLimits limits) {
         return of(limits, limits.produceBytes());
@@ -51,6 +79,16 @@ public record NodeMemory(
 
     /** Every pool. */
     public List<MemoryPool> pools() {
-        return List.of(fetch, replicaSend, replicaReceive, produce, open, receive, paused, nodeReceive, responses);
+        return List.of(
+                fetch,
+                replicaSend,
+                replicaReceive,
+                produce,
+                open,
+                receive,
+                paused,
+                nodeReceive,
+                responses,
+                largeReceive);
     }
 }

@@ -22,10 +22,15 @@ final class FrameReader {
     /** Frames and read-ahead of up to this size are covered by the connection limit, and take no budget. */
     static final int SMALL_BYTES = 8 << 10;
 
+    /** Every node accepts this size, as on the gRPC listener. Larger frames have a budget of their own. */
+    static final int ORDINARY_BYTES = 17 << 20;
+
     private static final int READ_MAX_BYTES = 256 << 10;
     private static final int READS_PER_TURN = 16;
 
-    private final MemoryPool.Lease reserved;
+    private final NodeMemory memory;
+    private final MemoryPool.Lease ordinary;
+    private final MemoryPool.Lease large;
     private final MemoryPool.Lease parked;
     private final Runnable granted;
     private final ByteBuffer prefix = ByteBuffer.allocate(Long.BYTES);
@@ -33,12 +38,15 @@ final class FrameReader {
     private @Nullable ByteBuffer frame;
     private long inputBytes;
     private long consumedBytes;
+    private boolean isLarge;
     private boolean claimed;
     private boolean parking;
 
     /** @param granted called on any thread when {@link #read} can continue */
     FrameReader(NodeMemory memory, String peer, Runnable granted) {
-        this.reserved = memory.receive().lease(peer);
+        this.memory = memory;
+        this.ordinary = memory.receive().lease(peer);
+        this.large = memory.largeReceive().lease(peer);
         this.parked = memory.paused().lease(peer);
         this.granted = granted;
     }
@@ -96,6 +104,8 @@ final class FrameReader {
         if (sizeBytes() <= SMALL_BYTES) {
             return true;
         }
+        isLarge = sizeBytes() > ORDINARY_BYTES;
+        MemoryPool.Lease reserved = isLarge ? large : ordinary;
         boolean held = reserved.tryHold(sizeBytes());
         if (!held && !claimed) {
             reserved.await(sizeBytes(), granted);
@@ -128,7 +138,7 @@ final class FrameReader {
     void releaseFrame() {
         if (claimed) {
             claimed = false;
-            reserved.release();
+            (isLarge ? large : ordinary).release();
         }
         if (parking) {
             parked.shrinkTo(inputBytes);
@@ -150,8 +160,9 @@ final class FrameReader {
         return claimed || frame != null;
     }
 
-    boolean holdsBudget() {
-        return claimed && frame != null;
+    /** Whether others wait for the budget that the current frame holds. */
+    boolean isContended() {
+        return claimed && frame != null && (isLarge ? memory.largeReceive() : memory.receive()).isExhausted();
     }
 
     long consumedBytes() {

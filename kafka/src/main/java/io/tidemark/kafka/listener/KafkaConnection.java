@@ -9,6 +9,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
+import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.request.Principal;
@@ -37,6 +38,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * One client's connection: admits requests as order and memory allow, and closes on bad input or a stalled peer. Runs on the
@@ -235,8 +237,11 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         long limitBytes = limitBytes(api.key());
         int minBytes = bareToken ? Integer.BYTES : HEADER_MIN_BYTES;
         if (frames.sizeBytes() < minBytes || frames.sizeBytes() > limitBytes) {
-            throw new BadConnectionException("its " + api.key().name + " request has " + frames.sizeBytes()
-                    + " bytes; the limits are " + minBytes + " and " + limitBytes);
+            String remedy = remedy(api.key());
+            throw new BadConnectionException(
+                    "its " + api.key().name + " request has " + frames.sizeBytes() + " bytes; the limits are "
+                            + minBytes + " and " + limitBytes + remedy,
+                    !remedy.isEmpty());
         }
         if (!responses.hasRoomFor(api.key())) {
             return false;
@@ -283,6 +288,21 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
                 : Math.min(produceFrameBytes, memory.limits().messageObjectBytes());
     }
 
+    /** For a request that a node with a larger heap would accept; otherwise empty. */
+    private String remedy(ApiKeys key) {
+        long sizeBytes = frames.sizeBytes();
+        if (sizeBytes < HEADER_MIN_BYTES || (login != null && KafkaLogin.precedesLogin(key))) {
+            return "";
+        }
+        // With a margin, since a collector may keep part of -Xmx for itself.
+        long heapMiB = ((sizeBytes * (key == ApiKeys.PRODUCE ? 10 : 20)) >> 20) + 1;
+        MemoryLimits larger = new MemoryLimits(heapMiB << 20, 0);
+        return sizeBytes > (key == ApiKeys.PRODUCE ? larger.largeRequestBytes() : larger.messageObjectBytes())
+                ? ""
+                : ", because this node's heap has " + (memory.limits().heapBytes() >> 20)
+                        + " MiB; send smaller requests, or start the node with at least -Xmx" + heapMiB + "m";
+    }
+
     /** One small request is covered by the connection limit, so that heartbeats pass on a crowded node. */
     private boolean hold(MemoryPool.Lease lease, long bytes) {
         return (bytes <= FrameReader.SMALL_BYTES && responses.isEmpty()) || lease.tryHold(bytes);
@@ -309,7 +329,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         if (awaitedBytes > 0) {
             advance();
         }
-        boolean receiveContended = frames.holdsBudget() && memory.receive().isExhausted();
+        boolean receiveContended = frames.isContended();
         idleChecks = responses.isEmpty() ? idleChecks + 1 : 0;
         if (receiving.isStalled(
                 frames.awaitsPeer() || awaitedBytes > 0,
@@ -333,10 +353,11 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         long second = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
         if (closed || cause instanceof IOException || cause instanceof DecoderException) {
             LOG.debug("The Kafka connection of {} failed", peer, cause);
-        } else if (!(cause instanceof BadConnectionException)) {
+        } else if (!(cause instanceof BadConnectionException bad)) {
             LOG.error("Closing the Kafka connection of {} after an unexpected error", peer, cause);
         } else if (LAST_LOGGED_SECOND.getAndSet(second) != second) {
-            LOG.info("Closing the Kafka connection of {}: {}", peer, cause.getMessage());
+            LOG.atLevel(bad.needsOperator() ? Level.WARN : Level.INFO)
+                    .log("Closing the Kafka connection of {}: {}", peer, cause.getMessage());
         }
         closed = true;
         channel.close();

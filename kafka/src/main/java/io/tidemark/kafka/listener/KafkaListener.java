@@ -22,14 +22,12 @@ import java.util.function.Function;
 
 /** Assembles the API table of one broker. */
 public final class KafkaListener implements KafkaProtocol {
-    /** As on the gRPC listener: above the largest {@code max.message.bytes} of a topic. */
-    private static final int PRODUCE_FRAME_BYTES = 17 << 20;
-
     @Override
     public Function<Channel, ChannelHandler> open(BrokerContext broker, KafkaSettings settings) {
         ApiTable table = new ApiTable(apis(broker, settings), broker.metrics());
-        int frameBytes = Math.max(PRODUCE_FRAME_BYTES, 2 * settings.maxMessageBytes());
         NodeMemory memory = broker.dataPath().memory();
+        int frameBytes = Math.max(Math.max(FrameReader.ORDINARY_BYTES, 2 * settings.maxMessageBytes()), (int)
+                memory.limits().largeRequestBytes());
         ByteRateQuota quota = broker.dataPath().quotas().produce();
         Logins logins = broker.loops().logins();
         if (logins == null) {

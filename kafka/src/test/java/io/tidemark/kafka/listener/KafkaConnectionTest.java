@@ -84,9 +84,13 @@ class KafkaConnectionTest {
     }
 
     private EmbeddedChannel connect() {
+        return connect(FRAME_LIMIT);
+    }
+
+    private EmbeddedChannel connect(int frameLimit) {
         EmbeddedChannel channel = new EmbeddedChannel(DefaultChannelId.newInstance());
         channel.freezeTime();
-        channel.pipeline().addLast(new KafkaConnection(channel, apis, memory, FRAME_LIMIT, caller -> throttleMs, null));
+        channel.pipeline().addLast(new KafkaConnection(channel, apis, memory, frameLimit, caller -> throttleMs, null));
         channels.add(channel);
         return channel;
     }
@@ -332,6 +336,24 @@ class KafkaConnectionTest {
         request.call().executor().execute(() -> events.add("next task"));
         channel.runPendingTasks();
         assertThat(events).containsExactly("write", "next task");
+    }
+
+    @Test
+    void largeRequestsTakeTurnsAndHoldUpNoOrdinaryOne() {
+        byte[] large = produce(1, 18 << 20);
+        EmbeddedChannel first = send(connect(100 << 20), Arrays.copyOf(large, 4_000));
+        EmbeddedChannel second = send(connect(100 << 20), Arrays.copyOf(large, 4_000));
+        assertThat(second.config().isAutoRead()).isFalse();
+        assertThat(memory.largeReceive().usedBytes()).isEqualTo(large.length - 4);
+
+        send(connect(), produce(2, 100_000));
+        assertThat(started).hasSize(1);
+
+        send(first, Arrays.copyOfRange(large, 4_000, large.length));
+        started.get(1).respond();
+        assertThat(answered(first)).containsExactly(1);
+        second.runPendingTasks();
+        assertThat(second.config().isAutoRead()).isTrue();
     }
 
     @Test
