@@ -135,6 +135,8 @@ final class LeaderReads {
         pending.takeConsumers(
                 fetch -> fetch.fetchOffset() < log.logStartOffset(),
                 fetch -> leadership.reject(fetch.replyToken(), ReplicaError.OFFSET_OUT_OF_RANGE, false, out));
+        // A fetch of zero bytes only watches the offsets.
+        pending.takeConsumers(fetch -> fetch.maxBytes() == 0, fetch -> serve(fetch, out));
     }
 
     void onTick(long nowMs, Effects out) {

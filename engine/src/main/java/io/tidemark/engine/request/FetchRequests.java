@@ -2,8 +2,10 @@
 package io.tidemark.engine.request;
 
 import io.tidemark.engine.memory.MemoryPool;
+import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
+import org.jspecify.annotations.Nullable;
 
 /** Consumer fetches. A fetch that waits for records, memory or its quota holds no thread and no records. Thread-safe. */
 public final class FetchRequests {
@@ -24,6 +26,24 @@ public final class FetchRequests {
          * response has left the process, or the caller is gone. Further calls do nothing.
          */
         void close();
+    }
+
+    /**
+     * Waits, without reading, until a fetch of the partition may have a different result: a record is committed at the fetch
+     * offset, the log start moves, or the fetch would fail. It can also end without a change. The caller accounts for its memory.
+     *
+     * @param rack as in a fetch
+     * @param ended runs at most once, on any thread and possibly before this returns; it must not block or throw
+     * @return null if the partition cannot be watched now
+     */
+    public @Nullable Fetch watch(RequestContext context, FetchPartition wanted, String rack, Runnable ended) {
+        TopicAccess topics = path.topics();
+        PartitionRead read = new PartitionRead(context, wanted, topics.brokersIn(rack), topics, false);
+        if (read.isFinal()) {
+            return null;
+        }
+        PartitionWatch watch = new PartitionWatch(path.directory().shardFor(read.key()), read.key(), ended);
+        return watch.start(read) ? watch : null;
     }
 
     /** Starts a fetch; {@code out} may be called before this returns. */

@@ -39,6 +39,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
@@ -155,7 +156,7 @@ class KafkaDataTest {
             assertThat(broker.produce(version, topic, batch(1)).baseOffset()).isEqualTo(version - 3);
             assertThat(broker.produce(version, "absent", batch(1)).baseOffset()).isEqualTo(-1);
         }
-        for (int version = 4; version <= 16; version++) {
+        for (int version = 4; version <= 18; version++) {
             assertThat(broker.fetch(version, fetchRequest(topic, topicId, 8))
                             .records()
                             .sizeInBytes())
@@ -165,7 +166,7 @@ class KafkaDataTest {
                     .isEqualTo(version < 13 ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.UNKNOWN_TOPIC_ID);
             assertThat(absent.highWatermark()).isEqualTo(-1);
         }
-        for (int version = 1; version <= 8; version++) {
+        for (int version = 1; version <= 11; version++) {
             assertThat(broker.list(version, topic, -1).offset()).isEqualTo(9);
             assertThat(broker.list(version, "absent", -1).offset()).isEqualTo(-1);
         }
@@ -204,6 +205,39 @@ class KafkaDataTest {
                 .containsExactly(3L, 900L);
         assertThat(broker.list(7, topic, 15).offset()).isEqualTo(1);
         assertThat(broker.list(7, topic, 901).offset()).isEqualTo(-1);
+    }
+
+    @Test
+    void specialTimestampsNeedTheirVersionAndTheTieredOnesHaveNoOffset() throws IOException {
+        assertThat(errorOf(batch(10))).isEqualTo(Errors.NONE);
+        for (var special : Map.of(-3, 7, -4, 8, -5, 9, -6, 11).entrySet()) {
+            assertThat(broker.list(special.getValue() - 1, topic, special.getKey())
+                            .errorCode())
+                    .isEqualTo(Errors.UNSUPPORTED_VERSION.code());
+            var found = broker.list(special.getValue(), topic, special.getKey());
+            assertThat(found.errorCode()).isZero();
+            assertThat(found.offset()).isEqualTo(special.getKey() <= -5 ? -1 : 0);
+        }
+        assertThat(broker.list(11, topic, -7).errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
+        assertThat(broker.list(11, "absent", -5).errorCode()).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+        var twice = KafkaSocket.listRequest(topic, -1);
+        twice.setTopics(Collections.nCopies(2, twice.topics().get(0)));
+        assertThat(broker.call(11, twice, new ListOffsetsResponseData()).topics())
+                .allMatch(each -> each.partitions().get(0).errorCode() == Errors.INVALID_REQUEST.code());
+    }
+
+    @Test
+    void aProduceRequestAboveTheSizeThatEveryNodeAcceptsIsWrittenOnALargerHeap() throws IOException {
+        int batches = 24;
+        var request = KafkaSocket.produceRequest(
+                topic, MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1, new byte[1_000_000])));
+        request.topicData()
+                .forEach(data -> data.setPartitionData(
+                        Collections.nCopies(batches, data.partitionData().get(0))));
+        assertThat(broker.call(11, request, new ProduceResponseData()).responses())
+                .flatExtracting(response -> response.partitionResponses())
+                .extracting(result -> result.baseOffset())
+                .isEqualTo(LongStream.range(0, batches).boxed().toList());
     }
 
     @Test
@@ -277,6 +311,7 @@ class KafkaDataTest {
                 frame(11, produce),
                 frame(4, fetch),
                 frame(16, fetch),
+                frame(18, fetchRequest(topic, topicId, 0).setSessionEpoch(0)),
                 frame(1, KafkaSocket.listRequest(topic, 1)),
                 frame(8, KafkaSocket.listRequest(topic, -3)),
                 frame(4, KafkaSocket.epochRequest(topic, 0)),

@@ -97,7 +97,7 @@ class KafkaGapsTest {
     @ValueSource(strings = {"xper", "rxprepeer", "rhxpe", "ppx", "e"})
     void everyVersionReadsEachRecordOnceAndReachesTheEndFromEveryOffset(String layout) throws Exception {
         restore(layout, false);
-        for (int version = 4; version <= 16; version++) {
+        for (int version = 4; version <= 18; version++) {
             for (int maxBytes : List.of(1, 140, 1 << 20)) {
                 for (long from = 0; from < endOffset; from++) {
                     long first = from;

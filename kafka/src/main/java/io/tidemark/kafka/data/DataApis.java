@@ -22,14 +22,15 @@ public final class DataApis {
     public static List<KafkaApi> of(BrokerContext broker, KafkaSettings settings, KafkaEndpoints endpoints) {
         MetadataApi metadata = new MetadataApi(broker, settings, endpoints);
         ProduceApi produce = new ProduceApi(broker, endpoints);
-        FetchApi fetch = new FetchApi(broker, settings, endpoints);
+        SessionFetchApi fetch =
+                new SessionFetchApi(new FetchApi(broker, settings, endpoints), broker.dataPath(), broker.clock());
         OffsetApis offsets = new OffsetApis(broker.dataPath());
         return List.of(
                 KafkaApi.of(ApiKeys.METADATA, 0, 12, MetadataRequestData.class, metadata::metadata),
                 KafkaApi.of(ApiKeys.PRODUCE, 3, 11, ProduceRequestData.class, produce::produce),
                 KafkaApi.of(ApiKeys.INIT_PRODUCER_ID, 0, 4, InitProducerIdRequestData.class, produce::initProducerId),
-                KafkaApi.of(ApiKeys.FETCH, 4, 16, FetchRequestData.class, fetch::fetch),
-                KafkaApi.of(ApiKeys.LIST_OFFSETS, 1, 8, ListOffsetsRequestData.class, offsets::listOffsets),
+                KafkaApi.of(ApiKeys.FETCH, 4, 18, FetchRequestData.class, fetch::fetch),
+                KafkaApi.of(ApiKeys.LIST_OFFSETS, 1, 11, ListOffsetsRequestData.class, offsets::listOffsets),
                 KafkaApi.of(
                         ApiKeys.OFFSET_FOR_LEADER_EPOCH,
                         2,

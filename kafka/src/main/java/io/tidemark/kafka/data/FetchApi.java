@@ -9,6 +9,7 @@ import io.tidemark.engine.request.FetchRequests;
 import io.tidemark.engine.request.PartitionRef;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.Refusal;
+import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.TopicAccess;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.kafka.api.KafkaCall;
@@ -35,10 +36,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Fetch, without sessions. With no transactions, the last stable offset is the high watermark. Thread-safe. */
+/** Fetch, without sessions; {@link SessionFetchApi} adds those. With no transactions, the last stable offset is the high watermark. Thread-safe. */
 final class FetchApi {
     private static final Logger LOG = LoggerFactory.getLogger(FetchApi.class);
-    private static final int WAIT_MAX_MS = 60_000;
+    static final int WAIT_MAX_MS = 60_000;
 
     /** A response is one send buffer, and a larger one would not come from the buffer pool. */
     private static final int RESPONSE_MAX_BYTES = 8 << 20;
@@ -66,14 +67,20 @@ final class FetchApi {
         this.leaseMs = settings.leaseMs();
     }
 
-    CompletableFuture<FetchResponseData> fetch(KafkaCall call, FetchRequestData request) {
-        if (request.sessionEpoch() > 0) {
-            return CompletableFuture.completedFuture(
-                    new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code()));
-        }
-        return new Reads(call)
-                .start(toEngine(request))
-                .thenApply(response -> toKafka(call.version(), request, response));
+    /** @param cancel returns the memory, for a caller that will not use the response; only for the connection's thread */
+    record Reading(CompletableFuture<FetchResponseData> response, Runnable cancel) {}
+
+    /** Reads the partitions that the request lists. */
+    Reading read(KafkaCall call, FetchRequestData request) {
+        Reads reads = new Reads(call);
+        return new Reading(
+                reads.start(toEngine(request)).thenApply(response -> toKafka(call.version(), request, response)),
+                reads::cancel);
+    }
+
+    FetchSession.Watcher watcher(RequestContext caller) {
+        return (topic, topicId, wanted, rack, ended) -> fetches.watch(
+                caller, toEngine(Calls.boundedName(topic), KafkaIds.toWire(topicId), wanted), usableRack(rack), ended);
     }
 
     /** The engine fetches behind one request, usually one. Each replaces the one before, on the connection's thread. */
@@ -81,6 +88,7 @@ final class FetchApi {
         private final KafkaCall call;
         private final long arrivalMs = clock.monotonicMs();
         private FetchRequests.Fetch current = () -> {};
+        private boolean cancelled;
 
         Reads(KafkaCall call) {
             this.call = call;
@@ -102,8 +110,16 @@ final class FetchApi {
             });
         }
 
+        void cancel() {
+            cancelled = true;
+            current.close();
+        }
+
         private CompletableFuture<FetchResponse> read(FetchRequest request) {
             CompletableFuture<FetchResponse> response = new CompletableFuture<>();
+            if (cancelled) {
+                return response;
+            }
             current.close();
             current = fetches.fetch(
                     call.context(), request, Calls.completing(response, refusal -> refuseAll(call, request, refusal)));
@@ -188,27 +204,34 @@ final class FetchApi {
                 .setMaxWaitMs(request.minBytes() <= 0 ? 0 : Math.max(0, Math.min(WAIT_MAX_MS, request.maxWaitMs())))
                 .setMinBytes(Math.max(1, request.minBytes()))
                 .setMaxBytes(Math.max(1, Math.min(RESPONSE_MAX_BYTES, request.maxBytes())));
-        if (topics.brokersIn(request.rackId()).stream()
-                .allMatch(id -> endpoints.node(path.image().get(), id) != null)) {
-            fetch.setRack(request.rackId());
-        }
+        fetch.setRack(usableRack(request.rackId()));
         for (var topic : request.topics()) {
             String name = Calls.boundedName(topic.topic());
             ByteString topicId = KafkaIds.toWire(topic.topicId());
-            for (var wanted : topic.partitions()) {
-                FetchPartition.Builder partition = FetchPartition.newBuilder()
-                        .setTopic(name)
-                        .setTopicId(topicId)
-                        .setPartition(wanted.partition())
-                        .setFetchOffset(wanted.fetchOffset())
-                        .setMaxBytes(Math.max(1, wanted.partitionMaxBytes()));
-                if (wanted.currentLeaderEpoch() >= 0) {
-                    partition.setCurrentLeaderEpoch(wanted.currentLeaderEpoch());
-                }
-                fetch.addPartitions(partition);
-            }
+            topic.partitions().forEach(wanted -> fetch.addPartitions(toEngine(name, topicId, wanted)));
         }
         return fetch.build();
+    }
+
+    /** A client must not be sent to a broker that has no Kafka listener. */
+    private String usableRack(String rack) {
+        return topics.brokersIn(rack).stream()
+                        .allMatch(id -> endpoints.node(path.image().get(), id) != null)
+                ? rack
+                : "";
+    }
+
+    private static FetchPartition toEngine(String topic, ByteString topicId, FetchRequestData.FetchPartition wanted) {
+        FetchPartition.Builder partition = FetchPartition.newBuilder()
+                .setTopic(topic)
+                .setTopicId(topicId)
+                .setPartition(wanted.partition())
+                .setFetchOffset(wanted.fetchOffset())
+                .setMaxBytes(Math.max(1, wanted.partitionMaxBytes()));
+        if (wanted.currentLeaderEpoch() >= 0) {
+            partition.setCurrentLeaderEpoch(wanted.currentLeaderEpoch());
+        }
+        return partition.build();
     }
 
     private FetchResponseData toKafka(short version, FetchRequestData request, FetchResponse fetched) {
