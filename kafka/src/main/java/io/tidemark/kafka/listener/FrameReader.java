@@ -41,6 +41,7 @@ final class FrameReader {
     private boolean isLarge;
     private boolean claimed;
     private boolean parking;
+    private boolean budgeted = true;
 
     /** @param granted called on any thread when {@link #read} can continue */
     FrameReader(NodeMemory memory, String peer, Runnable granted) {
@@ -49,6 +50,11 @@ final class FrameReader {
         this.large = memory.largeReceive().lease(peer);
         this.parked = memory.paused().lease(peer);
         this.granted = granted;
+    }
+
+    /** Before a login, frames are small and the limit on such connections covers them, so they take nothing from the pools. */
+    void setBudgeted(boolean budgeted) {
+        this.budgeted = budgeted;
     }
 
     /** Lends the reader a network buffer while {@code consume} runs, and copies what is left of it. */
@@ -65,7 +71,7 @@ final class FrameReader {
         // Once the peer has closed its side, epoll delivers everything that the socket holds.
         if (inputBytes > 2 * SMALL_BYTES) {
             parking = true;
-            if (!parked.tryHold(inputBytes)) {
+            if (budgeted ? !parked.tryHold(inputBytes) : inputBytes > 2L * KafkaLogin.FRAME_MAX_BYTES) {
                 throw new BadConnectionException("there is no memory for the requests that it left behind");
             }
         }
@@ -101,7 +107,7 @@ final class FrameReader {
     }
 
     private boolean reserve() {
-        if (sizeBytes() <= SMALL_BYTES) {
+        if (sizeBytes() <= SMALL_BYTES || !budgeted) {
             return true;
         }
         isLarge = sizeBytes() > ORDINARY_BYTES;

@@ -3,6 +3,7 @@ package io.tidemark.engine.security.audit;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -64,6 +65,34 @@ class AuditFilesTest {
     }
 
     @Test
+    void denialsAreDroppedBeforeTheyFillTheVolumeAndChangesAreStillWritten() throws Exception {
+        Files.createDirectories(directory);
+        assumeTrue(run("mount -t tmpfs -o size=64m tmpfs \"$0\""), "this process may not mount a file system");
+        try {
+            Files.write(directory.resolve("other"), new byte[60 << 20]);
+            AuditFiles audit = open();
+            audit.loginFailed(ALICE, "wrong password");
+            audit.changed(ALICE, "DeleteTopic", REQUEST, ERROR_CODE_UNSPECIFIED);
+            audit.writeDenials();
+            audit.writeChanges();
+
+            assertThat(directory.resolve("denials.jsonl")).isEmptyFile();
+            assertThat(registry.counter("dropped").count()).isEqualTo(1);
+            assertThat(changes).content().contains("DeleteTopic");
+            audit.close();
+        } finally {
+            assertThat(run("umount -l \"$0\"")).isTrue();
+        }
+    }
+
+    private boolean run(String script) throws Exception {
+        return new ProcessBuilder("sh", "-c", script, directory.toString())
+                        .start()
+                        .waitFor()
+                == 0;
+    }
+
+    @Test
     void aChangeIsOneLineWithoutSecrets() throws IOException {
         AlterUsersRequest.Builder users = AlterUsersRequest.newBuilder();
         ByteString secret = ByteString.copyFromUtf8("s3cret");
@@ -114,6 +143,21 @@ class AuditFilesTest {
                 .contains("12345", "sasl.jaas.config")
                 .doesNotContain("s3cret");
         assertThat(RequestJson.of(link).toString()).doesNotContain("s3cret");
+    }
+
+    @Test
+    void failedLoginsDoNotHideADenialOfTheSameHost() {
+        PendingEvents pending = new PendingEvents();
+        for (int i = 0; i < 2_000; i++) {
+            pending.addDenial(new PendingEvents.Denial(
+                    new PendingEvents.Caller("User:guess" + i, "10.0.0." + i % 10, "grpc"), null, "wrong", true));
+        }
+        var denial = new PendingEvents.Denial(new PendingEvents.Caller(ALICE), Permission.TOPIC_READ, "payroll", true);
+        pending.addDenial(denial);
+
+        assertThat(pending.takeDenials().events())
+                .hasSize(PendingEvents.LOGINS_MAX + 1)
+                .anyMatch(event -> event.getKey().equals(denial));
     }
 
     @Test
