@@ -92,6 +92,24 @@ class BackupCommandsTest {
     }
 
     @Test
+    void commandsThatLeaveSomethingOutExitWith3AndALostRepositoryFailsItsDrill() {
+        run(0, "topic create audit CLUSTER");
+        String topics = " --topic audit --topic adit CLUSTER";
+
+        assertThat(run(3, "backup run REPO" + topics).err()).contains("No topic matches 'adit'");
+        assertThat(run(3, "drill restore REPO" + topics).out()).contains("Incomplete:", "adit");
+        assertThat(run(3, "backup restore REPO --rename audit=audit2 --yes" + topics)
+                        .out())
+                .contains("Incomplete:", "adit");
+
+        new DirectoryStore(repository).delete(Layout.CONFIG);
+        run(1, "drill restore REPO CLUSTER");
+        assertThat(CommandRun.of(new NetworkClients(), "doctor", "--bootstrap-server=" + cluster.bootstrapServers())
+                        .out())
+                .contains("topic audit: failed a restore drill");
+    }
+
+    @Test
     void badArgumentsCreateNothing() {
         assertThat(run(1, "backup list REPO").err()).contains("There is no backup repository");
         assertThat(run(2, "backup run REPO --interval 0 CLUSTER").err()).contains("between 1ms and 1h");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.cloud;
 
+import com.azure.core.http.HttpHeaderName;
 import com.azure.core.http.rest.PagedResponse;
 import com.azure.core.util.BinaryData;
 import com.azure.core.util.Context;
@@ -27,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A container of Azure Blob Storage. */
 final class AzureBucket implements Bucket {
+    private static final HttpHeaderName PERMANENT = HttpHeaderName.fromString("x-ms-delete-type-permanent");
+
     private final BlobContainerClient container;
+    private volatile boolean versioned;
 
     AzureBucket(StoreUri uri) {
         this.container = AzureConnection.open(uri);
@@ -40,7 +44,13 @@ final class AzureBucket implements Bucket {
                 .setRequestConditions(new BlobRequestConditions().setIfNoneMatch("*"));
         return request(() -> {
             try {
-                container.getBlobClient(name).getBlockBlobClient().uploadWithResponse(upload, null, Context.NONE);
+                var created = container
+                        .getBlobClient(name)
+                        .getBlockBlobClient()
+                        .uploadWithResponse(upload, null, Context.NONE);
+                if (created.getValue().getVersionId() != null) {
+                    versioned = true;
+                }
                 return true;
             } catch (BlobStorageException e) {
                 if (e.getStatusCode() == 412 || code(e).equals("BlobAlreadyExists")) {
@@ -95,7 +105,15 @@ final class AzureBucket implements Bucket {
 
     @Override
     public void delete(String name) {
-        request(() -> container.getBlobClient(name).deleteWithResponse(null, null, null, Context.NONE));
+        var response = request(() -> container.getBlobClient(name).deleteWithResponse(null, null, null, Context.NONE));
+        if ("false".equals(response.getHeaders().getValue(PERMANENT))) {
+            versioned = true;
+        }
+    }
+
+    @Override
+    public boolean keepsDeletedVersions() {
+        return versioned;
     }
 
     private static Entry entry(BlobItem blob) {

@@ -27,6 +27,16 @@ interface Bucket extends AutoCloseable {
 
     void delete(String name) throws IOException;
 
+    /** Whether {@link #create} had to give up its condition. */
+    default boolean refusesConditionalWrites() {
+        return false;
+    }
+
+    /** Whether a {@link #delete} has left an earlier version. */
+    default boolean keepsDeletedVersions() {
+        return false;
+    }
+
     @Override
     default void close() {}
 }

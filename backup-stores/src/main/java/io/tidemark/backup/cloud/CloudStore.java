@@ -110,6 +110,16 @@ final class CloudStore implements ObjectStore {
     }
 
     @Override
+    public boolean refusesConditionalWrites() {
+        return bucket.refusesConditionalWrites();
+    }
+
+    @Override
+    public boolean keepsDeletedVersions() {
+        return bucket.keepsDeletedVersions();
+    }
+
+    @Override
     public void close() {
         requests.close();
         bucket.close();

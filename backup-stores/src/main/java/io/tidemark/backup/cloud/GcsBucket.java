@@ -22,6 +22,9 @@ final class GcsBucket implements Bucket {
     private final Storage.Objects objects;
     private final String bucket;
 
+    /** Null until the first deletion. */
+    private volatile @Nullable Boolean versioned;
+
     GcsBucket(StoreUri uri) {
         this.objects = GcsConnection.open(uri).objects();
         this.bucket = uri.bucket();
@@ -87,9 +90,24 @@ final class GcsBucket implements Bucket {
     public void delete(String name) throws IOException {
         try {
             objects.delete(bucket, name).execute();
+            if (versioned == null) {
+                var kept = objects.list(bucket)
+                        .setPrefix(name)
+                        .setVersions(true)
+                        .setMaxResults(1L)
+                        .execute()
+                        .getItems();
+                versioned = kept != null
+                        && kept.stream().anyMatch(object -> object.getName().equals(name));
+            }
         } catch (HttpResponseException e) {
             throw failure(e, true);
         }
+    }
+
+    @Override
+    public boolean keepsDeletedVersions() {
+        return Boolean.TRUE.equals(versioned);
     }
 
     private static Entry entry(StorageObject object) {

@@ -18,6 +18,8 @@ import software.amazon.awssdk.services.s3.S3Client;
 final class S3Bucket implements Bucket {
     private final S3Client client;
     private final String bucket;
+    private volatile boolean unconditional;
+    private volatile boolean versioned;
 
     S3Bucket(StoreUri uri) {
         this.client = S3Connection.open(uri);
@@ -26,21 +28,61 @@ final class S3Bucket implements Bucket {
 
     @Override
     public boolean create(String name, byte[] content, byte[] md5) {
+        if (!unconditional) {
+            try {
+                put(name, content, md5, "*");
+                return true;
+            } catch (AwsServiceException e) {
+                if (e.statusCode() == 412) {
+                    return false;
+                }
+                if (e.statusCode() != 501) {
+                    throw failure(e);
+                }
+            }
+        }
         try {
-            client.putObject(
-                    put -> put.bucket(bucket)
-                            .key(name)
-                            .ifNoneMatch("*")
-                            .contentMD5(Base64.getEncoder().encodeToString(md5)),
-                    RequestBody.fromContentProvider(
-                            () -> new ByteArrayInputStream(content), content.length, "application/octet-stream"));
-            return true;
-        } catch (AwsServiceException e) {
-            if (e.statusCode() == 412) {
+            if (exists(name)) {
                 return false;
             }
+            put(name, content, md5, null);
+            unconditional = true;
+            return true;
+        } catch (AwsServiceException e) {
             throw failure(e);
         }
+    }
+
+    private void put(String name, byte[] content, byte[] md5, @Nullable String ifNoneMatch) {
+        client.putObject(
+                put -> put.bucket(bucket)
+                        .key(name)
+                        .ifNoneMatch(ifNoneMatch)
+                        .contentMD5(Base64.getEncoder().encodeToString(md5)),
+                RequestBody.fromContentProvider(
+                        () -> new ByteArrayInputStream(content), content.length, "application/octet-stream"));
+    }
+
+    private boolean exists(String name) {
+        try {
+            client.headObject(head -> head.bucket(bucket).key(name));
+            return true;
+        } catch (AwsServiceException e) {
+            if (e.statusCode() == 404) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public boolean refusesConditionalWrites() {
+        return unconditional;
+    }
+
+    @Override
+    public boolean keepsDeletedVersions() {
+        return versioned;
     }
 
     @Override
@@ -76,7 +118,11 @@ final class S3Bucket implements Bucket {
     @Override
     public void delete(String name) {
         try {
-            client.deleteObject(delete -> delete.bucket(bucket).key(name));
+            if (Boolean.TRUE.equals(
+                    client.deleteObject(delete -> delete.bucket(bucket).key(name))
+                            .deleteMarker())) {
+                versioned = true;
+            }
         } catch (AwsServiceException e) {
             throw failure(e);
         }

@@ -2,10 +2,16 @@
 package io.tidemark.backup.cloud;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.backup.format.Author;
+import io.tidemark.backup.repository.Repository;
+import io.tidemark.backup.repository.RepositoryWriter;
+import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.StoreException.Kind;
 import java.io.IOException;
 import java.net.URI;
+import java.util.Collections;
 import java.util.Locale;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicReference;
@@ -53,6 +59,38 @@ class S3ProxyContractTest extends CloudContract {
         assertThat(upload.get())
                 .contains("content-md5:", "content-length: 5000")
                 .doesNotContain("checksum", "chunked", "trailer");
+    }
+
+    @Test
+    void aDeleteMarkerShowsThatTheDataRemains() throws IOException {
+        store.delete("a");
+        assertThat(store.keepsDeletedVersions()).isFalse();
+        withFaults(
+                "",
+                versioned -> {
+                    versioned.delete("a");
+                    assertThat(versioned.keepsDeletedVersions()).isTrue();
+                },
+                FaultyProxy.reply("204 No Content\r\nx-amz-delete-marker: true", ""));
+    }
+
+    @Test
+    void aServerThatRejectsTheConditionWorksOnlyWithASingleWriter() throws IOException {
+        FaultyProxy.Fault rejecting =
+                (request, server) -> request.toLowerCase(Locale.ROOT).contains("if-none-match:")
+                        ? FaultyProxy.reply("501 Not Implemented", "").respond(request, server)
+                        : server.send(request);
+        try (FaultyProxy faults = new FaultyProxy(
+                        server().port(), Collections.nCopies(1000, rejecting).toArray(FaultyProxy.Fault[]::new));
+                ObjectStore limited = new Loopback("s3", faults.port()).open(Loopback.BUCKET + "/" + name, "")) {
+            assertThatThrownBy(() -> Repository.openOrCreate(limited, null, "east", false))
+                    .hasMessageContaining("--single-writer");
+
+            RepositoryWriter.begin(Repository.openOrCreate(limited, null, "east", true), Author.Role.BACKUP, 0);
+
+            assertThat(limited.createIfAbsent("config", CONTENT)).isFalse();
+            assertThat(Repository.open(store, null).state().commit()).isEqualTo(1);
+        }
     }
 
     @Test

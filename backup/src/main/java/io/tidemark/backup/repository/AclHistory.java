@@ -50,11 +50,12 @@ public final class AclHistory {
         }
     }
 
-    /** Deletes the snapshots that were replaced at or before a time. */
-    void prune(long cutoffMs) {
-        times().headSet(cutoffMs, true).descendingSet().stream()
+    /** Deletes the snapshots that were replaced at or before a time. Returns how many the store refused to delete. */
+    long prune(long cutoffMs) {
+        return times().headSet(cutoffMs, true).descendingSet().stream()
                 .skip(1)
-                .forEach(seenMs -> storage.tryDelete(Layout.acls(seenMs)));
+                .filter(seenMs -> !storage.tryDelete(Layout.acls(seenMs)))
+                .count();
     }
 
     private NavigableSet<Long> times() {

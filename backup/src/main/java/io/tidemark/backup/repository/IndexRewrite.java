@@ -22,9 +22,10 @@ final class IndexRewrite {
     private final List<Index.LogStart> logStarts = new ArrayList<>();
     private int entries;
     private long freedBytes;
+    private long unreadablePacks;
 
     /** The new list of index objects, those that are no longer in it, and how much smaller the packs are. */
-    record Result(List<String> indexes, List<String> replaced, long freedBytes) {}
+    record Result(List<String> indexes, List<String> replaced, long freedBytes, long unreadablePacks) {}
 
     IndexRewrite(Repository snapshot, RepositoryWriter writer, Retention retention) {
         this.snapshot = snapshot;
@@ -53,7 +54,7 @@ final class IndexRewrite {
             }
         }
         closeIndex();
-        return new Result(indexes, replaced, freedBytes);
+        return new Result(indexes, replaced, freedBytes, unreadablePacks);
     }
 
     private void add(Pack pack) {
@@ -78,6 +79,7 @@ final class IndexRewrite {
                 ChunkDecoder.decode(snapshot.storage().encryption(), chunk, stored, chunk.position());
             }
         } catch (IOException e) {
+            unreadablePacks++;
             return false;
         }
         for (Chunk chunk : needed) {

@@ -30,8 +30,22 @@ public final class Prune {
      *
      * @param waitingBytes in their grace period; a later prune deletes them
      * @param refusedObjects protected by an object lock or missing permission; a later prune tries again
+     * @param versionedBytes deleted, but still stored as earlier versions until the bucket's lifecycle rule expires them
+     * @param unreadablePacks missing or corrupt, and therefore not rewritten
      */
-    public record Result(Plan plan, long deletedObjects, long deletedBytes, long waitingBytes, long refusedObjects) {}
+    public record Result(
+            Plan plan,
+            long deletedObjects,
+            long deletedBytes,
+            long waitingBytes,
+            long refusedObjects,
+            long versionedBytes,
+            long unreadablePacks) {
+        /** The result on a store without versions or unreadable packs. */
+        public Result(Plan plan, long deletedObjects, long deletedBytes, long waitingBytes, long refusedObjects) {
+            this(plan, deletedObjects, deletedBytes, waitingBytes, refusedObjects, 0, 0);
+        }
+    }
 
     /** Changes nothing. */
     public static Plan plan(Repository repository, long beforeMs) {
@@ -74,8 +88,17 @@ public final class Prune {
         writer.commit(
                 state -> retention.toChange(state, snapshot.state().indexes().size(), rewritten.indexes(), retired));
         writer.finish();
-        writer.acls().prune(retention.cutoffMs());
-        return new Sweep(writer.snapshot())
+        long refusedAcls = writer.acls().prune(retention.cutoffMs());
+        Result swept = new Sweep(writer.snapshot())
                 .run(new Plan(retention.cutoffMs(), retention.removedTopics(), rewritten.freedBytes()));
+        snapshot.storage().requireInPlace();
+        return new Result(
+                swept.plan(),
+                swept.deletedObjects(),
+                swept.deletedBytes(),
+                swept.waitingBytes(),
+                swept.refusedObjects() + refusedAcls,
+                snapshot.storage().store().keepsDeletedVersions() ? swept.deletedBytes() : 0,
+                rewritten.unreadablePacks());
     }
 }

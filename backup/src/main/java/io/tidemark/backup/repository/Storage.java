@@ -32,7 +32,7 @@ record Storage(ObjectStore store, RepositoryConfig config, Encryption encryption
         if (store.find(Layout.CONFIG).isPresent() || firstKey(store, "").isPresent()) {
             return;
         }
-        if (!singleWriter && !CreateProbe.isAtomic(store)) {
+        if (!singleWriter && (!CreateProbe.isAtomic(store) || store.refusesConditionalWrites())) {
             throw new BackupException(
                     BackupException.Kind.REFUSED,
                     "The store at " + store.location()

@@ -29,6 +29,7 @@ public final class RestoreDrill {
     private final Repository repository;
     private final RestoreTarget target;
     private final List<String> warnings = new ArrayList<>();
+    private final List<String> omissions = new ArrayList<>();
 
     /**
      * A passed drill.
@@ -48,6 +49,7 @@ public final class RestoreDrill {
     public Report run(RestoreOptions options, RestoreProgress progress) {
         long startedAtMs = System.currentTimeMillis();
         warnings.clear();
+        omissions.clear();
         deleteScratchTopics();
         long startMs = MonotonicClock.nowMs();
         RestoreDrillResult.Builder outcome = RestoreDrillResult.newBuilder();
@@ -60,7 +62,10 @@ public final class RestoreDrill {
             Restore restore = Restore.prepare(repository, target, options.withScratchPrefix(PREFIX));
             RestorePlan plan = restore.plan();
             warnings.addAll(plan.warnings());
-            topics = plan.pending().stream().map(TopicPlan::sourceId).toList();
+            if (plan.problems().isEmpty()) {
+                topics = plan.pending().stream().map(TopicPlan::sourceId).toList();
+            }
+            omissions.addAll(plan.omissions());
             groups = plan.groups().keySet();
             RestoreResult result = restore.stage(progress);
             outcome.setPassed(true).setRecoveryTimeMs(MonotonicClock.nowMs() - startMs);
@@ -73,6 +78,11 @@ public final class RestoreDrill {
     /** The last run's warnings, including scratch data that could not be deleted. */
     public List<String> warnings() {
         return List.copyOf(warnings);
+    }
+
+    /** The last run's warnings about something that it did not restore, delete or record. */
+    public List<String> omissions() {
+        return List.copyOf(omissions);
     }
 
     private void finish(List<UUID> topics, Set<String> groups, RestoreDrillResult outcome) {
@@ -106,7 +116,9 @@ public final class RestoreDrill {
         try {
             action.run();
         } catch (TidemarkException e) {
-            warnings.add("Failed to " + what + ": " + e.getMessage());
+            String text = "Failed to " + what + ": " + e.getMessage();
+            warnings.add(text);
+            omissions.add(text);
         }
     }
 }

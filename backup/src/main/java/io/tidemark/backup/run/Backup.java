@@ -14,9 +14,11 @@ import io.tidemark.backup.store.StoreException;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.MonotonicClock;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /**
  * Backs up a cluster's topics, group offsets and ACLs, creating the repository on first use. All progress is in the
@@ -111,17 +113,24 @@ public final class Backup implements AutoCloseable {
     }
 
     private void checkSelection(Collection<TopicSettings> topics, boolean continuously) {
-        if (topics.stream().noneMatch(topic -> options.selects(topic.name())) && options.topics != null) {
-            String message = "No topic matches '" + options.topics
+        List<Pattern> unmatched = options.topics.stream()
+                .filter(pattern -> topics.stream()
+                        .noneMatch(topic -> pattern.matcher(topic.name()).matches()))
+                .toList();
+        for (Pattern pattern : unmatched) {
+            String message = "No topic matches '" + pattern
                     + "'. The filter is a regular expression for the whole name, such as 'orders.*'.";
-            if (!continuously) {
+            if (continuously) {
+                options.listener.onWarning(message);
+            } else if (unmatched.size() < options.topics.size()) {
+                options.listener.onOmission(message);
+            } else {
                 throw new BackupException(BackupException.Kind.REFUSED, message);
             }
-            options.listener.onWarning(message);
         }
-        if (source.isHidden(TopicSettings.GROUP_OFFSETS)) {
-            options.listener.onWarning("Group offsets are not backed up: that needs Read on the topic "
-                    + TopicSettings.GROUP_OFFSETS + ".");
+        if (!options.acceptsHiddenGroups && source.isHidden(TopicSettings.GROUP_OFFSETS)) {
+            options.listener.onOmission("Group offsets are not backed up: that needs Read on the topic "
+                    + TopicSettings.GROUP_OFFSETS + ". Grant it, or pass --allow-hidden-groups.");
         }
     }
 
@@ -152,7 +161,13 @@ public final class Backup implements AutoCloseable {
         if (!options.takeOver) {
             repository.state().author(Author.Role.BACKUP).ifPresent(previous -> requireStopped(repository, previous));
         }
-        return RepositoryWriter.begin(repository, Author.Role.BACKUP, options.intervalMs);
+        RepositoryWriter writer = RepositoryWriter.begin(repository, Author.Role.BACKUP, options.intervalMs);
+        if (!options.singleWriter && store.refusesConditionalWrites()) {
+            options.listener.onWarning(
+                    "The store at " + store.location()
+                            + " does not support conditional writes. Run only one backup or prune at a time, and pass --single-writer.");
+        }
+        return writer;
     }
 
     /** Fencing keeps the repository safe either way. This check keeps a mistaken second run from ending the first. */

@@ -11,4 +11,9 @@ public interface BackupListener {
 
     /** Something needs the operator's attention. The backup continues. */
     default void onWarning(String message) {}
+
+    /** Something that was asked for is not backed up. The backup continues. */
+    default void onOmission(String message) {
+        onWarning(message);
+    }
 }

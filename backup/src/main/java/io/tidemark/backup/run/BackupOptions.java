@@ -3,6 +3,7 @@ package io.tidemark.backup.run;
 
 import io.tidemark.backup.format.ChunkCompression;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -11,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class BackupOptions {
     private static final Duration INTERVAL_MAX = Duration.ofHours(1);
 
-    @Nullable
-    Pattern topics;
+    List<Pattern> topics = List.of();
 
     @Nullable
     String passphrase;
@@ -24,6 +24,7 @@ public final class BackupOptions {
     boolean takeOver;
     boolean singleWriter;
     boolean create = true;
+    boolean acceptsHiddenGroups;
     BackupListener listener = new BackupListener() {};
 
     private BackupOptions() {}
@@ -35,7 +36,17 @@ public final class BackupOptions {
 
     /** Only topics whose whole name matches; null for all. Group offsets are always included. */
     public BackupOptions withTopics(@Nullable Pattern pattern) {
-        return copy(copy -> copy.topics = pattern);
+        return withAnyTopicOf(pattern == null ? List.of() : List.of(pattern));
+    }
+
+    /** Only topics that match any of these patterns, or all if there is none. One without a match is an omission. */
+    public BackupOptions withAnyTopicOf(List<Pattern> patterns) {
+        return copy(copy -> copy.topics = List.copyOf(patterns));
+    }
+
+    /** Whether it is intended that the credentials may not read the group offsets. By default it is an omission. */
+    public BackupOptions withHiddenGroups(boolean accepted) {
+        return copy(copy -> copy.acceptsHiddenGroups = accepted);
     }
 
     /** Encrypts a new repository, or opens an encrypted one; null for no encryption. */
@@ -87,7 +98,8 @@ public final class BackupOptions {
     }
 
     boolean selects(String topic) {
-        return topics == null || topics.matcher(topic).matches();
+        return topics.isEmpty()
+                || topics.stream().anyMatch(pattern -> pattern.matcher(topic).matches());
     }
 
     private BackupOptions copy(Consumer<BackupOptions> change) {
@@ -101,6 +113,7 @@ public final class BackupOptions {
         copy.takeOver = takeOver;
         copy.singleWriter = singleWriter;
         copy.create = create;
+        copy.acceptsHiddenGroups = acceptsHiddenGroups;
         copy.listener = listener;
         change.accept(copy);
         return copy;

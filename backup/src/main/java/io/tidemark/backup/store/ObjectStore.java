@@ -80,6 +80,16 @@ public interface ObjectStore extends AutoCloseable {
         } while (token != null);
     }
 
+    /** Whether the server has rejected create-if-absent, so that {@link #createIfAbsent} checks and writes in two steps. */
+    default boolean refusesConditionalWrites() {
+        return false;
+    }
+
+    /** Whether a {@link #delete} has left the object's data in the store as an earlier version. */
+    default boolean keepsDeletedVersions() {
+        return false;
+    }
+
     @Override
     default void close() {}
 }

@@ -54,6 +54,15 @@ class PruneTest {
     }
 
     @Test
+    void aPackThatCannotBeRewrittenIsReportedAndKept() {
+        String key = Stored.keys(store, "packs/").get(0);
+        Stored.replace(store, key, new byte[10]);
+
+        assertThat(prune(Long.MAX_VALUE).unreadablePacks()).isEqualTo(1);
+        assertThat(store.find(key)).isPresent();
+    }
+
+    @Test
     void lockedObjectsAreReportedAndDeletedLater() {
         ObjectStore locked = new HookedStore(store, call -> {
             if (call.startsWith("delete")) {

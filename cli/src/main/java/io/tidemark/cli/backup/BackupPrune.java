@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         name = "prune",
         description =
                 "Give up old points in time and delete the data that only they need. Keeps the last restorable point."
-                        + " Needs no cluster, and may run while a backup does. Exits with 3 if the store refuses a deletion.",
+                        + " Needs no cluster, and may run while a backup does. Exits with 3 if the store refuses a deletion or keeps earlier versions, or a pack is unreadable.",
         footer = {"", "Example:", "  tidemark backup prune --repo /mnt/backup --keep 30d --yes"})
 final class BackupPrune implements Callable<Integer> {
     private final Session session;
@@ -42,6 +42,11 @@ final class BackupPrune implements Callable<Integer> {
             description =
                     "Delete only objects that were pruned at least this long ago, so that running restores can finish. Default: 12h.")
     private String grace = "12h";
+
+    @Option(
+            names = "--allow-versions",
+            description = "Accept that a versioned bucket keeps deleted objects until its lifecycle rule expires them.")
+    private boolean allowsVersions;
 
     @Mixin
     private ConsentOptions consent = new ConsentOptions();
@@ -79,7 +84,10 @@ final class BackupPrune implements Callable<Integer> {
             }
             Prune.Result result = Prune.run(opened, beforeMs, gracePeriod);
             print(result, session.terminal());
-            return result.refusedObjects() == 0 ? ExitCode.OK : ExitCode.UNHEALTHY;
+            boolean complete = result.refusedObjects() == 0
+                    && result.unreadablePacks() == 0
+                    && (allowsVersions || result.versionedBytes() == 0);
+            return complete ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
     }
 
@@ -123,13 +131,22 @@ final class BackupPrune implements Callable<Integer> {
             terminal.warn("The store refused to delete " + BackupText.count(result.refusedObjects(), "object")
                     + " because of an object lock or a missing permission. The next prune tries again.");
         }
+        if (result.unreadablePacks() > 0) {
+            terminal.warn("Failed to rewrite " + BackupText.count(result.unreadablePacks(), "missing or corrupt pack")
+                    + ". Run 'tidemark backup verify'.");
+        }
+        if (result.versionedBytes() > 0 && !allowsVersions) {
+            terminal.warn("No space was freed: the bucket keeps the deleted objects as earlier versions."
+                    + " Add a lifecycle rule that expires noncurrent versions, then pass --allow-versions.");
+        }
         if (output.isJson()) {
             terminal.json(result);
             return;
         }
         terminal.line("Pruned " + describe(result.plan()) + ".");
         terminal.line("Deleted " + BackupText.count(result.deletedObjects(), "object") + " ("
-                + BackupText.size(result.deletedBytes()) + ").");
+                + BackupText.size(result.deletedBytes())
+                + (result.versionedBytes() > 0 ? "), which remain as earlier versions." : ")."));
         if (result.waitingBytes() > 0) {
             terminal.line(BackupText.size(result.waitingBytes())
                     + " are kept for running restores; a prune after the grace period of " + grace + " deletes them.");

@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
         name = "restore",
         description =
                 "Restore topics at their original offsets, with their groups' offsets, and verify them. Prints only the"
-                        + " plan unless --yes is given. Repeat an interrupted command to resume it.",
+                        + " plan unless --yes is given. Repeat an interrupted command to resume it. Exits with 3 if it left anything out.",
         footer = {
             "",
             "Examples:",
@@ -136,7 +136,7 @@ final class BackupRestore implements Callable<Integer> {
             long startMs = MonotonicClock.nowMs();
             RestoreResult result = run(restore);
             printer.result(result, MonotonicClock.nowMs() - startMs, !releasesHold);
-            return ExitCode.OK;
+            return plan.omissions().isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
     }
 

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
         name = "run",
         description =
                 "Back up records, topic configs and group offsets, continuing from the previous run. Creates the repository on first use,"
-                        + " encrypted if a passphrase is given. Exits with 3 if records were deleted before it could read them.",
+                        + " encrypted if a passphrase is given. Exits with 3 if it left anything out, such as records that were deleted unread.",
         footer = {
             "",
             "Examples:",
@@ -36,6 +36,7 @@ import picocli.CommandLine.Option;
         })
 final class BackupRun implements Callable<Integer> {
     private final Session session;
+    private boolean omitted;
 
     @Mixin
     private RepositoryOptions repository = new RepositoryOptions();
@@ -87,6 +88,9 @@ final class BackupRun implements Callable<Integer> {
     @Option(names = "--no-create", description = "Fail if the location is empty, as an unmounted volume is.")
     private boolean noCreate;
 
+    @Option(names = "--allow-hidden-groups", description = "Accept that ACLs keep the group offsets out of the backup.")
+    private boolean allowsHiddenGroups;
+
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
@@ -109,14 +113,15 @@ final class BackupRun implements Callable<Integer> {
             BackupProgress result = follow ? backup.follow() : backup.runOnce();
             session.terminal().clearProgress();
             print(result);
-            return result.gaps() == 0 ? ExitCode.OK : ExitCode.UNHEALTHY;
+            return result.gaps() == 0 && !omitted ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
     }
 
     private BackupOptions options(ProgressBar bar) {
         try {
             return BackupOptions.defaults()
-                    .withTopics(topics.pattern())
+                    .withAnyTopicOf(topics.patterns())
+                    .withHiddenGroups(allowsHiddenGroups)
                     .withPassphrase(repository.passphrase())
                     .withCompression(compression)
                     .withRateLimit(bytesPerSecond)
@@ -177,6 +182,12 @@ final class BackupRun implements Callable<Integer> {
             } else {
                 bar.show(progress.records(), progress.records() + progress.lagOffsets(), progress.readBytes());
             }
+        }
+
+        @Override
+        public void onOmission(String message) {
+            omitted = true;
+            onWarning(message);
         }
 
         @Override

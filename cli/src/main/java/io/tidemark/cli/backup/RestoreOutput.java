@@ -25,6 +25,7 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
             List<GroupOffset> groupOffsets,
             List<String> problems,
             List<String> warnings,
+            List<String> omissions,
             @Nullable Totals result) {}
 
     record Topic(
@@ -120,6 +121,7 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
                 BackupText.size(result.bytes()),
                 BackupText.count(result.plan().groups().size(), "group"),
                 durationMs / 1e3));
+        result.plan().omissions().forEach(text -> terminal.line("Incomplete: " + text));
         if (held) {
             terminal.line(
                     "Retention and compaction are on hold. Check the retention settings, then run 'tidemark topic release "
@@ -136,6 +138,7 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
                 groupOffsets(plan),
                 plan.problems(),
                 plan.warnings(),
+                plan.omissions(),
                 totals);
     }
 

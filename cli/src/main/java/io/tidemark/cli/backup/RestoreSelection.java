@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -35,14 +34,7 @@ public final class RestoreSelection {
     public RestoreOptions toOptions() {
         RestoreOptions options = RestoreOptions.defaults();
         try {
-            if (!topics.isEmpty()) {
-                options = options.withTopics(
-                        topics.size() == 1
-                                ? topics.get(0)
-                                : Pattern.compile(topics.stream()
-                                        .map(each -> "(?:" + each + ")")
-                                        .collect(Collectors.joining("|"))));
-            }
+            options = options.withAnyTopicOf(topics);
             if (replicationFactor != null) {
                 options = options.withReplicationFactor(replicationFactor);
             }

@@ -16,6 +16,10 @@ final class TopicFilter {
             description = "Topics whose whole name matches; may be repeated. Default: all.")
     private List<Pattern> patterns = new ArrayList<>();
 
+    List<Pattern> patterns() {
+        return patterns;
+    }
+
     /** One pattern for all that were given, or null to select every topic. */
     @Nullable
     Pattern pattern() {

@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.drill;
 
+import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.restore.RestoreDrill;
 import io.tidemark.backup.restore.RestoreTarget;
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.backup.restore.plan.TopicPlan;
+import io.tidemark.backup.source.BackupSource;
+import io.tidemark.backup.source.ClusterSource;
+import io.tidemark.backup.source.TopicIds;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.cli.backup.BackupText;
 import io.tidemark.cli.backup.RestoreBar;
@@ -17,7 +22,10 @@ import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.cli.terminal.Units;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.RestoreDrillResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -33,7 +41,7 @@ import picocli.CommandLine.Option;
         name = "restore",
         description =
                 "Restore the latest backup into scratch topics and groups, verify and delete them, and report the"
-                        + " recovery time and recovery point. Exits with 1 if the restore fails, and with 3 if it misses an objective.",
+                        + " recovery time and recovery point. Exits with 1 if the restore fails, and with 3 if it misses an objective or leaves anything out.",
         footer = {
             "",
             "Examples:",
@@ -79,7 +87,8 @@ final class DrillRestore implements Callable<Integer> {
             long recoveryTimeMs,
             String recoveryPoint,
             long recoveryPointAgeMs,
-            List<String> missedObjectives) {}
+            List<String> missedObjectives,
+            List<String> omissions) {}
 
     DrillRestore(Session session) {
         this.session = session;
@@ -91,9 +100,34 @@ final class DrillRestore implements Callable<Integer> {
         ClientConfig config = cluster.clientConfig(RestoreSelection.CLIENT_DEFAULTS);
         try (ObjectStore store = snapshot.openStore();
                 RestoreTarget target = RestoreTarget.connect(config)) {
-            Summary summary = summarize(run(new RestoreDrill(snapshot.open(store), target), options));
+            RestoreDrill drill = new RestoreDrill(open(store, config, target), target);
+            Summary summary = summarize(run(drill, options), drill.omissions());
             print(summary);
-            return summary.missedObjectives().isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
+            return summary.missedObjectives().isEmpty() && summary.omissions().isEmpty()
+                    ? ExitCode.OK
+                    : ExitCode.UNHEALTHY;
+        }
+    }
+
+    /** A repository that cannot be opened fails the drill of every topic whose recorded backup is in it. */
+    private Repository open(ObjectStore store, ClientConfig config, RestoreTarget target) {
+        try {
+            return snapshot.open(store);
+        } catch (BackupException e) {
+            if (e.kind() == BackupException.Kind.CORRUPT || e.kind() == BackupException.Kind.NOT_A_REPOSITORY) {
+                try (BackupSource source = new ClusterSource(config)) {
+                    target.report(source.reported(store.location()).keySet().stream()
+                            .map(id -> BackupStatus.newBuilder()
+                                    .setTopicId(TopicIds.bytes(id))
+                                    .setDrill(RestoreDrillResult.getDefaultInstance())
+                                    .build())
+                            .toList());
+                } catch (TidemarkException failure) {
+                    session.terminal()
+                            .warn("the result was not recorded for 'tidemark doctor': " + failure.getMessage());
+                }
+            }
+            throw e;
         }
     }
 
@@ -119,7 +153,7 @@ final class DrillRestore implements Callable<Integer> {
         }
     }
 
-    private Summary summarize(RestoreDrill.Report report) {
+    private Summary summarize(RestoreDrill.Report report, List<String> omissions) {
         List<String> missed = new ArrayList<>();
         if (report.recoveryTimeMs() > recoveryTimeMaxMs) {
             missed.add("the recovery time exceeds " + recoveryTimeMaxMs + " ms");
@@ -136,7 +170,8 @@ final class DrillRestore implements Callable<Integer> {
                 report.recoveryTimeMs(),
                 BackupText.time(plan.timeMs()),
                 report.recoveryPointAgeMs(),
-                missed);
+                missed,
+                omissions);
     }
 
     private void print(Summary summary) {
@@ -156,5 +191,6 @@ final class DrillRestore implements Callable<Integer> {
                 summary.recoveryPoint(),
                 summary.recoveryPointAgeMs() / 1e3));
         summary.missedObjectives().forEach(missed -> terminal.line("Missed:          " + missed));
+        summary.omissions().forEach(omission -> terminal.line("Incomplete:      " + omission));
     }
 }

@@ -12,6 +12,7 @@ final class PlanFindings {
     private final boolean allowsGaps;
     private final Lines problems = new Lines();
     private final Lines warnings = new Lines();
+    private final Lines omissions = new Lines();
 
     PlanFindings(RestoreOptions options) {
         this.allowsGaps = options.has(RestoreOptions.Flag.ALLOW_GAPS);
@@ -25,10 +26,16 @@ final class PlanFindings {
         warnings.add(text);
     }
 
+    /** Something that was asked for, and that the restore leaves out or cannot establish. */
+    void omission(String text) {
+        warnings.add(text);
+        omissions.add(text);
+    }
+
     /** Something that the backup lacks: a problem, unless the operator accepts it. */
     void loss(String text, String remedy) {
         if (allowsGaps) {
-            warning(text + ".");
+            omission(text + ".");
         } else {
             problem(text + ". " + remedy + ", or pass --allow-gaps to restore what the backup has.");
         }
@@ -40,6 +47,10 @@ final class PlanFindings {
 
     List<String> warnings() {
         return warnings.toList();
+    }
+
+    List<String> omissions() {
+        return omissions.toList();
     }
 
     private static final class Lines {

@@ -92,7 +92,7 @@ final class RangeScan {
             }
             if (options.timeMs().isEmpty()
                     && chunk.arrival().lastMs() > backup.catalog().listedMs() + CLOCK_SKEW_MS) {
-                findings.warning("Partition " + partition + " has records that arrived while a clock was ahead, at "
+                findings.omission("Partition " + partition + " has records that arrived while a clock was ahead, at "
                         + Times.format(chunk.arrival().lastMs())
                         + ". To include them, pass a later --to-time with --allow-gaps.");
             }
@@ -132,7 +132,7 @@ final class RangeScan {
             if (options.endOffsets().containsKey(partition)) {
                 applyLimit();
             } else if (!filtered && endOffset < timeline.approximateEndOffset()) {
-                findings.warning(
+                findings.omission(
                         "The end of " + partition + " is approximate: its records there have no exact arrival times.");
             }
             for (Gap gap : timeline.gaps()) {

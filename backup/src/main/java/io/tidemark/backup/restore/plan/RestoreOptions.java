@@ -3,6 +3,7 @@ package io.tidemark.backup.restore.plan;
 
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.client.TopicPartition;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -39,6 +40,7 @@ public final class RestoreOptions {
     private OptionalLong timeMs = OptionalLong.empty();
     private TimeBasis basis = TimeBasis.ARRIVAL_TIME;
     private Optional<Pattern> topics = Optional.empty();
+    private List<Pattern> filters = List.of();
     private int replicationFactor;
     private String scratchPrefix = "";
     private final SortedMap<String, String> renames = new TreeMap<>();
@@ -70,6 +72,15 @@ public final class RestoreOptions {
     public RestoreOptions withTopics(Pattern pattern) {
         RestoreOptions copy = copy();
         copy.topics = Optional.of(pattern);
+        copy.filters = List.of(pattern);
+        return copy;
+    }
+
+    /** Restores the topics that match any of these patterns, or all if there is none. One without a match is an omission. */
+    public RestoreOptions withAnyTopicOf(List<Pattern> patterns) {
+        RestoreOptions copy = copy();
+        copy.topics = patterns.stream().reduce((one, other) -> Pattern.compile("(?:" + one + ")|(?:" + other + ")"));
+        copy.filters = List.copyOf(patterns);
         return copy;
     }
 
@@ -125,7 +136,9 @@ public final class RestoreOptions {
     /** Whether the topic filter includes this name. It never includes the topic of group offsets. */
     public boolean selects(String name) {
         return !name.equals(TopicSettings.GROUP_OFFSETS)
-                && topics.map(pattern -> pattern.matcher(name).matches()).orElse(true);
+                && (filters.isEmpty()
+                        || filters.stream()
+                                .anyMatch(pattern -> pattern.matcher(name).matches()));
     }
 
     OptionalLong timeMs() {
@@ -143,6 +156,10 @@ public final class RestoreOptions {
 
     Optional<Pattern> topics() {
         return topics;
+    }
+
+    List<Pattern> filters() {
+        return filters;
     }
 
     int replicationFactor() {
@@ -166,6 +183,7 @@ public final class RestoreOptions {
         copy.timeMs = timeMs;
         copy.basis = basis;
         copy.topics = topics;
+        copy.filters = filters;
         copy.replicationFactor = replicationFactor;
         copy.scratchPrefix = scratchPrefix;
         copy.renames.putAll(renames);

@@ -13,13 +13,25 @@ import java.util.SortedMap;
  * @param groups the offsets to commit, by group id and by the topics' final names
  * @param problems why the plan cannot run, each with a remedy
  * @param warnings accepted losses, and differences from the source
+ * @param omissions the warnings about something that was asked for, and is left out or inexact
  */
 public record RestorePlan(
         long timeMs,
         List<TopicPlan> topics,
         SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups,
         List<String> problems,
-        List<String> warnings) {
+        List<String> warnings,
+        List<String> omissions) {
+    /** A plan that leaves nothing out. */
+    public RestorePlan(
+            long timeMs,
+            List<TopicPlan> topics,
+            SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups,
+            List<String> problems,
+            List<String> warnings) {
+        this(timeMs, topics, groups, problems, warnings, List.of());
+    }
+
     /** The topics that are not restored yet. */
     public List<TopicPlan> pending() {
         return topics.stream()

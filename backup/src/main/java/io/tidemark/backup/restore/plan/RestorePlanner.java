@@ -91,7 +91,8 @@ public final class RestorePlanner {
                 List.copyOf(topics),
                 Collections.unmodifiableSortedMap(groups),
                 findings.problems(),
-                findings.warnings());
+                findings.warnings(),
+                findings.omissions());
     }
 
     private static List<LogRange> rangesOf(Source source, Map<Integer, LogRange> ranges) {

@@ -9,6 +9,7 @@ import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
 import io.tidemark.text.Times;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Chooses the topics and timelines of a point in time, and checks that the backup covers it. */
@@ -123,7 +125,7 @@ final class SourceSelection {
         }
         long lastMs = catalog.lastRestorableMs(topic).orElse(-1);
         if (options.timeMs().isEmpty() && lastMs - timeMs > LAG_WARNING_MS) {
-            findings.warning(
+            findings.omission(
                     "Topic " + settings.name() + " is backed up until " + Times.format(lastMs)
                             + ", but this restore ends earlier. To get the later records, restore it alone with --topic and --to-time.");
         }
@@ -152,8 +154,18 @@ final class SourceSelection {
                             .map(pattern -> " whose whole name matches " + pattern)
                             .orElse("") + ". Run 'tidemark backup list' to see its contents.");
         }
+        for (Pattern filter : candidates.isEmpty() ? List.<Pattern>of() : options.filters()) {
+            if (candidates.stream().flatMap(topic -> topic.versions().stream()).noneMatch(version -> filter.matcher(
+                            version.settings().name())
+                    .matches())) {
+                findings.omission("The backup has no topic whose whole name matches " + filter + ".");
+            }
+        }
         for (TopicHistory topic : candidates) {
             String name = topic.versionAt(timeMs).settings().name();
+            if (!ids.contains(topic.id()) && names.contains(topic.name())) {
+                reportEarlierTopic(topic);
+            }
             if (ids.contains(topic.id())
                     || names.contains(topic.name())
                     || (names.contains(name) && catalog.mayHaveExisted(topic, timeMs))) {
@@ -165,9 +177,22 @@ final class SourceSelection {
                     : "A matching topic was named " + name + " at " + Times.format(timeMs) + " and is not selected.";
             if (ids.isEmpty()) {
                 findings.problem(text + " Choose another time.");
+            } else if (options.selects(name) && catalog.mayHaveExisted(topic, timeMs)) {
+                findings.omission(text);
             } else {
                 findings.warning(text);
             }
+        }
+    }
+
+    /** After a topic was deleted by mistake and created again, the latest point has only the new one. */
+    private void reportEarlierTopic(TopicHistory topic) {
+        OptionalLong lastMs = catalog.lastRestorableMs(topic);
+        if (options.timeMs().isEmpty() && topic.latest().deleted() && lastMs.isPresent()) {
+            findings.warning(
+                    "An earlier topic named " + topic.name() + " was deleted, and this restore has only the later one."
+                            + " To restore the earlier topic, pass --topic " + topic.name() + " --to-time "
+                            + Instant.ofEpochMilli(lastMs.getAsLong()) + ".");
         }
     }
 

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.backup.format.Layout;
+import io.tidemark.backup.model.Stored;
+import io.tidemark.backup.restore.plan.RestoreOptions;
+import io.tidemark.backup.restore.plan.RestorePlan;
+import io.tidemark.backup.run.BackupOptions;
+import io.tidemark.client.Outcome;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.text.Times;
+import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.ErrorCode;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** A restore names everything that it was asked for and did not restore. */
+class RestoreOmissionTest {
+    private static final RestoreOptions LATEST = RestoreOptions.defaults();
+
+    private final SourceModel source = new SourceModel(1);
+    private final SourceModel.Topic orders = source.create("orders", 1);
+    private final TargetModel target = new TargetModel();
+
+    RestoreOmissionTest() {
+        orders.write(0, 1, 2);
+        source.backUp();
+    }
+
+    @Test
+    void aRecreatedTopicPointsToTheTimeThatRestoresTheEarlierOne() {
+        orders.delete();
+        source.create("orders", 1);
+        source.backUp();
+
+        RestorePlan plan = plan(LATEST);
+
+        assertThat(plan.omissions()).isEmpty();
+        assertThat(plan.warnings()).singleElement().asString().contains("An earlier topic named orders");
+        long timeMs = Times.parseEpochMillis(plan.warnings().get(0).replaceAll(".*--to-time |\\.$", ""));
+        assertThat(Restore.prepare(source.repository(), target, LATEST.withTime(timeMs))
+                        .run()
+                        .records())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void acceptedGapsAreOmissions() {
+        Stored.keys(source.store, Layout.PACKS).forEach(source.store::delete);
+
+        assertThat(plan(LATEST.with(RestoreOptions.Flag.ALLOW_GAPS)).omissions())
+                .singleElement()
+                .asString()
+                .contains("are lost");
+    }
+
+    @Test
+    void aMisspelledFilterBesideAValidOneIsAnOmission() {
+        assertThat(plan(LATEST.withAnyTopicOf(List.of(Pattern.compile("orders"), Pattern.compile("paymnts"))))
+                        .omissions())
+                .singleElement()
+                .asString()
+                .contains("paymnts");
+    }
+
+    @Test
+    void aTopicThatExistedButWasNoLongerBackedUpIsAnOmissionAndADeletedOneIsNot() {
+        source.create("other", 1);
+        BackupOptions filtered = BackupOptions.defaults().withTopics(Pattern.compile("other"));
+        source.backUp(filtered);
+        assertThat(plan(LATEST).omissions()).singleElement().asString().contains("orders is not in the backup");
+
+        orders.delete();
+        source.backUp(filtered);
+        assertThat(plan(LATEST).omissions()).isEmpty();
+    }
+
+    @Test
+    void aDrillThatCannotRecordItsResultSaysSo() {
+        RestoreDrill drill = new RestoreDrill(source.repository(), new TargetModel() {
+            @Override
+            public void report(List<BackupStatus> statuses) {
+                throw new TidemarkException(ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT, "no quorum", Outcome.NOT_WRITTEN);
+            }
+        });
+
+        drill.run(LATEST, RestoreProgress.NONE);
+
+        assertThat(drill.omissions()).containsExactly("Failed to record the result: no quorum");
+    }
+
+    private RestorePlan plan(RestoreOptions options) {
+        return Restore.prepare(source.repository(), target, options).plan();
+    }
+}
