@@ -32,9 +32,14 @@ final class AzureBucket implements Bucket {
 
     private final BlobContainerClient container;
     private volatile boolean versioned;
+    private volatile boolean hadCredentials;
 
     AzureBucket(StoreUri uri) {
-        this.container = AzureConnection.open(uri);
+        this(AzureConnection.open(uri));
+    }
+
+    AzureBucket(BlobContainerClient container) {
+        this.container = container;
     }
 
     @Override
@@ -124,10 +129,13 @@ final class AzureBucket implements Bucket {
                 properties.getLastModified().toInstant().toEpochMilli());
     }
 
-    private static <T> T request(Supplier<T> request) {
+    private <T> T request(Supplier<T> request) {
         try {
-            return request.get();
+            T response = request.get();
+            hadCredentials = true;
+            return response;
         } catch (BlobStorageException e) {
+            hadCredentials = true;
             Kind kind =
                     switch (code(e)) {
                         case "BlobNotFound" -> Kind.NOT_FOUND;
@@ -146,6 +154,9 @@ final class AzureBucket implements Bucket {
                     };
             throw RequestFailure.response(kind, e.getStatusCode(), code(e), e);
         } catch (CredentialUnavailableException e) {
+            if (hadCredentials) {
+                throw new RequestFailure(Kind.UNAVAILABLE, "failed to refresh the Azure token", e);
+            }
             throw new RequestFailure(
                     Kind.DENIED, "no Azure credentials were found in AZURE_STORAGE_KEY, a login or an identity", e);
         }

@@ -10,6 +10,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The objects under one prefix of a bucket. */
@@ -107,6 +108,11 @@ final class CloudStore implements ObjectStore {
                 throw e;
             }
         }
+    }
+
+    @Override
+    public void onRetry(Consumer<String> listener) {
+        requests.onRetry(listener);
     }
 
     @Override

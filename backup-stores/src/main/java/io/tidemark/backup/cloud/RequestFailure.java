@@ -42,6 +42,11 @@ final class RequestFailure extends RuntimeException {
         };
     }
 
+    /** Whether a server sent this failure, as opposed to a connection that failed or timed out. */
+    boolean isResponse() {
+        return String.valueOf(getMessage()).startsWith("HTTP ");
+    }
+
     Kind kind() {
         return kind;
     }

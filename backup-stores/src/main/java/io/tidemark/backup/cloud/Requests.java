@@ -10,10 +10,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /**
  * Runs requests with a deadline and retries. They run on separate threads because name resolution, credential look-ups
@@ -21,11 +21,11 @@ import java.util.concurrent.TimeoutException;
  */
 final class Requests implements AutoCloseable {
     private static final int IN_FLIGHT_MAX = 64;
-    private static final long BACKOFF_MIN_MS = 200;
-    private static final long BACKOFF_MAX_MS = 10_000;
 
     private final Duration timeout;
     private final int attempts;
+    private volatile boolean serverHasResponded;
+    private volatile Consumer<String> listener = message -> {};
     private final ExecutorService threads =
             new ThreadPoolExecutor(0, IN_FLIGHT_MAX, 1, TimeUnit.MINUTES, new SynchronousQueue<>(), task -> {
                 Thread thread = new Thread(task, "tidemark-store-request");
@@ -43,21 +43,36 @@ final class Requests implements AutoCloseable {
         T run() throws InterruptedException;
     }
 
+    void onRetry(Consumer<String> receiver) {
+        listener = receiver;
+    }
+
     /** Repeats the attempt while it fails transiently. {@code action} completes "Cannot ..." in the error. */
     <T> T retry(String action, Attempt<T> attempt) {
         try {
-            long backoffMs = BACKOFF_MIN_MS;
+            RetrySchedule schedule = new RetrySchedule(attempts);
+            long startNanos = System.nanoTime();
             for (int count = 1; ; count++) {
                 try {
-                    return attempt.run();
+                    T result = attempt.run();
+                    serverHasResponded = true;
+                    return result;
                 } catch (RequestFailure e) {
-                    if (e.kind() != Kind.UNAVAILABLE || count == attempts || threads.isShutdown()) {
+                    if (e.isResponse()) {
+                        serverHasResponded = true;
+                    }
+                    long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+                    if (e.kind() != Kind.UNAVAILABLE
+                            || !schedule.onFailure(elapsedMs, serverHasResponded)
+                            || threads.isShutdown()) {
                         String tries = count > 1 ? " (" + count + " attempts)" : "";
                         throw StoreException.cannot(action, e.kind(), e.getMessage() + tries, e.getCause());
                     }
+                    if (schedule.takeWarning(elapsedMs)) {
+                        listener.accept("Cannot " + action + ": " + e.getMessage() + ". Retrying.");
+                    }
                 }
-                Thread.sleep(ThreadLocalRandom.current().nextLong(backoffMs / 2, backoffMs));
-                backoffMs = Math.min(2 * backoffMs, BACKOFF_MAX_MS);
+                Thread.sleep(schedule.takePauseMs());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -141,6 +141,8 @@ final class S3Bucket implements Bucket {
                     case "NoSuchKey" -> Kind.NOT_FOUND;
                     case "RequestTimeout", "BadDigest", "IncompleteBody", "XAmzContentSHA256Mismatch" ->
                         Kind.UNAVAILABLE;
+                    // The SDK has taken the server's time from this response, and signs the next request with it.
+                    case "RequestTimeTooSkewed" -> Kind.UNAVAILABLE;
                     case "ExpiredToken", "InvalidToken" -> Kind.DENIED;
                     case "QuotaExceeded", "XMinioAdminBucketQuotaExceeded" -> Kind.FULL;
                     case "InvalidObjectState" -> Kind.MISCONFIGURED;

@@ -51,7 +51,7 @@ final class StoreUri {
             Arrays.stream(uri.getRawQuery().split("&", -1)).forEach(pair -> addOption(pair, known));
         }
         this.timeoutSeconds = number("timeout", 120, 3600);
-        this.attempts = number("attempts", 6, 100);
+        this.attempts = option("attempts").isPresent() ? number("attempts", 1, 100) : 0;
     }
 
     String bucket() {
@@ -78,6 +78,7 @@ final class StoreUri {
         return Duration.ofSeconds(Math.min(timeoutSeconds, IDLE_SECONDS_MAX));
     }
 
+    /** The attempts per operation, or 0 to retry for a time. */
     int attempts() {
         return attempts;
     }

@@ -11,7 +11,9 @@ import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.StoreException.Kind;
 import java.io.IOException;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicReference;
@@ -20,6 +22,7 @@ import org.gaul.s3proxy.S3Proxy;
 import org.gaul.s3proxy.auth.AuthenticationType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class S3ProxyContractTest extends CloudContract {
@@ -91,6 +94,38 @@ class S3ProxyContractTest extends CloudContract {
             assertThat(limited.createIfAbsent("config", CONTENT)).isFalse();
             assertThat(Repository.open(store, null).state().commit()).isEqualTo(1);
         }
+    }
+
+    @Test
+    void aSkewedClockIsCorrectedAndTheRequestRepeated() throws IOException {
+        AtomicReference<String> repeated = new AtomicReference<>("");
+        withFaults(
+                "",
+                skewed -> skewed.delete("a"),
+                FaultyProxy.reply(
+                        "403 Forbidden\r\nDate: Mon, 15 Jun 2020 12:00:00 GMT",
+                        "<Error><Code>RequestTimeTooSkewed</Code></Error>"),
+                (request, server) -> {
+                    repeated.set(request);
+                    return FaultyProxy.reply("204 No Content", "").respond(request, server);
+                });
+
+        assertThat(repeated.get()).containsIgnoringCase("x-amz-date: 20200615T");
+    }
+
+    @Test
+    @Tag("full")
+    void aLongSeriesOfServerErrorsIsOutlastedWithAWarning() throws IOException {
+        List<String> warnings = new ArrayList<>();
+        withFaults(
+                "",
+                busy -> {
+                    busy.onRetry(warnings::add);
+                    assertThat(busy.find("a")).isEmpty();
+                },
+                Collections.nCopies(7, FaultyProxy.reply("503 Slow Down", "")).toArray(FaultyProxy.Fault[]::new));
+
+        assertThat(warnings).first().asString().contains("HTTP 503", "Retrying");
     }
 
     @Test

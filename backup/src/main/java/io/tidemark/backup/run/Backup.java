@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  * repository, so any run continues where the previous one last committed.
  *
  * <p>One thread at a time runs it; any thread may call {@link #stop} and {@link #status}. A run fails with {@link
- * BackupException}, with {@code StoreException}, or with {@code TidemarkException} if the cluster is unreachable at the start.
+ * BackupException}, with {@code StoreException}, or with {@code TidemarkException} if the cluster denies access or a single run cannot reach it.
  */
 public final class Backup implements AutoCloseable {
     private static final int MISSED_COMMITS = 3;
@@ -60,7 +60,7 @@ public final class Backup implements AutoCloseable {
         return run(false);
     }
 
-    /** Backs up continuously until {@link #stop}, and keeps retrying while the cluster is unavailable. */
+    /** Backs up continuously until {@link #stop}, and keeps retrying while the cluster or the store is unavailable. */
     public BackupProgress follow() {
         return run(true);
     }
@@ -82,12 +82,22 @@ public final class Backup implements AutoCloseable {
     }
 
     private BackupProgress run(boolean continuously) {
-        String clusterId = source.clusterId();
-        Map<UUID, TopicSettings> topics = source.topics();
-        checkSelection(topics.values(), continuously);
-        ClusterReport report = new ClusterReport(source, store.location(), topics.keySet(), options.listener);
+        Outages outages = new Outages(options, stop, continuously);
+        store.onRetry(outages::onStoreRetry);
+        String clusterId = outages.outlast(source::clusterId);
+        Map<UUID, TopicSettings> topics = outages.outlast(source::topics);
+        boolean hidesGroups = outages.outlast(() -> source.isHidden(TopicSettings.GROUP_OFFSETS));
+        checkSelection(topics.values(), hidesGroups, continuously);
+        ClusterReport report =
+                outages.outlast(() -> new ClusterReport(source, store.location(), topics.keySet(), options.listener));
+        ObjectStore retrying = new RetryingStore(store, outages);
         try (BackupLoop loop = new BackupLoop(
-                source, takeRole(open(clusterId, report, continuously)), report, options, stop, this::publish)) {
+                source,
+                new Recorder(takeRole(open(retrying, clusterId, report, continuously)), options, outages),
+                report,
+                options,
+                stop,
+                this::publish)) {
             if (continuously) {
                 loop.follow();
             } else {
@@ -101,6 +111,8 @@ public final class Backup implements AutoCloseable {
                 }
             }
             throw e;
+        } finally {
+            store.onRetry(message -> {});
         }
         return status;
     }
@@ -112,7 +124,7 @@ public final class Backup implements AutoCloseable {
                 : failure instanceof StoreException store && store.kind() == StoreException.Kind.MISCONFIGURED;
     }
 
-    private void checkSelection(Collection<TopicSettings> topics, boolean continuously) {
+    private void checkSelection(Collection<TopicSettings> topics, boolean hidesGroups, boolean continuously) {
         List<Pattern> unmatched = options.topics.stream()
                 .filter(pattern -> topics.stream()
                         .noneMatch(topic -> pattern.matcher(topic.name()).matches()))
@@ -128,13 +140,13 @@ public final class Backup implements AutoCloseable {
                 throw new BackupException(BackupException.Kind.REFUSED, message);
             }
         }
-        if (!options.acceptsHiddenGroups && source.isHidden(TopicSettings.GROUP_OFFSETS)) {
+        if (!options.acceptsHiddenGroups && hidesGroups) {
             options.listener.onOmission("Group offsets are not backed up: that needs Read on the topic "
                     + TopicSettings.GROUP_OFFSETS + ". Grant it, or pass --allow-hidden-groups.");
         }
     }
 
-    private Repository open(String clusterId, ClusterReport report, boolean continuously) {
+    private Repository open(ObjectStore store, String clusterId, ClusterReport report, boolean continuously) {
         boolean isNew = store.find(Layout.CONFIG).isEmpty();
         // A supervisor restarts a backup that has lost its volume, which must not continue in the mount point.
         if (isNew

@@ -8,7 +8,6 @@ import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.repository.AclHistory;
-import io.tidemark.backup.repository.RepositoryWriter;
 import io.tidemark.backup.source.BackupSource;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
@@ -46,7 +45,7 @@ final class BackupLoop implements AutoCloseable {
 
     BackupLoop(
             BackupSource source,
-            RepositoryWriter writer,
+            Recorder recorder,
             ClusterReport report,
             BackupOptions options,
             StopSignal stop,
@@ -56,9 +55,9 @@ final class BackupLoop implements AutoCloseable {
         this.stop = stop;
         this.report = report;
         this.progress = progress;
-        this.recorder = new Recorder(writer, options);
-        this.capture = new Capture(writer.state(), options::selects, recorder);
-        this.acls = writer.acls();
+        this.recorder = recorder;
+        this.capture = new Capture(recorder.writer().state(), options::selects, recorder);
+        this.acls = recorder.writer().acls();
         this.queue = new ReadQueue(source, new ReadThrottle(options.bytesPerSecond, progressedMs));
     }
 

@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Encodes chunks on one thread and uploads packs on others, while the caller keeps fetching. At most 16 MiB wait to be
@@ -25,11 +26,13 @@ final class PackPipeline implements AutoCloseable {
     private static final int QUEUED_BYTES_MAX = 16 << 20;
     private static final int UPLOADS_MAX = 3;
     private static final long CLOSE_WAIT_S = 10;
+    private static final long WAIT_STEP_MS = 200;
     /** A batch beyond this size passes through alone, since each stage holds a copy of it. */
     private static final int LARGE_BYTES = 4 << 20;
 
     private final RepositoryWriter writer;
     private final ChunkCompression compression;
+    private final Runnable whileWaiting;
     private final ExecutorService encoder = pool(1, "tidemark-backup-encode");
     private final ExecutorService uploaders = pool(UPLOADS_MAX, "tidemark-backup-upload");
     private final Deque<Future<Long>> queued = new ArrayDeque<>();
@@ -39,7 +42,8 @@ final class PackPipeline implements AutoCloseable {
     private final Deque<Future<Pack>> uploads = new ArrayDeque<>();
     private final List<Pack> uploaded = new ArrayList<>();
 
-    PackPipeline(RepositoryWriter writer, ChunkCompression compression) {
+    PackPipeline(RepositoryWriter writer, ChunkCompression compression, Runnable whileWaiting) {
+        this.whileWaiting = whileWaiting;
         this.writer = writer;
         this.compression = compression;
         this.builder = writer.newPackBuilder();
@@ -103,9 +107,15 @@ final class PackPipeline implements AutoCloseable {
         }
     }
 
-    private static <T> T await(Future<T> future) {
+    private <T> T await(Future<T> future) {
         try {
-            return future.get();
+            while (true) {
+                try {
+                    return future.get(WAIT_STEP_MS, TimeUnit.MILLISECONDS);
+                } catch (TimeoutException e) {
+                    whileWaiting.run();
+                }
+            }
         } catch (InterruptedException e) {
             throw StopSignal.interrupted(e);
         } catch (ExecutionException e) {

@@ -15,6 +15,7 @@ final class Recorder implements Capture.Output, AutoCloseable {
     private final RepositoryWriter writer;
     private final PackPipeline pipeline;
     private final BackupListener listener;
+    private final Outages outages;
     private int uncommittedChunks;
     private long records;
     private long readBytes;
@@ -23,10 +24,11 @@ final class Recorder implements Capture.Output, AutoCloseable {
     private long gaps;
     private long lastRestorableMs;
 
-    Recorder(RepositoryWriter writer, BackupOptions options) {
+    Recorder(RepositoryWriter writer, BackupOptions options, Outages outages) {
         this.writer = writer;
-        this.pipeline = new PackPipeline(writer, options.compression);
+        this.pipeline = new PackPipeline(writer, options.compression, outages::deliver);
         this.listener = options.listener;
+        this.outages = outages;
         this.lastRestorableMs = writer.state().toCatalog().lastRestorableMs().orElse(-1);
     }
 
@@ -62,6 +64,7 @@ final class Recorder implements Capture.Output, AutoCloseable {
     void commit(Capture capture) {
         List<Pack> packs = pipeline.flush();
         writer.commit(state -> capture.toChange(state, packs));
+        outages.deliver();
         writer.checkpointIfDue();
         writer.confirm();
         capture.onCommitted(writer.state());
@@ -69,6 +72,10 @@ final class Recorder implements Capture.Output, AutoCloseable {
         storedBytes += packs.stream().mapToLong(Pack::sizeBytes).sum();
         commits++;
         lastRestorableMs = capture.catalog().lastRestorableMs().orElse(-1);
+    }
+
+    RepositoryWriter writer() {
+        return writer;
     }
 
     void finish() {

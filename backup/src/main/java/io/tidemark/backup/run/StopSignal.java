@@ -14,6 +14,10 @@ final class StopSignal {
         raised.countDown();
     }
 
+    boolean isRaised() {
+        return raised.getCount() == 0;
+    }
+
     /** Waits until a time on the monotonic clock. Returns false if the signal was raised. */
     boolean pauseUntil(long deadlineMs) {
         try {

@@ -80,6 +80,12 @@ public interface ObjectStore extends AutoCloseable {
         } while (token != null);
     }
 
+    /**
+     * Sets the receiver of a message, every so often, while an operation keeps failing and is retried. It is called on
+     * the operation's thread, and ends the operation by throwing.
+     */
+    default void onRetry(Consumer<String> listener) {}
+
     /** Whether the server has rejected create-if-absent, so that {@link #createIfAbsent} checks and writes in two steps. */
     default boolean refusesConditionalWrites() {
         return false;

@@ -58,7 +58,7 @@ final class BackupList implements Callable<Integer> {
     @Override
     public Integer call() {
         Pattern filter = selection.pattern();
-        try (ObjectStore store = snapshot.openStore()) {
+        try (ObjectStore store = snapshot.openStore(session.terminal())) {
             Repository repository = snapshot.open(store);
             Catalog catalog = repository.catalog();
             List<TopicHistory> topics = catalog.topics().stream()

@@ -73,7 +73,7 @@ final class BackupPrune implements Callable<Integer> {
     public Integer call() {
         long beforeMs = beforeMs();
         Duration gracePeriod = Duration.ofMillis(durationMs("--grace", grace));
-        try (ObjectStore store = repository.openStore()) {
+        try (ObjectStore store = repository.openStore(session.terminal())) {
             Repository opened = Repository.open(store, repository.passphrase());
             if (!consent.isConfirmed()) {
                 Prune.Plan plan = Prune.plan(opened, beforeMs);

@@ -120,7 +120,7 @@ final class BackupRestore implements Callable<Integer> {
         RestoreOptions options = options();
         ClientConfig config = cluster.clientConfig(RestoreSelection.CLIENT_DEFAULTS);
         RestoreOutput printer = new RestoreOutput(session.terminal(), output);
-        try (ObjectStore store = snapshot.openStore();
+        try (ObjectStore store = snapshot.openStore(session.terminal());
                 RestoreTarget target = RestoreTarget.connect(config)) {
             Repository repository = snapshot.open(store);
             Restore restore = Restore.prepare(repository, target, options);

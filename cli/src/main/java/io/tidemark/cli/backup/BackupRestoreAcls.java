@@ -55,7 +55,7 @@ final class BackupRestoreAcls implements Callable<Integer> {
     @Override
     public Integer call() {
         long timeMs = toTime == null ? Long.MAX_VALUE : BackupRestore.parseTime(toTime);
-        try (ObjectStore store = snapshot.openStore();
+        try (ObjectStore store = snapshot.openStore(session.terminal());
                 Admin admin = session.clients().admin(cluster.clientConfig(RestoreSelection.CLIENT_DEFAULTS))) {
             AclSnapshot saved = snapshot.open(store)
                     .acls()

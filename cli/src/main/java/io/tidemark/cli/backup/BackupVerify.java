@@ -35,7 +35,7 @@ final class BackupVerify implements Callable<Integer> {
     @Override
     public Integer call() {
         Verification result;
-        try (ObjectStore store = repository.openStore();
+        try (ObjectStore store = repository.openStore(session.terminal());
                 ProgressBar bar = new ProgressBar(session.terminal())) {
             result = Verification.run(store, repository.passphrase(), bar::show);
         }

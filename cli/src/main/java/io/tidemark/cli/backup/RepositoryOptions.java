@@ -4,6 +4,7 @@ package io.tidemark.cli.backup;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.ObjectStores;
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.text.TextFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,6 +39,13 @@ public final class RepositoryOptions {
         } catch (IllegalArgumentException e) {
             throw CommandException.usage(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Like {@link #openStore()}, and warns while the store keeps failing. */
+    ObjectStore openStore(Terminal terminal) {
+        ObjectStore store = openStore();
+        store.onRetry(terminal::warn);
+        return store;
     }
 
     /** The passphrase without surrounding white space, or null if none was given. */

@@ -4,6 +4,7 @@ package io.tidemark.cli.backup;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.Terminal;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -21,6 +22,11 @@ public final class SnapshotOptions {
     /** Opens the store. The caller closes it. */
     public ObjectStore openStore() {
         return repository.openStore();
+    }
+
+    /** Like {@link #openStore()}, and warns while the store keeps failing. */
+    public ObjectStore openStore(Terminal terminal) {
+        return repository.openStore(terminal);
     }
 
     /** Opens the repository in that store. */

@@ -98,7 +98,7 @@ final class DrillRestore implements Callable<Integer> {
     public Integer call() {
         RestoreOptions options = selection.toOptions();
         ClientConfig config = cluster.clientConfig(RestoreSelection.CLIENT_DEFAULTS);
-        try (ObjectStore store = snapshot.openStore();
+        try (ObjectStore store = snapshot.openStore(session.terminal());
                 RestoreTarget target = RestoreTarget.connect(config)) {
             RestoreDrill drill = new RestoreDrill(open(store, config, target), target);
             Summary summary = summarize(run(drill, options), drill.omissions());

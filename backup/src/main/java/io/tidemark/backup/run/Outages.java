@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.run;
+
+import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.store.StoreException;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.metadata.CallFault;
+import io.tidemark.client.metadata.MonotonicClock;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports a failing store or cluster, and for a continuous backup repeats the call until it succeeds or the run is
+ * stopped. Any thread may call it; warnings reach the listener on the thread that created it.
+ */
+final class Outages {
+    private static final long PAUSE_MAX_MS = 10_000;
+    private static final long PAUSE_FIRST_MS = 100;
+
+    private final Thread owner = Thread.currentThread();
+    private final AtomicReference<@Nullable String> pending = new AtomicReference<>();
+    private final BackupOptions options;
+    private final StopSignal stop;
+    private final boolean continuously;
+
+    Outages(BackupOptions options, StopSignal stop, boolean continuously) {
+        this.options = options;
+        this.stop = stop;
+        this.continuously = continuously;
+    }
+
+    /** Makes a call that is safe to repeat. */
+    <T> T outlast(Supplier<T> call) {
+        long warningMs = MonotonicClock.nowMs();
+        for (long pauseMs = Math.min(PAUSE_FIRST_MS, options.intervalMs);
+                ;
+                pauseMs = Math.min(2 * pauseMs, PAUSE_MAX_MS)) {
+            try {
+                return call.get();
+            } catch (StoreException | TidemarkException e) {
+                if (!continuously || !isOutage(e) || stop.isRaised()) {
+                    throw e;
+                }
+                if (MonotonicClock.nowMs() >= warningMs) {
+                    warningMs = MonotonicClock.nowMs() + options.timeoutMs;
+                    warn("The backup is waiting and will retry. " + e.getMessage());
+                }
+                if (!stop.pauseUntil(MonotonicClock.nowMs() + pauseMs)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Takes a message about the store's own retries, and ends them if the run was stopped. */
+    void onStoreRetry(String message) {
+        if (stop.isRaised()) {
+            throw new BackupException(
+                    BackupException.Kind.INTERRUPTED,
+                    "The backup was stopped while the store was unavailable. The next run continues from the last commit.");
+        }
+        warn(message);
+    }
+
+    /** Passes on the latest warning of another thread. */
+    void deliver() {
+        String message = Thread.currentThread().equals(owner) ? pending.getAndSet(null) : null;
+        if (message != null) {
+            options.listener.onWarning(message);
+        }
+    }
+
+    private void warn(String message) {
+        pending.set(message);
+        deliver();
+    }
+
+    private static boolean isOutage(RuntimeException failure) {
+        return failure instanceof TidemarkException cluster
+                ? !CallFault.isAccessFailure(cluster.code())
+                : failure instanceof StoreException store && store.kind() == StoreException.Kind.UNAVAILABLE;
+    }
+}
