@@ -153,12 +153,18 @@ final class AzureBucket implements Bucket {
                         default -> RequestFailure.kindOf(e.getStatusCode());
                     };
             throw RequestFailure.response(kind, e.getStatusCode(), code(e), e);
-        } catch (CredentialUnavailableException e) {
-            if (hadCredentials) {
-                throw new RequestFailure(Kind.UNAVAILABLE, "failed to refresh the Azure token", e);
+        } catch (RuntimeException e) {
+            // Some of the library's operations wrap this exception.
+            if (!(e instanceof CredentialUnavailableException
+                    || e.getCause() instanceof CredentialUnavailableException)) {
+                throw e;
             }
-            throw new RequestFailure(
-                    Kind.DENIED, "no Azure credentials were found in AZURE_STORAGE_KEY, a login or an identity", e);
+            throw hadCredentials
+                    ? new RequestFailure(Kind.UNAVAILABLE, "failed to refresh the Azure token", e)
+                    : new RequestFailure(
+                            Kind.DENIED,
+                            "no Azure credentials were found in AZURE_STORAGE_KEY, a login or an identity",
+                            e);
         }
     }
 

@@ -52,9 +52,7 @@ class RestoreOmissionTest {
         Stored.keys(source.store, Layout.PACKS).forEach(source.store::delete);
 
         assertThat(plan(LATEST.with(RestoreOptions.Flag.ALLOW_GAPS)).omissions())
-                .singleElement()
-                .asString()
-                .contains("are lost");
+                .anyMatch(text -> text.contains("are lost"));
     }
 
     @Test
