@@ -15,6 +15,7 @@ public final class Layout {
     public static final String PACKS = "packs/";
     public static final String INDEXES = "indexes/";
     public static final String INDEX_COPIES = "index_copies/";
+    public static final String SUMMARIES = "summaries/";
     public static final String ACLS = "acls/";
 
     private static final Pattern NUMBERED = Pattern.compile("\\w+/00(\\d{18})");
@@ -41,7 +42,7 @@ public final class Layout {
         }
     }
 
-    /** The key of an index's second copy. Every restore needs every index, so one bad object must not lose it. */
+    /** The key of an index's second copy. One bad object must not lose many packs. */
     public static String copyOf(String indexKey) {
         return INDEX_COPIES + indexKey.substring(INDEXES.length());
     }

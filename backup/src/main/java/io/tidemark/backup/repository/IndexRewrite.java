@@ -3,23 +3,31 @@ package io.tidemark.backup.repository;
 
 import io.tidemark.backup.catalog.Chunk;
 import io.tidemark.backup.catalog.Pack;
-import io.tidemark.backup.format.ChunkDecoder;
 import io.tidemark.backup.format.Index;
-import io.tidemark.backup.format.PackBuilder;
-import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 
-/** Writes the indexes and packs that remain after a prune, one at a time and without changing the order of chunks. */
+/** Writes the indexes and packs that remain after a prune, one at a time and without changing a timeline's order of chunks. */
 final class IndexRewrite {
+    /** Adjacent packs below this size are merged. */
+    private static final int SMALL_BYTES = RepositoryWriter.PACK_BYTES / 8;
+
     private final Repository snapshot;
     private final RepositoryWriter writer;
     private final Retention retention;
-    private final PackBuilder builder;
+    private final boolean merges;
     private final List<String> indexes = new ArrayList<>();
     private final List<String> replaced = new ArrayList<>();
     private final List<Pack> packs = new ArrayList<>();
     private final List<Index.LogStart> logStarts = new ArrayList<>();
+
+    /** Adjacent packs whose chunks go into the next new pack. */
+    private final List<Pack> run = new ArrayList<>();
+
+    private long runBytes;
     private int entries;
     private long freedBytes;
     private long unreadablePacks;
@@ -27,24 +35,34 @@ final class IndexRewrite {
     /** The new list of index objects, those that are no longer in it, and how much smaller the packs are. */
     record Result(List<String> indexes, List<String> replaced, long freedBytes, long unreadablePacks) {}
 
-    IndexRewrite(Repository snapshot, RepositoryWriter writer, Retention retention) {
+    IndexRewrite(Repository snapshot, RepositoryWriter writer, Retention retention, boolean merges) {
         this.snapshot = snapshot;
         this.writer = writer;
         this.retention = retention;
-        this.builder = writer.newPackBuilder();
+        this.merges = merges;
     }
 
     Result run() {
+        Set<String> summarized = new HashSet<>();
+        new Summaries(snapshot.storage())
+                .forEach(snapshot.state().indexes(), (key, summary) -> summary.ifPresent(found -> summarized.add(key)));
+        SummaryWriter missingSummaries = new SummaryWriter(snapshot.storage());
         for (String key : snapshot.state().indexes()) {
             Index index = snapshot.index(key);
             List<Index.LogStart> neededStarts =
                     index.logStarts().stream().filter(retention::needs).toList();
             boolean unchanged = neededStarts.size() == index.logStarts().size()
-                    && index.packs().stream().allMatch(pack -> retention.freeableBytes(pack) == 0);
+                    && index.packs().stream().allMatch(pack -> retention.freeableBytes(pack) == 0)
+                    && !hasAdjacentSmallPacks(index);
             // Small indexes are merged, which keeps their list short.
             if (unchanged && index.entries() >= Index.ENTRIES_TARGET / 2) {
                 closeIndex();
                 indexes.add(key);
+                if (summarized.contains(key)) {
+                    missingSummaries.flush();
+                } else {
+                    missingSummaries.add(key, index);
+                }
             } else {
                 replaced.add(key);
                 logStarts.addAll(neededStarts);
@@ -54,47 +72,74 @@ final class IndexRewrite {
             }
         }
         closeIndex();
+        missingSummaries.flush();
         return new Result(indexes, replaced, freedBytes, unreadablePacks);
     }
 
+    private boolean hasAdjacentSmallPacks(Index index) {
+        return IntStream.range(1, index.packs().size())
+                .anyMatch(i -> isSmall(index.packs().get(i - 1))
+                        && isSmall(index.packs().get(i)));
+    }
+
+    private boolean isSmall(Pack pack) {
+        return merges && pack.sizeBytes() < SMALL_BYTES;
+    }
+
     private void add(Pack pack) {
-        long freeable = retention.freeableBytes(pack);
-        List<Chunk> needed = pack.chunks().stream().filter(retention::needs).toList();
-        if (needed.isEmpty() || (freeable > 0 && tryCopy(pack, needed))) {
-            freedBytes += freeable;
-            entries += needed.size();
+        List<Chunk> kept = keptChunks(pack);
+        entries += kept.size();
+        if (kept.isEmpty()) {
+            freedBytes += pack.sizeBytes();
+        } else if (kept.size() < pack.chunks().size() || isSmall(pack)) {
+            run.add(pack);
+            runBytes += kept.stream().mapToLong(Chunk::storedBytes).sum();
+            if (runBytes >= RepositoryWriter.PACK_BYTES) {
+                closeRun();
+            }
         } else {
-            closePack();
+            closeRun();
             packs.add(pack);
-            entries += pack.chunks().size();
         }
         closeIndexIfFull();
     }
 
-    /** An unreadable pack keeps its entry, so that it can still be recovered from a copy. */
-    private boolean tryCopy(Pack pack, List<Chunk> needed) {
-        byte[] stored = snapshot.storage().store().find(pack.key()).orElseGet(() -> new byte[0]);
-        try {
-            for (Chunk chunk : needed) {
-                ChunkDecoder.decode(snapshot.storage().encryption(), chunk, stored, chunk.position());
-            }
-        } catch (IOException e) {
-            unreadablePacks++;
-            return false;
-        }
-        for (Chunk chunk : needed) {
-            builder.copy(chunk, stored);
-            if (builder.sizeBytes() >= RepositoryWriter.PACK_BYTES) {
-                closePack();
-            }
-        }
-        return true;
+    private List<Chunk> keptChunks(Pack pack) {
+        return retention.freeableBytes(pack) == 0
+                ? pack.chunks()
+                : pack.chunks().stream().filter(retention::needs).toList();
     }
 
-    private void closePack() {
-        if (builder.sizeBytes() > 0) {
-            packs.add(writer.writePack(builder.chunks(), builder.finish()));
+    private void closeRun() {
+        if (run.size() == 1 && retention.freeableBytes(run.get(0)) == 0) {
+            packs.addAll(run);
+        } else if (!run.isEmpty()) {
+            copyRun();
         }
+        run.clear();
+        runBytes = 0;
+    }
+
+    private void copyRun() {
+        PackMerger merger = new PackMerger(writer);
+        try (Prefetch reads = new Prefetch()) {
+            for (Pack pack : run) {
+                List<Chunk> kept = keptChunks(pack);
+                reads.add(PackRead.heapBytes(pack), () -> PackRead.of(snapshot.storage(), pack), read -> {
+                    if (new HashSet<>(read.intact()).containsAll(kept)) {
+                        freedBytes += retention.freeableBytes(pack);
+                        merger.add(kept, read.stored());
+                    } else {
+                        // An unreadable pack keeps its entry, so that it can still be recovered from a copy.
+                        unreadablePacks++;
+                        merger.finish().ifPresent(packs::add);
+                        packs.add(pack);
+                    }
+                });
+            }
+            reads.finish();
+        }
+        merger.finish().ifPresent(packs::add);
     }
 
     private void closeIndexIfFull() {
@@ -104,7 +149,7 @@ final class IndexRewrite {
     }
 
     private void closeIndex() {
-        closePack();
+        closeRun();
         if (entries > 0) {
             indexes.add(writer.writeIndex(new Index(packs, logStarts)));
             packs.clear();

@@ -21,8 +21,8 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * The packs and indexes that a state needs, for checking by listings that the store still has them. It covers the oldest
- * index, which a lifecycle rule reaches first, and the newest ones. Not thread-safe.
+ * The packs and indexes that a state needs, for checking by listings that the store still has them. Of the indexes
+ * without a summary, it reads the oldest, which a lifecycle rule reaches first, and the newest ones. Not thread-safe.
  */
 final class Inventory {
     private static final int INDEXES_READ_MAX = 64;
@@ -99,15 +99,19 @@ final class Inventory {
         unreadable.clear();
         newest.clear();
         prune = state.author(Author.Role.PRUNE);
-        List<String> indexes = state.indexes();
-        int next = indexes.size() - 1;
+        List<String> unsummarized = new ArrayList<>();
+        new Summaries(storage)
+                .forEach(
+                        state.indexes(),
+                        (key, summary) -> summary.ifPresentOrElse(this::add, () -> unsummarized.add(key)));
+        int next = unsummarized.size() - 1;
         for (long entries = 0;
-                next > 0 && indexes.size() - next < INDEXES_READ_MAX && entries < ENTRIES_READ_MAX;
+                next > 0 && unsummarized.size() - next < INDEXES_READ_MAX && entries < ENTRIES_READ_MAX;
                 next--) {
-            entries += read(indexes.get(next));
+            entries += read(unsummarized.get(next));
         }
-        if (!indexes.isEmpty()) {
-            read(indexes.get(0));
+        if (!unsummarized.isEmpty()) {
+            read(unsummarized.get(0));
         }
         add(state.tail());
     }
@@ -126,6 +130,15 @@ final class Inventory {
         return index.get().entries();
     }
 
+    private void add(IndexSummary summary) {
+        add(summary.index(), ANY_SIZE);
+        summary.forEachPack((key, sizeBytes) -> {
+            add(key, sizeBytes.intValue());
+            newest.clear();
+            newest.add(directoryOf(key));
+        });
+    }
+
     private void add(Index index) {
         if (!index.packs().isEmpty()) {
             newest.clear();
@@ -139,7 +152,7 @@ final class Inventory {
     private void add(String key, int sizeBytes) {
         int number = numberOf(key);
         int[] known = sizes.getOrDefault(directoryOf(key), new int[0]);
-        int[] grown = number < known.length ? known : Arrays.copyOf(known, number + 1);
+        int[] grown = number < known.length ? known : Arrays.copyOf(known, Math.min(1000, 2 * number + 1));
         grown[number] = sizeBytes;
         sizes.put(directoryOf(key), grown);
     }
@@ -151,17 +164,27 @@ final class Inventory {
             chosen.add(lastChecked);
         }
         List<String> missing = new ArrayList<>(unreadable);
-        for (String directory : chosen) {
-            int[] needed = Objects.requireNonNull(sizes.get(directory)).clone();
-            strikeListed(directory, needed);
-            if (directory.startsWith(Layout.INDEXES) && Arrays.stream(needed).anyMatch(size -> size != 0)) {
-                strikeListed(Layout.copyOf(directory), needed);
-            }
-            IntStream.range(0, needed.length)
-                    .filter(number -> needed[number] != 0)
-                    .forEach(number -> missing.add(String.format(Locale.ROOT, "%s%03d", directory, number)));
+        if (chosen.size() <= 2) {
+            chosen.forEach(directory -> missing.addAll(missingIn(directory)));
+            return missing;
+        }
+        try (Prefetch listings = new Prefetch()) {
+            chosen.forEach(directory -> listings.add(0, () -> missingIn(directory), missing::addAll));
+            listings.finish();
         }
         return missing;
+    }
+
+    private List<String> missingIn(String directory) {
+        int[] needed = Objects.requireNonNull(sizes.get(directory)).clone();
+        strikeListed(directory, needed);
+        if (directory.startsWith(Layout.INDEXES) && Arrays.stream(needed).anyMatch(size -> size != 0)) {
+            strikeListed(Layout.copyOf(directory), needed);
+        }
+        return IntStream.range(0, needed.length)
+                .filter(number -> needed[number] != 0)
+                .mapToObj(number -> String.format(Locale.ROOT, "%s%03d", directory, number))
+                .toList();
     }
 
     private void strikeListed(String directory, int[] needed) {

@@ -8,8 +8,8 @@ import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.format.RepositoryState;
 import io.tidemark.backup.store.ObjectStore;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,9 +41,8 @@ final class Journal {
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             NavigableSet<Long> checkpoints = storage.checkpoints();
             long newest = checkpoints.isEmpty() ? 0 : checkpoints.last();
-            RepositoryState base = checkpoints.headSet(lastCommit, true).descendingSet().stream()
-                    .flatMap(number -> storage.readIfIntact(Layout.checkpoint(number), RepositoryState.class).stream())
-                    .findFirst()
+            RepositoryState base = newestIntact(checkpoints, lastCommit)
+                    .or(() -> newestIntact(storage.numbers(Layout.CHECKPOINTS), lastCommit))
                     .orElse(RepositoryState.EMPTY);
             Replay replay = replay(base, Math.min(lastCommit, Math.max(newest, lastListedCommit())));
             // Commits are deleted, and can then be recreated by a fenced writer, only behind two checkpoints.
@@ -89,18 +88,17 @@ final class Journal {
         }
         // Listing by leading digits keeps the cost constant on a store that refuses to delete old commits.
         NavigableSet<Long> listed = new TreeSet<>();
-        for (long block = (checkpoint + 1) / 1000; checkpoint < lastCommit && block <= lastCommit / 1000; block++) {
-            String first = Layout.commit(block * 1000);
-            listed.addAll(storage.numbers(first.substring(0, first.length() - 3)));
+        for (long block = (checkpoint + 1) / Storage.BLOCK;
+                checkpoint < lastCommit && block <= lastCommit / Storage.BLOCK;
+                block++) {
+            listed.addAll(storage.numbers(Storage.blockPrefix(Layout.COMMITS, block)));
         }
         return LongStream.rangeClosed(checkpoint + 1, lastCommit).allMatch(listed::contains);
     }
 
-    /** Keeps two checkpoints and the commits after the older one, so that either checkpoint suffices. */
-    void deleteObsolete() {
-        NavigableSet<Long> checkpoints = storage.checkpoints();
-        Long older = checkpoints.isEmpty() ? null : checkpoints.lower(checkpoints.last());
-        if (older != null) {
+    /** After a new checkpoint, keeps the preceding one and the commits after that, so that either checkpoint suffices. */
+    void deleteObsolete(long older) {
+        if (older > 0) {
             deleteBelow(Layout.CHECKPOINTS, older);
             deleteBelow(Layout.COMMITS, older + 1);
         }
@@ -120,16 +118,19 @@ final class Journal {
         } while (token != null);
     }
 
-    private long lastListedCommit() {
+    private Optional<RepositoryState> newestIntact(NavigableSet<Long> checkpoints, long lastCommit) {
+        return checkpoints.headSet(lastCommit, true).descendingSet().stream()
+                .flatMap(number -> storage.readIfIntact(Layout.checkpoint(number), RepositoryState.class).stream())
+                .findFirst();
+    }
+
+    long lastListedCommit() {
+        NavigableSet<Long> commits = storage.newestNumbers(Layout.COMMITS);
+        if (!commits.isEmpty()) {
+            return commits.last();
+        }
         // Packs are written only after the first commit, so a repository that has lost its journal is not empty.
-        AtomicLong last =
-                new AtomicLong(Storage.firstKey(storage.store(), Layout.PACKS).isPresent() ? 1 : 0);
-        storage.store()
-                .forEach(
-                        Layout.COMMITS,
-                        entry ->
-                                last.accumulateAndGet(Layout.number(entry.key()).orElse(0), Math::max));
-        return last.get();
+        return Storage.firstKey(storage.store(), Layout.PACKS).isPresent() ? 1 : 0;
     }
 
     private Replay replay(RepositoryState base, long lastCommit) {

@@ -63,9 +63,18 @@ public final class Prune {
      * @param grace the longest time that a restore or verification may take
      */
     public static Result run(Repository repository, long beforeMs, Duration grace) {
+        return run(repository, beforeMs, grace, true);
+    }
+
+    /**
+     * Like {@link #run(Repository, long, Duration)}.
+     *
+     * @param merges whether to merge small packs, which stores them twice until the old ones can be deleted
+     */
+    public static Result run(Repository repository, long beforeMs, Duration grace, boolean merges) {
         RepositoryWriter writer = RepositoryWriter.begin(repository, Author.Role.PRUNE, 0);
         try {
-            return run(writer, beforeMs, grace);
+            return run(writer, beforeMs, grace, merges);
         } catch (BackupException e) {
             if (e.kind() == BackupException.Kind.CORRUPT) {
                 // An object may be missing because a later prune deleted it. This commit then reports the takeover.
@@ -75,11 +84,11 @@ public final class Prune {
         }
     }
 
-    private static Result run(RepositoryWriter writer, long beforeMs, Duration grace) {
+    private static Result run(RepositoryWriter writer, long beforeMs, Duration grace, boolean merges) {
         writer.seal();
         Repository snapshot = writer.snapshot();
         Retention retention = new Retention(snapshot, beforeMs);
-        IndexRewrite.Result rewritten = new IndexRewrite(snapshot, writer, retention).run();
+        IndexRewrite.Result rewritten = new IndexRewrite(snapshot, writer, retention, merges).run();
         long nowMs = System.currentTimeMillis();
         List<Change.Retired> retired = Stream.concat(
                         snapshot.state().retired().stream(), Stream.of(new Change.Retired(nowMs, rewritten.replaced())))

@@ -14,8 +14,10 @@ import io.tidemark.backup.format.RepositoryState;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.StoreException;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -124,6 +126,16 @@ public final class Repository {
         return logStarts(timeline -> timeMs);
     }
 
+    /**
+     * Reads only the index entries of some timelines.
+     *
+     * @param startMs records that the cluster had deleted by this time are not needed
+     * @param untilMs nor are those that arrived after this time, which is not before {@code startMs}
+     */
+    public Selection select(Set<Integer> timelineIds, long startMs, long untilMs) {
+        return new Selection(this, timelineIds, startMs, untilMs);
+    }
+
     /** Reads and verifies one chunk. */
     public List<ArrivedBatch> read(Pack pack, Chunk chunk) {
         return decode(pack, chunk, range(pack, chunk, chunk.storedBytes()), 0);
@@ -147,9 +159,23 @@ public final class Repository {
         return pack -> present.contains(pack.key());
     }
 
+    /** Like {@link #listPresentPacks}, but lists a directory of packs only when the test first needs it. Not thread-safe. */
+    public Predicate<Pack> listPresentPacksOnDemand() {
+        ObjectSet present = new ObjectSet();
+        Set<String> listed = new HashSet<>();
+        return pack -> {
+            String directory = pack.key().substring(0, pack.key().lastIndexOf('/') + 1);
+            if (!listed.contains(directory)) {
+                storage.store().forEach(directory, entry -> present.add(entry.key()));
+                listed.add(directory);
+            }
+            return present.contains(pack.key());
+        };
+    }
+
     /**
-     * Lists the store for the oldest and the most recent packs and indexes, and returns the keys of those that are
-     * missing or have the wrong size. Only {@link Verification} checks every object, and their contents.
+     * Lists the store for the packs and indexes, and returns the keys of those that are
+     * missing or have the wrong size. Only {@link Verification} checks their contents.
      */
     public List<String> findMissingObjects() {
         return new Inventory(storage, state).findMissing(state, Integer.MAX_VALUE);

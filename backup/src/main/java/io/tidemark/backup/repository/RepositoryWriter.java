@@ -39,6 +39,7 @@ public final class RepositoryWriter {
 
     private final Storage storage;
     private final Journal journal;
+    private final SummaryWriter summaries;
     private final Author.Role role;
     private final UUID id = UUID.randomUUID();
     private final AtomicInteger nextSequence = new AtomicInteger();
@@ -55,6 +56,7 @@ public final class RepositoryWriter {
     private RepositoryWriter(Repository repository, Author.Role role, long intervalMs) {
         this.storage = repository.storage();
         this.journal = new Journal(storage);
+        this.summaries = new SummaryWriter(storage);
         this.role = role;
         this.intervalMs = intervalMs;
         this.state = repository.state();
@@ -142,6 +144,11 @@ public final class RepositoryWriter {
     public void finish() {
         intervalMs = 0;
         checkpoint();
+        summaries.flush();
+    }
+
+    SummaryWriter summaries() {
+        return summaries;
     }
 
     Repository snapshot() {
@@ -153,6 +160,7 @@ public final class RepositoryWriter {
             String key = write(Layout.INDEXES, name -> storage.encode(name, index));
             String copy = Layout.copyOf(key);
             if (storage.create(copy, storage.encode(copy, index))) {
+                summaries.add(key, index);
                 return key;
             }
         }
@@ -167,8 +175,8 @@ public final class RepositoryWriter {
         seal();
         String key = Layout.checkpoint(state.commit());
         storage.create(key, storage.encode(key, state));
+        journal.deleteObsolete(checkpointed);
         checkpointed = state.commit();
-        journal.deleteObsolete();
     }
 
     private boolean tryCommit(Change change) {

@@ -11,6 +11,7 @@ import io.tidemark.backup.store.CreateProbe;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.StoreException;
 import java.io.IOException;
+import java.util.Locale;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A store, together with the identity and key of the repository in it. Thread-safe. */
 record Storage(ObjectStore store, RepositoryConfig config, Encryption encryption) {
+    /** How many numbers share all but their last three digits. */
+    static final int BLOCK = 1000;
+
     static Storage open(ObjectStore store, @Nullable String passphrase) {
         byte[] object = store.find(Layout.CONFIG).orElseThrow(() -> withoutConfig(store));
         try {
@@ -121,8 +125,42 @@ record Storage(ObjectStore store, RepositoryConfig config, Encryption encryption
         }
     }
 
+    /** The newest checkpoints. */
     NavigableSet<Long> checkpoints() {
-        return numbers(Layout.CHECKPOINTS);
+        return newestNumbers(Layout.CHECKPOINTS);
+    }
+
+    /**
+     * All numbers of commits or checkpoints, or those of the last two blocks if a store that refuses deletions has more
+     * than a page. They are deleted in ascending order, so a binary search finds the last block.
+     */
+    NavigableSet<Long> newestNumbers(String prefix) {
+        ObjectStore.Page page = store.list(prefix, null, ObjectStore.PAGE_MAX);
+        NavigableSet<Long> numbers = new TreeSet<>();
+        page.entries().forEach(entry -> Layout.number(entry.key()).ifPresent(numbers::add));
+        if (page.nextToken() == null) {
+            return numbers;
+        }
+        long block = numbers.isEmpty() ? 0 : numbers.last() / BLOCK;
+        long step = 1;
+        while (firstKey(store, blockPrefix(prefix, block + step)).isPresent()) {
+            block += step;
+            step *= 2;
+        }
+        for (step /= 2; step > 0; step /= 2) {
+            block += firstKey(store, blockPrefix(prefix, block + step)).isPresent() ? step : 0;
+        }
+        NavigableSet<Long> newest = numbers(blockPrefix(prefix, block));
+        if (newest.isEmpty()) {
+            return numbers(prefix);
+        }
+        newest.addAll(numbers(blockPrefix(prefix, Math.max(0, block - 1))));
+        return newest;
+    }
+
+    /** The key prefix of the numbers from {@code block * BLOCK} on. */
+    static String blockPrefix(String prefix, long block) {
+        return String.format(Locale.ROOT, "%s%017d", prefix, block);
     }
 
     NavigableSet<Long> numbers(String prefix) {

@@ -5,6 +5,9 @@ import io.tidemark.backup.format.Change;
 import io.tidemark.backup.format.Index;
 import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.store.ObjectStore;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 
 /**
  * Deletes the packs and indexes that a state does not refer to and that no writer can still commit. Such objects are
@@ -33,29 +36,48 @@ final class Sweep {
                 storage.findIndex(key).orElse(Index.EMPTY).packs().forEach(pack -> retired.add(pack.key()));
             }
         }
-        storage.store().forEach(Layout.PACKS, this::visit);
-        storage.store().forEach(Layout.INDEXES, this::visit);
-        storage.store().forEach(Layout.INDEX_COPIES, this::visit);
+        try (Prefetch deletions = new Prefetch()) {
+            for (String prefix : List.of(Layout.PACKS, Layout.INDEXES, Layout.INDEX_COPIES)) {
+                storage.store().forEach(prefix, object -> visit(object, deletions));
+            }
+            Summaries summaries = new Summaries(storage);
+            Set<Summaries.Span> used = new HashSet<>();
+            snapshot.state().indexes().forEach(key -> summaries.spanOf(key).ifPresent(used::add));
+            storage.store().forEach(Layout.SUMMARIES, object -> Summaries.Span.parse(object.key())
+                    .filter(span ->
+                            !used.contains(span) && !mayBeCommitted(new Layout.ObjectId(span.epoch(), span.last())))
+                    .ifPresent(span -> delete(object, deletions)));
+            deletions.finish();
+        }
         return new Prune.Result(plan, deletedObjects, deletedBytes, waitingBytes, refusedObjects);
     }
 
-    private void visit(ObjectStore.Entry object) {
+    private void visit(ObjectStore.Entry object, Prefetch deletions) {
         if (live.contains(object.key())
                 || Layout.ObjectId.parse(object.key()).map(this::mayBeCommitted).orElse(true)) {
             return;
         }
         if (retired.contains(object.key())) {
             waitingBytes += object.sizeBytes();
-            return;
-        }
-        // Another repository uses the same keys.
-        snapshot.storage().requireInPlace();
-        if (snapshot.storage().tryDelete(object.key())) {
-            deletedObjects++;
-            deletedBytes += object.sizeBytes();
         } else {
-            refusedObjects++;
+            delete(object, deletions);
         }
+    }
+
+    private void delete(ObjectStore.Entry object, Prefetch deletions) {
+        Storage storage = snapshot.storage();
+        deletions.add(
+                0,
+                () -> {
+                    // Another repository uses the same keys.
+                    storage.requireInPlace();
+                    return storage.tryDelete(object.key());
+                },
+                deleted -> {
+                    deletedObjects += deleted ? 1 : 0;
+                    deletedBytes += deleted ? object.sizeBytes() : 0;
+                    refusedObjects += deleted ? 0 : 1;
+                });
     }
 
     private boolean mayBeCommitted(Layout.ObjectId id) {

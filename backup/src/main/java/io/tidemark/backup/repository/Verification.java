@@ -11,9 +11,22 @@ import org.jspecify.annotations.Nullable;
  * @param records intact records, including those of earlier timelines
  * @param problems one message for each of the first 1,000 missing or corrupt objects
  * @param losses the first 10,000 offset ranges that can no longer be read
+ * @param unreadPacks outside the sample, so that only their existence and size were checked
  */
 public record Verification(
-        long objects, long bytes, long records, long badObjects, List<String> problems, List<Loss> losses) {
+        long objects,
+        long bytes,
+        long records,
+        long badObjects,
+        List<String> problems,
+        List<Loss> losses,
+        long unreadPacks) {
+    /** The result of reading every pack. */
+    public Verification(
+            long objects, long bytes, long records, long badObjects, List<String> problems, List<Loss> losses) {
+        this(objects, bytes, records, badObjects, problems, losses, 0);
+    }
+
     /** Offsets {@code [startOffset, endOffset)} of a partition. */
     public record Loss(String topic, int partition, int timeline, long startOffset, long endOffset) {}
 
@@ -24,8 +37,16 @@ public record Verification(
 
     /** Verifies a repository without changing it. Only an unreadable config or an unavailable store throws. */
     public static Verification run(ObjectStore store, @Nullable String passphrase, Progress progress) {
+        return sample(store, passphrase, 1, progress);
+    }
+
+    /** Like {@link #run}, but reads each pack only with a probability from 0 to 1. */
+    public static Verification sample(ObjectStore store, @Nullable String passphrase, double share, Progress progress) {
+        if (!(share >= 0 && share <= 1)) {
+            throw new IllegalArgumentException("the share of packs to read must be from 0 to 1");
+        }
         Storage storage = Storage.open(store, passphrase);
-        return new Verifier(storage, new Journal(storage).load(Long.MAX_VALUE), progress).run();
+        return new Verifier(storage, new Journal(storage).load(Long.MAX_VALUE), share, progress).run();
     }
 
     public boolean isIntact() {

@@ -8,26 +8,38 @@ import io.tidemark.backup.catalog.Gap;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.format.AclSnapshot;
-import io.tidemark.backup.format.ChunkDecoder;
 import io.tidemark.backup.format.Commit;
 import io.tidemark.backup.format.Index;
 import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.format.RepositoryState;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+import org.w3c.dom.Document;
 
 /** Decodes every object, and checks that the intact chunks of each timeline cover its offsets. */
 final class Verifier {
     private static final int PROBLEMS_MAX = 1_000;
     private static final int LOSSES_MAX = 10_000;
+    private static final int LISTINGS_MAX = 16;
+
+    /** About how much larger a document is on the heap than in the store. */
+    private static final int DECODED_FACTOR = 16;
+
+    /** {@code sizeBytes} is -1 if the object is missing. */
+    private record Document<T>(
+            long sizeBytes, Optional<T> content, @Nullable String problem) {}
 
     private final Storage storage;
     private final Journal.Replay replay;
     private final Catalog catalog;
+    private final double share;
+    private final long totalOffsets;
+    private final Map<String, Map<String, Long>> listings = new HashMap<>();
     private final Verification.Progress progress;
     private final Map<Integer, Long> coveredEnds = new HashMap<>();
     private final List<String> problems = new ArrayList<>();
@@ -37,73 +49,130 @@ final class Verifier {
     private long records;
     private long badObjects;
     private long doneOffsets;
+    private long unreadPacks;
 
-    Verifier(Storage storage, Journal.Replay replay, Verification.Progress progress) {
+    /** {@code share} is the probability with which a pack is read. */
+    Verifier(Storage storage, Journal.Replay replay, double share, Verification.Progress progress) {
         this.storage = storage;
         this.replay = replay;
         this.catalog = replay.state().toCatalog();
+        this.share = share;
         this.progress = progress;
+        this.totalOffsets = catalog.timelines().stream()
+                .mapToLong(timeline -> timeline.endOffset() - timeline.startOffset())
+                .sum();
     }
 
     Verification run() {
         Optional.ofNullable(replay.problem()).ifPresent(this::addProblem);
-        checkJournal(Layout.CHECKPOINTS, RepositoryState.class);
-        checkJournal(Layout.COMMITS, Commit.class);
-        checkJournal(Layout.ACLS, AclSnapshot.class);
-        for (String key : replay.state().indexes()) {
-            List<Index> intact = new ArrayList<>();
-            for (String copy : List.of(key, Layout.copyOf(key))) {
-                attempt(() -> intact.add(storage.decode(copy, counted(storage.get(copy)), Index.class)));
-            }
-            intact.stream().findFirst().ifPresent(this::checkIndex);
+        try (Prefetch documents = new Prefetch();
+                Prefetch packs = new Prefetch()) {
+            checkDocuments(Layout.CHECKPOINTS, RepositoryState.class, documents);
+            checkDocuments(Layout.COMMITS, Commit.class, documents);
+            checkDocuments(Layout.ACLS, AclSnapshot.class, documents);
+            checkDocuments(Layout.SUMMARIES, IndexSummary.Batch.class, documents);
+            Summaries summaries = new Summaries(storage);
+            summaries.forEach(
+                    replay.state().indexes(),
+                    (key, summary) -> documents.add(
+                            2L
+                                    * Prefetch.ENTRY_BYTES
+                                    * summary.map(IndexSummary::entries).orElse(Index.ENTRIES_TARGET),
+                            () -> List.of(read(key, Index.class), read(Layout.copyOf(key), Index.class)),
+                            copies -> copies.stream().map(this::count).toList().stream()
+                                    .flatMap(Optional::stream)
+                                    .findFirst()
+                                    .ifPresent(index -> {
+                                        if (summary.filter(found -> !found.equals(IndexSummary.of(key, index)))
+                                                .isPresent()) {
+                                            addProblem(Storage.corruption(storage.corrupt(
+                                                    summaries
+                                                            .spanOf(key)
+                                                            .orElseThrow()
+                                                            .key(),
+                                                    "is corrupt (it contradicts " + key + ")")));
+                                        }
+                                        checkIndex(index, packs);
+                                    })));
+            documents.finish();
+            checkIndex(replay.state().tail(), packs);
+            packs.finish();
         }
-        checkIndex(replay.state().tail());
         catalog.timelines().forEach(timeline -> cover(timeline, timeline.endOffset(), timeline.endOffset()));
-        return new Verification(objects, bytes, records, badObjects, List.copyOf(problems), List.copyOf(losses));
+        return new Verification(
+                objects, bytes, records, badObjects, List.copyOf(problems), List.copyOf(losses), unreadPacks);
     }
 
-    /** A running backup deletes old journal objects, so one that disappears here is no fault. */
-    private void checkJournal(String prefix, Class<?> type) {
+    /** A running backup deletes old journal objects and summaries, so one that disappears here is no fault. */
+    private void checkDocuments(String prefix, Class<?> type, Prefetch reads) {
         String reported =
                 replay.problem() == null ? "" : Layout.commit(replay.state().commit() + 1);
         storage.store().forEach(prefix, entry -> {
             String key = entry.key();
-            if (Layout.number(key).isPresent() && !key.equals(reported)) {
-                storage.store()
-                        .find(key)
-                        .ifPresent(object -> attempt(() -> storage.decode(key, counted(object), type)));
+            if ((Layout.number(key).isPresent() || Summaries.Span.parse(key).isPresent()) && !key.equals(reported)) {
+                reads.add(DECODED_FACTOR * entry.sizeBytes(), () -> read(key, type), document -> {
+                    if (document.sizeBytes() >= 0) {
+                        count(document);
+                    }
+                });
             }
         });
     }
 
-    private void checkIndex(Index index) {
-        long totalOffsets = catalog.timelines().stream()
-                .mapToLong(timeline -> timeline.endOffset() - timeline.startOffset())
-                .sum();
-        for (Pack pack : index.packs()) {
-            attempt(() -> checkPack(pack));
-            progress.onProgress(doneOffsets, totalOffsets, bytes);
+    private <T> Document<T> read(String key, Class<T> type) {
+        long sizeBytes = -1;
+        try {
+            byte[] object = storage.get(key);
+            sizeBytes = object.length;
+            return new Document<>(sizeBytes, Optional.of(storage.decode(key, object, type)), null);
+        } catch (BackupException e) {
+            return new Document<>(sizeBytes, Optional.empty(), Storage.corruption(e));
         }
     }
 
-    private void checkPack(Pack pack) {
-        byte[] stored = counted(storage.get(pack.key()));
-        String fault = stored.length == pack.sizeBytes()
-                ? null
-                : "it has " + stored.length + " bytes instead of " + pack.sizeBytes();
-        for (Chunk chunk : pack.chunks()) {
-            try {
-                ChunkDecoder.decode(storage.encryption(), chunk, stored, chunk.position());
-                records += chunk.records();
-                catalog.timeline(chunk.timelineId())
-                        .ifPresent(timeline -> cover(timeline, chunk.startOffset(), chunk.endOffset()));
-            } catch (IOException e) {
-                fault = fault == null ? e.getMessage() : fault;
+    private <T> Optional<T> count(Document<T> document) {
+        objects += document.sizeBytes() < 0 ? 0 : 1;
+        bytes += Math.max(0, document.sizeBytes());
+        Optional.ofNullable(document.problem()).ifPresent(this::addProblem);
+        return document.content();
+    }
+
+    /** A pack outside the sample is read all the same if the listing lacks it or gives another size. */
+    private void checkIndex(Index index, Prefetch reads) {
+        for (Pack pack : index.packs()) {
+            if (ThreadLocalRandom.current().nextDouble() >= share && listedSize(pack.key()) == pack.sizeBytes()) {
+                unreadPacks++;
+                reads.add((long) Prefetch.ENTRY_BYTES * pack.chunks().size(), pack::chunks, this::cover);
+                continue;
             }
+            reads.add(PackRead.heapBytes(pack), () -> PackRead.of(storage, pack), read -> {
+                objects += read.stored().limit() > 0 ? 1 : 0;
+                bytes += read.stored().limit();
+                records += read.intact().stream().mapToLong(Chunk::records).sum();
+                Optional.ofNullable(read.fault())
+                        .ifPresent(fault -> addProblem(Storage.corruption(storage.corrupt(pack.key(), fault))));
+                cover(read.intact());
+            });
         }
-        if (fault != null) {
-            throw storage.corrupt(pack.key(), "is corrupt (" + fault + ")");
+    }
+
+    private long listedSize(String key) {
+        String directory = key.substring(0, key.lastIndexOf('/') + 1);
+        if (!listings.containsKey(directory) && listings.size() >= LISTINGS_MAX) {
+            listings.clear();
         }
+        return listings.computeIfAbsent(directory, unused -> {
+                    Map<String, Long> sizes = new HashMap<>();
+                    storage.store().forEach(directory, entry -> sizes.put(entry.key(), entry.sizeBytes()));
+                    return sizes;
+                })
+                .getOrDefault(key, -1L);
+    }
+
+    private void cover(List<Chunk> chunks) {
+        chunks.forEach(chunk -> catalog.timeline(chunk.timelineId())
+                .ifPresent(timeline -> cover(timeline, chunk.startOffset(), chunk.endOffset())));
+        progress.onProgress(doneOffsets, totalOffsets, bytes);
     }
 
     /** Offsets skipped since the timeline's previous intact chunk are lost, unless the backup never had them. */
@@ -127,23 +196,9 @@ final class Verifier {
         }
     }
 
-    private void attempt(Runnable check) {
-        try {
-            check.run();
-        } catch (BackupException e) {
-            addProblem(Storage.corruption(e));
-        }
-    }
-
     private void addProblem(String problem) {
         if (badObjects++ < PROBLEMS_MAX) {
             problems.add(problem);
         }
-    }
-
-    private byte[] counted(byte[] object) {
-        objects++;
-        bytes += object.length;
-        return object;
     }
 }

@@ -6,6 +6,7 @@ import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Chunk;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.repository.Repository;
+import io.tidemark.backup.repository.Selection;
 import io.tidemark.backup.restore.plan.BackupContents;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,12 +14,14 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a repository for a restore. Downloads and decompresses on several threads, a bounded distance ahead of the caller. */
 final class RepositoryContents implements BackupContents {
@@ -29,12 +32,30 @@ final class RepositoryContents implements BackupContents {
 
     private final Repository repository;
     private final Predicate<Pack> present;
+    private final @Nullable Selection selection;
+    private BackupContents lastSelected = this;
 
     private record Request(List<Chunk> chunks, long plainBytes, Future<List<List<ArrivedBatch>>> batches) {}
 
     RepositoryContents(Repository repository) {
+        this(repository, repository.listPresentPacksOnDemand(), null);
+    }
+
+    private RepositoryContents(Repository repository, Predicate<Pack> present, @Nullable Selection selection) {
         this.repository = repository;
-        this.present = repository.listPresentPacks();
+        this.present = present;
+        this.selection = selection;
+    }
+
+    @Override
+    public BackupContents select(Set<Integer> timelineIds, long startMs, long untilMs) {
+        lastSelected = new RepositoryContents(repository, present, repository.select(timelineIds, startMs, untilMs));
+        return lastSelected;
+    }
+
+    /** The latest result of {@link #select}. A planner's last selection is that of the plan that it returns. */
+    BackupContents lastSelected() {
+        return lastSelected;
     }
 
     @Override
@@ -49,7 +70,7 @@ final class RepositoryContents implements BackupContents {
 
     @Override
     public Iterable<Pack> packs() {
-        return repository.packs();
+        return selection == null ? repository.packs() : selection.packs();
     }
 
     @Override
@@ -59,7 +80,7 @@ final class RepositoryContents implements BackupContents {
 
     @Override
     public Map<Integer, Long> logStartsAt(long timeMs) {
-        return repository.logStartsAt(timeMs);
+        return selection == null ? repository.logStartsAt(timeMs) : selection.logStarts();
     }
 
     @Override

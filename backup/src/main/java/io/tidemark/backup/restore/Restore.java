@@ -64,10 +64,11 @@ public final class Restore {
 
     private Restore(Repository repository, RestoreTarget target, RestoreOptions options) {
         this.sourceClusterId = repository.clusterId();
-        this.backup = new RepositoryContents(repository);
+        RepositoryContents contents = new RepositoryContents(repository);
         this.target = target;
         this.options = options;
-        this.plan = RestorePlanner.plan(backup, target.describe(!options.has(Flag.SKIP_GROUPS)), options);
+        this.plan = RestorePlanner.plan(contents, target.describe(!options.has(Flag.SKIP_GROUPS)), options);
+        this.backup = contents.lastSelected();
     }
 
     /** Plans a restore without changing anything. */

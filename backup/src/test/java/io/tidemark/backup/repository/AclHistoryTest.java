@@ -41,7 +41,7 @@ class AclHistoryTest {
 
     @Test
     void aPruneKeepsTheSnapshotOfItsCutoff() {
-        repository.acls().prune(19);
+        assertThat(repository.acls().prune(19)).isZero();
         assertThat(at(19)).contains(GRANTED);
         repository.acls().prune(99);
         assertThat(repository.storage().numbers(Layout.ACLS)).containsExactly(20L);

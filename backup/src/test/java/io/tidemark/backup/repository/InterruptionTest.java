@@ -95,11 +95,11 @@ class InterruptionTest {
 
     private void crashAtEveryStep(ObjectStore start, Consumer<ObjectStore> operation) {
         AtomicInteger steps = new AtomicInteger();
-        operation.accept(new HookedStore(Stored.copy(start), call -> steps.incrementAndGet()));
+        operation.accept(beforeSteps(Stored.copy(start), steps::incrementAndGet));
         for (int step = 0; step < steps.get(); step++) {
             ObjectStore store = Stored.copy(start);
             AtomicInteger left = new AtomicInteger(step);
-            ObjectStore crashing = new HookedStore(store, call -> {
+            ObjectStore crashing = beforeSteps(store, () -> {
                 if (left.getAndDecrement() <= 0) {
                     throw new StoreException(StoreException.Kind.UNAVAILABLE, "crashed");
                 }
@@ -122,13 +122,25 @@ class InterruptionTest {
         for (int step = 0; ; step++) {
             ObjectStore store = Stored.copy(initial);
             AtomicInteger left = new AtomicInteger(step);
-            operation.accept(
-                    HookedStore.atStep(store, left, () -> other.andThen(other).accept(store)));
+            operation.accept(beforeSteps(store, () -> {
+                if (left.getAndDecrement() == 0) {
+                    other.andThen(other).accept(store);
+                }
+            }));
             if (left.get() >= 0) {
                 return;
             }
             Stored.assertEquals(store, source);
         }
+    }
+
+    /** Reads of the config, which none of the operations changes, are no steps of their own. */
+    private static ObjectStore beforeSteps(ObjectStore store, Runnable action) {
+        return new HookedStore(store, call -> {
+            if (!call.startsWith("get " + Layout.CONFIG)) {
+                action.run();
+            }
+        });
     }
 
     private static void prune(ObjectStore store) {

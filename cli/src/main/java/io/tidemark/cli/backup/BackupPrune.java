@@ -48,6 +48,11 @@ final class BackupPrune implements Callable<Integer> {
             description = "Accept that a versioned bucket keeps deleted objects until its lifecycle rule expires them.")
     private boolean allowsVersions;
 
+    @Option(
+            names = "--no-merge",
+            description = "Do not merge small packs, as on a store that cannot delete the old ones.")
+    private boolean noMerge;
+
     @Mixin
     private ConsentOptions consent = new ConsentOptions();
 
@@ -82,7 +87,7 @@ final class BackupPrune implements Callable<Integer> {
                 }
                 return ExitCode.OK;
             }
-            Prune.Result result = Prune.run(opened, beforeMs, gracePeriod);
+            Prune.Result result = Prune.run(opened, beforeMs, gracePeriod, !noMerge);
             print(result, session.terminal());
             boolean complete = result.refusedObjects() == 0
                     && result.unreadablePacks() == 0

@@ -7,6 +7,7 @@ import io.tidemark.backup.catalog.Chunk;
 import io.tidemark.backup.catalog.Pack;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -22,7 +23,15 @@ public interface BackupContents {
     /** All packs, with each timeline's chunks in offset order. */
     Iterable<Pack> packs();
 
-    /** Whether the store had the pack when the snapshot was taken. */
+    /**
+     * Contents that may have only what a restore of these timelines needs: the log starts at {@code startMs}, and the chunks
+     * from there to the last record that arrived by {@code untilMs}.
+     */
+    default BackupContents select(Set<Integer> timelineIds, long startMs, long untilMs) {
+        return this;
+    }
+
+    /** Whether the store had the pack when this was first asked. */
     boolean isPresent(Pack pack);
 
     /** The log start offsets at a time, by timeline id. */

@@ -2,6 +2,7 @@
 package io.tidemark.backup.restore.plan;
 
 import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
@@ -16,6 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * Decides which topic had each name at a time. If a name passed to a new topic between two listings, as after a restore with
@@ -86,8 +88,15 @@ record NameHolders(BackupContents backup, RestoreOptions options, PlanFindings f
     /** The topics with a record that arrived in their period. It stops reading a topic once it has found one. */
     private Set<UUID> writtenDuring(Map<UUID, Window> periods) {
         Set<UUID> written = new TreeSet<>();
-        backup.read(
-                backup.packs(),
+        BackupContents selected = backup.select(
+                backup.catalog().timelines().stream()
+                        .filter(timeline -> periods.containsKey(timeline.topicId()))
+                        .map(Timeline::id)
+                        .collect(Collectors.toSet()),
+                periods.values().stream().mapToLong(Window::firstMs).min().orElseThrow() - 1,
+                periods.values().stream().mapToLong(Window::lastMs).max().orElseThrow());
+        selected.read(
+                selected.packs(),
                 chunk -> backup.catalog()
                         .timeline(chunk.timelineId())
                         .filter(timeline -> !written.contains(timeline.topicId()))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.restore.plan;
 
+import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetAndMetadata;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Plans a restore. It reports every problem that it finds instead of stopping at the first. */
@@ -60,8 +62,9 @@ public final class RestorePlanner {
         if (!sources.isEmpty() || findings.problems().isEmpty()) {
             checkNamesInOptions(sources);
         }
-        Map<Integer, LogRange> ranges = new RangeScan(backup, options, findings, timeMs)
-                .run(Stream.concat(sources.stream(), groupLog.stream()).toList());
+        List<Source> all = Stream.concat(sources.stream(), groupLog.stream()).toList();
+        BackupContents selected = select(all, timeMs);
+        Map<Integer, LogRange> ranges = new RangeScan(selected, options, findings, timeMs).run(all);
 
         Placement placement = new Placement(target, options, findings);
         List<TopicPlan> topics = new ArrayList<>();
@@ -81,7 +84,7 @@ public final class RestorePlanner {
                 .toList();
         SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = new GroupReplay(
                         pending, options.scratchPrefix())
-                .run(backup, groupLog.map(log -> rangesOf(log, ranges)).orElse(List.of()));
+                .run(selected, groupLog.map(log -> rangesOf(log, ranges)).orElse(List.of()));
         groups.keySet().stream()
                 .filter(target.activeGroups()::contains)
                 .forEach(group -> findings.problem("Group " + group
@@ -93,6 +96,19 @@ public final class RestorePlanner {
                 findings.problems(),
                 findings.warnings(),
                 findings.omissions());
+    }
+
+    /** Without a chosen time, later records are included so that those from a clock that was ahead can be reported. */
+    private BackupContents select(List<Source> sources, long timeMs) {
+        return backup.select(
+                sources.stream()
+                        .flatMap(source -> source.timelines().stream())
+                        .map(Timeline::id)
+                        .collect(Collectors.toSet()),
+                timeMs,
+                options.timeMs().isEmpty()
+                        ? Long.MAX_VALUE
+                        : sources.stream().mapToLong(Source::untilMs).max().orElse(timeMs));
     }
 
     private static List<LogRange> rangesOf(Source source, Map<Integer, LogRange> ranges) {
