@@ -110,6 +110,26 @@ class BackupCommandsTest {
     }
 
     @Test
+    void aReadOnlyTopicIsRestoredReadOnlyAfterItsConfigIsRepaired() throws IOException {
+        Files.write(file, List.of("a"));
+        run(0, "topic create ledger CLUSTER");
+        run(0, "produce ledger -f FILE CLUSTER");
+        run(0, "topic set-state ledger read-only CLUSTER");
+        run(0, "backup run REPO --topic ledger CLUSTER");
+        new DirectoryStore(repository).delete(Layout.CONFIG);
+
+        assertThat(run(1, "backup list REPO").err()).contains("backup repair");
+        assertThat(run(3, "backup repair REPO").out()).contains("config");
+        run(0, "backup repair REPO --yes");
+        assertThat(run(0, "backup verify REPO --sample 0%").out()).contains("The sample is intact");
+        run(0, "backup restore REPO --rename ledger=ledger2 --yes CLUSTER");
+
+        assertThat(run(0, "consume ledger2 --from earliest CLUSTER").out()).isEqualTo("a\n");
+        assertThat(run(1, "produce ledger2 -f FILE CLUSTER").err()).contains("read-only");
+        assertThat(run(2, "backup list REPO --as-of 2026-01-01").err()).contains("versioned bucket");
+    }
+
+    @Test
     void badArgumentsCreateNothing() {
         assertThat(run(1, "backup list REPO").err()).contains("There is no backup repository");
         assertThat(run(2, "backup run REPO --interval 0 CLUSTER").err()).contains("between 1ms and 1h");
@@ -132,6 +152,21 @@ class BackupCommandsTest {
                 .doesNotContain("two words");
         Files.writeString(file, "\n");
         assertThat(run(2, "backup list REPO --passphrase-file FILE").err()).contains("is empty");
+    }
+
+    @Test
+    void changesThePassphrase() throws IOException {
+        new DirectoryStore(repository)
+                .createIfAbsent(
+                        Layout.CONFIG,
+                        RepositoryConfig.create("east", "old", 10).encode());
+        Path next = Files.writeString(file.resolveSibling("next"), "new\r\n");
+        Files.writeString(file, "old");
+
+        run(0, "backup change-passphrase REPO --passphrase-file FILE --new-passphrase-file " + next);
+
+        assertThat(run(1, "backup list REPO --passphrase-file FILE").err()).contains("Wrong passphrase");
+        run(0, "backup list REPO --passphrase-file " + next);
     }
 
     private CommandRun run(int exitCode, String command) {

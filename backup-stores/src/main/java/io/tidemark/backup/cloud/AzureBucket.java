@@ -67,6 +67,13 @@ final class AzureBucket implements Bucket {
     }
 
     @Override
+    public void replace(String name, byte[] content, byte[] md5) {
+        var upload = new BlockBlobSimpleUploadOptions(BinaryData.fromBytes(content)).setContentMd5(md5);
+        request(() ->
+                container.getBlobClient(name).getBlockBlobClient().uploadWithResponse(upload, null, Context.NONE));
+    }
+
+    @Override
     public byte[] read(String name, @Nullable Range range) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream() {
             @Override

@@ -2,7 +2,9 @@
 package io.tidemark.backup.cloud;
 
 import io.tidemark.backup.store.ObjectStore.Page;
+import io.tidemark.backup.store.StoreException;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,8 +19,38 @@ interface Bucket extends AutoCloseable {
         }
     }
 
+    /**
+     * The content of an object from {@code fromMs} on, or the marker of its deletion.
+     *
+     * @param untilMs when it was deleted, on a store without markers; otherwise {@code Long.MAX_VALUE}
+     */
+    record Version(String name, String id, long sizeBytes, long fromMs, long untilMs, boolean isMarker) {}
+
+    /** A page of versions. Those of one name may continue on the next page. */
+    record Versions(List<Version> versions, @Nullable String nextToken) {}
+
     /** Creates the object unless it exists, and returns whether it did. The server verifies {@code md5}. */
     boolean create(String name, byte[] content, byte[] md5) throws IOException;
+
+    /** Overwrites or creates the object. */
+    void replace(String name, byte[] content, byte[] md5) throws IOException;
+
+    /** Lists the versions of the objects with a prefix, in ascending order of their names. */
+    default Versions listVersions(String prefix, @Nullable String token) throws IOException {
+        throw noVersions();
+    }
+
+    /** Like {@link #read(String, Range)}, for one version. */
+    default byte[] read(Version version, @Nullable Range range) throws IOException {
+        throw noVersions();
+    }
+
+    private static RequestFailure noVersions() {
+        return new RequestFailure(
+                StoreException.Kind.MISCONFIGURED,
+                "only s3:// and gs:// can be read as of a time; use this store's own point-in-time restore",
+                null);
+    }
 
     /** Reads an object, or as much of the range as it has. */
     byte[] read(String name, @Nullable Range range) throws IOException;

@@ -20,9 +20,13 @@ final class CloudStore implements ObjectStore {
     private final Requests requests;
 
     CloudStore(StoreUri uri, Bucket bucket) {
+        this(uri, bucket, new Requests(uri.timeout(), uri.attempts()));
+    }
+
+    private CloudStore(StoreUri uri, Bucket bucket, Requests requests) {
         this.uri = uri;
         this.bucket = bucket;
-        this.requests = new Requests(uri.timeout(), uri.attempts());
+        this.requests = requests;
     }
 
     @Override
@@ -108,6 +112,20 @@ final class CloudStore implements ObjectStore {
                 throw e;
             }
         }
+    }
+
+    @Override
+    public void replace(String key, byte[] content) {
+        ObjectKeys.checkCreate(key, content);
+        call("replace", key, () -> {
+            bucket.replace(uri.prefix() + key, content, md5(content));
+            return true;
+        });
+    }
+
+    @Override
+    public ObjectStore asOf(long timeMs) {
+        return new CloudStore(uri, new PastBucket(bucket, timeMs), requests);
     }
 
     @Override

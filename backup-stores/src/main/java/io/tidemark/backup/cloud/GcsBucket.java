@@ -32,10 +32,19 @@ final class GcsBucket implements Bucket {
 
     @Override
     public boolean create(String name, byte[] content, byte[] md5) throws IOException {
+        return insert(name, content, md5, 0L);
+    }
+
+    @Override
+    public void replace(String name, byte[] content, byte[] md5) throws IOException {
+        insert(name, content, md5, null);
+    }
+
+    private boolean insert(String name, byte[] content, byte[] md5, @Nullable Long generation) throws IOException {
         var metadata =
                 new StorageObject().setName(name).setMd5Hash(Base64.getEncoder().encodeToString(md5));
         var insert = objects.insert(bucket, metadata, new ByteArrayContent("application/octet-stream", content))
-                .setIfGenerationMatch(0L);
+                .setIfGenerationMatch(generation);
         insert.setDisableGZipContent(true);
         insert.getMediaHttpUploader().setDirectUploadEnabled(true);
         try {
@@ -50,8 +59,36 @@ final class GcsBucket implements Bucket {
     }
 
     @Override
+    public Versions listVersions(String prefix, @Nullable String token) throws IOException {
+        try {
+            var page = objects.list(bucket)
+                    .setPrefix(prefix)
+                    .setPageToken(token)
+                    .setVersions(true)
+                    .setMaxResults(1000L)
+                    .setFields("kind,nextPageToken,items(name,size,generation,timeCreated,timeDeleted)")
+                    .execute();
+            if (page == null || page.getKind() == null) {
+                throw new IOException("the response is not a listing");
+            }
+            List<StorageObject> items = page.getItems() == null ? List.of() : page.getItems();
+            return new Versions(items.stream().map(GcsBucket::version).toList(), page.getNextPageToken());
+        } catch (HttpResponseException e) {
+            throw failure(e, false);
+        }
+    }
+
+    @Override
+    public byte[] read(Version version, @Nullable Range range) throws IOException {
+        return read(objects.get(bucket, version.name()).setGeneration(Long.valueOf(version.id())), range);
+    }
+
+    @Override
     public byte[] read(String name, @Nullable Range range) throws IOException {
-        var get = objects.get(bucket, name);
+        return read(objects.get(bucket, name), range);
+    }
+
+    private static byte[] read(Storage.Objects.Get get, @Nullable Range range) throws IOException {
         get.getRequestHeaders().setAcceptEncoding("identity").setRange(range == null ? null : range.header());
         try {
             HttpResponse response = get.executeMedia();
@@ -108,6 +145,18 @@ final class GcsBucket implements Bucket {
     @Override
     public boolean keepsDeletedVersions() {
         return Boolean.TRUE.equals(versioned);
+    }
+
+    private static Version version(StorageObject object) {
+        return new Version(
+                object.getName(),
+                object.getGeneration().toString(),
+                object.getSize().longValue(),
+                object.getTimeCreated().getValue(),
+                object.getTimeDeleted() == null
+                        ? Long.MAX_VALUE
+                        : object.getTimeDeleted().getValue(),
+                false);
     }
 
     private static Entry entry(StorageObject object) {

@@ -6,7 +6,9 @@ import io.tidemark.backup.store.ObjectStore.Page;
 import io.tidemark.backup.store.StoreException.Kind;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -86,9 +88,66 @@ final class S3Bucket implements Bucket {
     }
 
     @Override
+    public void replace(String name, byte[] content, byte[] md5) {
+        try {
+            put(name, content, md5, null);
+        } catch (AwsServiceException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public Versions listVersions(String prefix, @Nullable String token) {
+        String[] markers = token == null ? new String[2] : token.split(" ", 2);
+        try {
+            var page = client.listObjectVersions(list -> list.bucket(bucket)
+                    .prefix(prefix)
+                    .keyMarker(markers[1])
+                    .versionIdMarker("".equals(markers[0]) ? null : markers[0]));
+            if (page.isTruncated() == null || (page.isTruncated() && page.nextKeyMarker() == null)) {
+                throw new RequestFailure(Kind.UNAVAILABLE, "the response is not a complete listing of versions", null);
+            }
+            List<Version> versions = new ArrayList<>();
+            page.versions()
+                    .forEach(object -> versions.add(new Version(
+                            object.key(),
+                            object.versionId(),
+                            object.size(),
+                            object.lastModified().toEpochMilli(),
+                            Long.MAX_VALUE,
+                            false)));
+            page.deleteMarkers()
+                    .forEach(marker -> versions.add(new Version(
+                            marker.key(),
+                            marker.versionId(),
+                            0,
+                            marker.lastModified().toEpochMilli(),
+                            Long.MAX_VALUE,
+                            true)));
+            versions.sort(Comparator.comparing(Version::name));
+            return new Versions(
+                    versions,
+                    page.isTruncated()
+                            ? Objects.toString(page.nextVersionIdMarker(), "") + " " + page.nextKeyMarker()
+                            : null);
+        } catch (AwsServiceException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public byte[] read(Version version, @Nullable Range range) throws IOException {
+        return read(version.name(), version.id(), range);
+    }
+
+    @Override
     public byte[] read(String name, @Nullable Range range) throws IOException {
-        try (var body =
-                client.getObject(get -> get.bucket(bucket).key(name).range(range == null ? null : range.header()))) {
+        return read(name, null, range);
+    }
+
+    private byte[] read(String name, @Nullable String versionId, @Nullable Range range) throws IOException {
+        try (var body = client.getObject(get ->
+                get.bucket(bucket).key(name).versionId(versionId).range(range == null ? null : range.header()))) {
             ResponseBody.checkRange(range, body.response().contentRange());
             return ResponseBody.read(body, body.response().contentLength());
         } catch (AwsServiceException e) {
@@ -138,7 +197,7 @@ final class S3Bucket implements Bucket {
         String message = Objects.requireNonNullElse(e.awsErrorDetails().errorMessage(), "");
         Kind kind =
                 switch (code) {
-                    case "NoSuchKey" -> Kind.NOT_FOUND;
+                    case "NoSuchKey", "NoSuchVersion" -> Kind.NOT_FOUND;
                     case "RequestTimeout", "BadDigest", "IncompleteBody", "XAmzContentSHA256Mismatch" ->
                         Kind.UNAVAILABLE;
                     // The SDK has taken the server's time from this response, and signs the next request with it.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.backup.store.CreateProbe;
 import io.tidemark.backup.store.StoreException.Kind;
 import java.io.IOException;
+import java.time.Instant;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -52,5 +53,24 @@ class GcsContractTest extends CloudContract {
                 "",
                 locked -> assertFails(Kind.LOCKED, () -> locked.delete("a")),
                 FaultyProxy.reply("403 Forbidden\r\nContent-Type: application/json", error));
+    }
+
+    @Test
+    void anEarlierStateIsReadFromTheGenerationThatWasLiveThen() throws IOException {
+        String generation = "{\"name\": \"" + name
+                + "/a\", \"size\": \"3\", \"generation\": \"%d\", \"timeCreated\": \"%s\", \"timeDeleted\": \"%s\"}";
+        String listing = "{\"kind\": \"storage#objects\", \"items\": ["
+                + generation.formatted(71, "2020-01-01T00:00:00Z", "2021-01-01T00:00:00Z") + ", "
+                + generation.formatted(72, "2021-01-01T00:00:00Z", "2022-01-01T00:00:00Z") + "]}";
+        long timeMs = Instant.parse("2020-06-01T00:00:00Z").toEpochMilli();
+        withFaults(
+                "",
+                versioned -> assertThat(versioned.asOf(timeMs).get("a")).containsExactly('o', 'l', 'd'),
+                (request, server) -> FaultyProxy.reply(
+                                "200 OK\r\nContent-Type: application/json",
+                                request.contains("versions=true") ? listing : "{}")
+                        .respond(request, server),
+                (request, server) -> FaultyProxy.reply("200 OK", request.contains("generation=71") ? "old" : "new")
+                        .respond(request, server));
     }
 }

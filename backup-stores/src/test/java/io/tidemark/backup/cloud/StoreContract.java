@@ -64,6 +64,15 @@ abstract class StoreContract {
     }
 
     @Test
+    void replacesAnObjectWhetherOrNotItExists() {
+        store.replace("a", new byte[1]);
+        store.replace("a", CONTENT);
+
+        assertThat(store.get("a")).isEqualTo(CONTENT);
+        assertThat(keys(store, "", 10)).containsExactly("a");
+    }
+
+    @Test
     void oneOfSeveralRacingWritersWins() {
         assertThat(CreateProbe.isAtomic(store)).isTrue();
         assertThat(keys(store, "", 10)).isEmpty();

@@ -5,25 +5,39 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A topic's definition.
  *
  * @param configs the configs set on the topic
  * @param inheritedConfigs the cluster-wide and broker defaults that replaced the built-in ones
+ * @param readOnly true or null, so that the format omits it for a writable topic
  */
 public record TopicSettings(
         String name,
         int partitionCount,
         int replicationFactor,
         Map<String, String> configs,
-        Map<String, String> inheritedConfigs) {
+        Map<String, String> inheritedConfigs,
+        @Nullable Boolean readOnly) {
     /** The internal topic of committed group offsets, which every backup includes. */
     public static final String GROUP_OFFSETS = "__consumer_offsets";
 
     public TopicSettings {
         configs = Collections.unmodifiableSortedMap(new TreeMap<>(configs));
         inheritedConfigs = Collections.unmodifiableSortedMap(new TreeMap<>(inheritedConfigs));
+        readOnly = Boolean.TRUE.equals(readOnly) ? Boolean.TRUE : null;
+    }
+
+    /** A topic that is not read-only. */
+    public TopicSettings(
+            String name,
+            int partitionCount,
+            int replicationFactor,
+            Map<String, String> configs,
+            Map<String, String> inheritedConfigs) {
+        this(name, partitionCount, replicationFactor, configs, inheritedConfigs, null);
     }
 
     /** A config's effective value; nothing if the built-in default applied. */

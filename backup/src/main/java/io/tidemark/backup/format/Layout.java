@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 /** The keys of a repository's objects. */
 public final class Layout {
     public static final String CONFIG = "config";
+    public static final String CONFIG_COPY = "config_copy";
     public static final String COMMITS = "commits/";
     public static final String CHECKPOINTS = "checkpoints/";
     public static final String PACKS = "packs/";

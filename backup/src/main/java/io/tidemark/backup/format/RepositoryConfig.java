@@ -11,6 +11,7 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.text.Normalizer;
 import java.util.HexFormat;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import javax.crypto.SecretKeyFactory;
@@ -18,7 +19,7 @@ import javax.crypto.spec.PBEKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The identity of a repository. It is written once and is never encrypted.
+ * The identity of a repository. It is never encrypted, and changes only with the passphrase.
  *
  * @param key null if the repository is not encrypted
  */
@@ -38,15 +39,24 @@ public record RepositoryConfig(
         if (passphrase == null) {
             return new RepositoryConfig(id, clusterId, null);
         }
+        return new RepositoryConfig(id, clusterId, null).wrap(randomBytes(), passphrase, iterations);
+    }
+
+    /** The same identity and data key under another passphrase. */
+    public RepositoryConfig withPassphrase(String current, String next, String location) throws IOException {
+        return wrap(Objects.requireNonNull(dataKey(current, location)), next, ITERATIONS);
+    }
+
+    private RepositoryConfig wrap(byte[] dataKey, String passphrase, int iterations) {
         if (passphrase.isBlank()) {
             throw wrongKey("The passphrase is empty. Choose one, or give none for an unencrypted repository.");
         }
         byte[] salt = randomBytes();
         ByteArrayOutputStream wrapped = new ByteArrayOutputStream();
-        new Encryption(id, derive(passphrase, salt, iterations))
-                .encrypt("key/" + clusterId, randomBytes(), Encryption.KEY_BYTES, wrapped);
+        new Encryption(repositoryId, derive(passphrase, salt, iterations))
+                .encrypt("key/" + clusterId, dataKey, Encryption.KEY_BYTES, wrapped);
         return new RepositoryConfig(
-                id,
+                repositoryId,
                 clusterId,
                 new WrappedKey(
                         iterations,
@@ -73,13 +83,17 @@ public record RepositoryConfig(
 
     /** Checks the passphrase. One that is not needed is an error too, since its owner expects encryption. */
     public Encryption unlock(@Nullable String passphrase, String location) throws IOException {
+        return new Encryption(repositoryId, dataKey(passphrase, location));
+    }
+
+    private byte @Nullable [] dataKey(@Nullable String passphrase, String location) throws IOException {
         if (key == null) {
             if (passphrase != null) {
                 throw wrongKey(
                         "The repository " + location
                                 + " is not encrypted, but a passphrase was given. Omit it, or back up to a new location to encrypt.");
             }
-            return new Encryption(repositoryId, null);
+            return null;
         }
         if (passphrase == null) {
             throw wrongKey("The repository " + location
@@ -92,9 +106,9 @@ public record RepositoryConfig(
         Encryption wrapping =
                 new Encryption(repositoryId, derive(passphrase, HexFormat.of().parseHex(key.salt), key.iterations));
         try {
-            return new Encryption(repositoryId, wrapping.decrypt("key/" + clusterId, wrapped, 0, wrapped.length));
+            return wrapping.decrypt("key/" + clusterId, wrapped, 0, wrapped.length);
         } catch (IOException e) {
-            throw wrongKey("Wrong passphrase for the repository " + location + ". Use the one it was created with.");
+            throw wrongKey("Wrong passphrase for the repository " + location + ". Use the one that was set last.");
         }
     }
 

@@ -90,7 +90,7 @@ final class Inventory {
             throw storage.corrupt(
                     missing.get(0),
                     "is missing or corrupt" + (missing.size() > 1 ? ", like " + (missing.size() - 1) + " more" : "")
-                            + ". Run 'tidemark backup verify' to list the lost offsets. Recover the objects from a copy, or back up to a new location");
+                            + ". Run 'tidemark backup verify' to list the lost offsets. Recover the objects from a copy, or run 'tidemark backup repair'");
         }
     }
 

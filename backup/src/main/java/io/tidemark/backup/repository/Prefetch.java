@@ -4,13 +4,15 @@ package io.tidemark.backup.repository;
 import io.tidemark.backup.catalog.BackupException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs store requests in parallel and passes their results on in order, on the calling thread. At most 32 requests and
@@ -24,7 +26,7 @@ final class Prefetch implements AutoCloseable {
     private static final long BYTES_MAX = 32 << 20;
     private static final long CLOSE_WAIT_S = 10;
 
-    private record Request(long bytes, Future<Runnable> delivery) {}
+    private record Request(long bytes, FutureTask<Runnable> delivery) {}
 
     private final Deque<Request> outstanding = new ArrayDeque<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
@@ -34,6 +36,9 @@ final class Prefetch implements AutoCloseable {
     });
     private long outstandingBytes;
 
+    /** The only outstanding request. It runs on the caller's thread unless another one follows. */
+    private @Nullable Runnable deferred;
+
     /** Starts a request, after passing on as many earlier results as that needs. */
     <T> void add(long resultBytes, Supplier<T> request, Consumer<T> action) {
         while (!outstanding.isEmpty()
@@ -41,10 +46,18 @@ final class Prefetch implements AutoCloseable {
             deliver();
         }
         outstandingBytes += resultBytes;
-        outstanding.add(new Request(resultBytes, threads.submit(() -> {
+        FutureTask<Runnable> task = new FutureTask<>(() -> {
             T result = request.get();
             return () -> action.accept(result);
-        })));
+        });
+        if (outstanding.isEmpty()) {
+            deferred = task;
+        } else {
+            Optional.ofNullable(deferred).ifPresent(threads::execute);
+            deferred = null;
+            threads.execute(task);
+        }
+        outstanding.add(new Request(resultBytes, task));
     }
 
     /** Passes on all results. */
@@ -67,6 +80,10 @@ final class Prefetch implements AutoCloseable {
     private void deliver() {
         Request next = outstanding.remove();
         outstandingBytes -= next.bytes();
+        if (deferred != null) {
+            deferred = null;
+            next.delivery().run();
+        }
         try {
             next.delivery().get().run();
         } catch (InterruptedException e) {

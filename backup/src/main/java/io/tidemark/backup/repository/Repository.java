@@ -14,6 +14,7 @@ import io.tidemark.backup.format.RepositoryState;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.StoreException;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +65,33 @@ public final class Repository {
         Repository repository = open(store, passphrase);
         repository.requireCluster(clusterId);
         return repository;
+    }
+
+    /**
+     * Encrypts the data key with another passphrase. No data is rewritten, and running backups continue. Whoever has an
+     * earlier {@code config} object and its passphrase can still read the repository.
+     */
+    public static void changePassphrase(ObjectStore store, String current, String next) {
+        Storage storage = Storage.open(store, current);
+        byte[] config;
+        try {
+            config = storage.config()
+                    .withPassphrase(current, next, store.location())
+                    .encode();
+        } catch (IOException e) {
+            throw storage.corrupt(Layout.CONFIG, "is corrupt (" + e.getMessage() + ")");
+        }
+        // In this order, the old passphrase opens the repository for as long as any copy has it.
+        for (String key : List.of(Layout.CONFIG_COPY, Layout.CONFIG)) {
+            storage.requireInPlace();
+            store.replace(key, config);
+            if (!Arrays.equals(storage.get(key), config)) {
+                throw new BackupException(
+                        BackupException.Kind.FENCED,
+                        "Object " + key + " in " + store.location()
+                                + " changed during the change of passphrase. Run only one at a time.");
+            }
+        }
     }
 
     /** Fails unless the repository holds the backups of this cluster. */

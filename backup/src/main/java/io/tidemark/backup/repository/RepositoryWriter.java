@@ -71,6 +71,7 @@ public final class RepositoryWriter {
     public static RepositoryWriter begin(Repository repository, Author.Role role, long intervalMs) {
         RepositoryWriter writer = new RepositoryWriter(repository, role, intervalMs);
         writer.commit(state -> Change.NONE);
+        writer.storage.copyConfig();
         return writer;
     }
 

@@ -11,6 +11,7 @@ import io.tidemark.backup.store.CreateProbe;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.StoreException;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -23,7 +24,11 @@ record Storage(ObjectStore store, RepositoryConfig config, Encryption encryption
     static final int BLOCK = 1000;
 
     static Storage open(ObjectStore store, @Nullable String passphrase) {
-        byte[] object = store.find(Layout.CONFIG).orElseThrow(() -> withoutConfig(store));
+        return open(store, passphrase, Layout.CONFIG);
+    }
+
+    static Storage open(ObjectStore store, @Nullable String passphrase, String configKey) {
+        byte[] object = store.find(configKey).orElseThrow(() -> withoutConfig(store));
         try {
             RepositoryConfig config = RepositoryConfig.decode(object).orElseThrow(() -> withoutConfig(store));
             return new Storage(store, config, config.unlock(passphrase, store.location()));
@@ -47,6 +52,20 @@ record Storage(ObjectStore store, RepositoryConfig config, Encryption encryption
                 Layout.CONFIG,
                 RepositoryConfig.create(clusterId, passphrase, RepositoryConfig.ITERATIONS)
                         .encode());
+    }
+
+    /** Stores the second copy of the config, unless there is one. */
+    void copyConfig() {
+        if (store.find(Layout.CONFIG_COPY).isEmpty()) {
+            create(Layout.CONFIG_COPY, config.encode());
+        }
+    }
+
+    /** Whether there is a copy of the config with other content. */
+    boolean hasWrongConfigCopy() {
+        return store.find(Layout.CONFIG_COPY)
+                .filter(copy -> !Arrays.equals(copy, get(Layout.CONFIG)))
+                .isPresent();
     }
 
     /** Creates an object, unless the location no longer holds this repository. */
@@ -231,6 +250,10 @@ record Storage(ObjectStore store, RepositoryConfig config, Encryption encryption
         return new BackupException(
                 BackupException.Kind.CORRUPT,
                 "Object config in " + store.location()
-                        + " is missing or corrupt. Recover it from a copy or from the store's version history.");
+                        + " is missing or corrupt. "
+                        + (store.find(Layout.CONFIG_COPY).isPresent()
+                                ? "Run 'tidemark backup repair', or recover"
+                                : "Recover")
+                        + " it from a copy or from the store's version history.");
     }
 }

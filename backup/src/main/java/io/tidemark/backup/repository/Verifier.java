@@ -4,7 +4,6 @@ package io.tidemark.backup.repository;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Chunk;
-import io.tidemark.backup.catalog.Gap;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.format.AclSnapshot;
@@ -28,7 +27,7 @@ final class Verifier {
     private static final int LISTINGS_MAX = 16;
 
     /** About how much larger a document is on the heap than in the store. */
-    private static final int DECODED_FACTOR = 16;
+    static final int DECODED_FACTOR = 16;
 
     /** {@code sizeBytes} is -1 if the object is missing. */
     private record Document<T>(
@@ -41,14 +40,13 @@ final class Verifier {
     private final long totalOffsets;
     private final Map<String, Map<String, Long>> listings = new HashMap<>();
     private final Verification.Progress progress;
-    private final Map<Integer, Long> coveredEnds = new HashMap<>();
+    private final Coverage coverage;
     private final List<String> problems = new ArrayList<>();
     private final List<Verification.Loss> losses = new ArrayList<>();
     private long objects;
     private long bytes;
     private long records;
     private long badObjects;
-    private long doneOffsets;
     private long unreadPacks;
 
     /** {@code share} is the probability with which a pack is read. */
@@ -56,6 +54,7 @@ final class Verifier {
         this.storage = storage;
         this.replay = replay;
         this.catalog = replay.state().toCatalog();
+        this.coverage = new Coverage(catalog, (timeline, start, end, notBeforeMs) -> addLoss(timeline, start, end));
         this.share = share;
         this.progress = progress;
         this.totalOffsets = catalog.timelines().stream()
@@ -65,6 +64,9 @@ final class Verifier {
 
     Verification run() {
         Optional.ofNullable(replay.problem()).ifPresent(this::addProblem);
+        if (storage.hasWrongConfigCopy()) {
+            addProblem(Storage.corruption(storage.corrupt(Layout.CONFIG_COPY, "is corrupt (it differs from config)")));
+        }
         try (Prefetch documents = new Prefetch();
                 Prefetch packs = new Prefetch()) {
             checkDocuments(Layout.CHECKPOINTS, RepositoryState.class, documents);
@@ -98,7 +100,7 @@ final class Verifier {
             checkIndex(replay.state().tail(), packs);
             packs.finish();
         }
-        catalog.timelines().forEach(timeline -> cover(timeline, timeline.endOffset(), timeline.endOffset()));
+        coverage.finish();
         return new Verification(
                 objects, bytes, records, badObjects, List.copyOf(problems), List.copyOf(losses), unreadPacks);
     }
@@ -170,27 +172,12 @@ final class Verifier {
     }
 
     private void cover(List<Chunk> chunks) {
-        chunks.forEach(chunk -> catalog.timeline(chunk.timelineId())
-                .ifPresent(timeline -> cover(timeline, chunk.startOffset(), chunk.endOffset())));
-        progress.onProgress(doneOffsets, totalOffsets, bytes);
-    }
-
-    /** Offsets skipped since the timeline's previous intact chunk are lost, unless the backup never had them. */
-    private void cover(Timeline timeline, long startOffset, long endOffset) {
-        long covered = coveredEnds.getOrDefault(timeline.id(), timeline.startOffset());
-        coveredEnds.put(timeline.id(), Math.max(covered, endOffset));
-        doneOffsets += Math.max(0, endOffset - covered);
-        for (Gap gap : timeline.gaps()) {
-            if (gap.cause() == Gap.Cause.DELETED && gap.startOffset() < startOffset) {
-                addLoss(timeline, covered, gap.startOffset());
-                covered = Math.max(covered, gap.endOffset());
-            }
-        }
-        addLoss(timeline, covered, startOffset);
+        coverage.add(chunks);
+        progress.onProgress(coverage.doneOffsets(), totalOffsets, bytes);
     }
 
     private void addLoss(Timeline timeline, long startOffset, long endOffset) {
-        if (startOffset < endOffset && losses.size() < LOSSES_MAX) {
+        if (losses.size() < LOSSES_MAX) {
             String topic = catalog.topic(timeline.topicId()).orElseThrow().name();
             losses.add(new Verification.Loss(topic, timeline.partition(), timeline.id(), startOffset, endOffset));
         }

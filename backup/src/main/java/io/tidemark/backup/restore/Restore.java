@@ -182,7 +182,7 @@ public final class Restore {
                 .setTopicId(Objects.requireNonNull(targetIds.get(topic.sourceId())))
                 .setExpectedOwner(destination.owner())
                 .setNewName(destination.name())
-                .setState(TopicState.TOPIC_STATE_WRITABLE)
+                .setState(topic.readOnly() ? TopicState.TOPIC_STATE_READ_ONLY : TopicState.TOPIC_STATE_WRITABLE)
                 .setCleanupHeld(!options.has(Flag.RELEASE_HOLD))
                 .build();
         Destination.Replaced old = destination.replaced();

@@ -92,7 +92,8 @@ public final class ClusterSource implements BackupSource {
                                 topic.getPartitionsCount(),
                                 first.getReplicasCount() - first.getRemovingCount(),
                                 topic.getConfigsMap(),
-                                inherited));
+                                inherited,
+                                topic.getStatus().getState() == TopicState.TOPIC_STATE_READ_ONLY));
             }
         }
         // A node that is catching up must not make topics look deleted.

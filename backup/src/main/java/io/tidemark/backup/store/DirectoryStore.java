@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -52,6 +53,15 @@ public final class DirectoryStore implements ObjectStore {
 
     @Override
     public boolean createIfAbsent(String key, byte[] content) {
+        return store(key, content, false);
+    }
+
+    @Override
+    public void replace(String key, byte[] content) {
+        store(key, content, true);
+    }
+
+    private boolean store(String key, byte[] content, boolean replaces) {
         ObjectKeys.checkCreate(key, content);
         Path file = root.resolve(key);
         Path temporary = temporaries.resolve(UUID.randomUUID().toString());
@@ -63,7 +73,10 @@ public final class DirectoryStore implements ObjectStore {
             }
             try {
                 write(temporary, content);
-                boolean stored = publish(temporary, file);
+                if (replaces) {
+                    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+                }
+                boolean stored = replaces || publish(temporary, file);
                 fsync(parent(file));
                 return stored;
             } finally {

@@ -65,6 +65,12 @@ public final class MemoryStore implements ObjectStore {
         objects.remove(key);
     }
 
+    @Override
+    public void replace(String key, byte[] content) {
+        ObjectKeys.checkCreate(key, content);
+        objects.put(key, new Stored(ByteBuffer.wrap(content.clone()), System.currentTimeMillis()));
+    }
+
     private ByteBuffer content(String key) {
         Stored stored = objects.get(key);
         if (stored == null) {

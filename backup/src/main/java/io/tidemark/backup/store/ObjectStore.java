@@ -58,6 +58,25 @@ public interface ObjectStore extends AutoCloseable {
     /** Deletes an object. Succeeds if there is none. */
     void delete(String key);
 
+    /** Overwrites or creates an object. The built-in stores do so atomically; this default deletes it first. */
+    default void replace(String key, byte[] content) {
+        delete(key);
+        if (!createIfAbsent(key, content)) {
+            throw StoreException.cannot(
+                    "replace " + key, StoreException.Kind.LOCKED, "it still has other content", null);
+        }
+    }
+
+    /**
+     * The objects as a versioned bucket had them at a time, read-only. Close the result instead of this store.
+     *
+     * @throws IllegalArgumentException if this kind of store has no versions
+     */
+    default ObjectStore asOf(long timeMs) {
+        throw new IllegalArgumentException(
+                "Only a versioned bucket can be read as of a time. For a directory, give the path of a file system snapshot.");
+    }
+
     /** Reads a whole object, if it exists. */
     default Optional<byte[]> find(String key) {
         try {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.tidemark.backup.catalog.Chunk;
+import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.format.Author;
 import io.tidemark.backup.format.Change;
@@ -22,8 +23,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -132,6 +136,36 @@ class RepositoryCostTest {
         assertThat(Repository.open(counted, null).findMissingObjects()).containsExactly(lost);
         assertThat(calls).noneMatch(call -> call.startsWith("get indexes/"));
         assertThat(Stored.keys(store, Layout.SUMMARIES)).hasSize(4);
+    }
+
+    /** Only the summaries of the other indexes exist, so reading one of them fails. */
+    @Test
+    @Tag("full")
+    void aSmallTopicInThirtyDaysOfAThousandBusyPartitionsTakesAFewHundredRequests() {
+        backUp(1);
+        RepositoryWriter writer = RepositoryWriter.begin(Repository.open(store, null), Author.Role.PRUNE, 0);
+        List<Chunk> chunks = IntStream.rangeClosed(1, 1_000)
+                .mapToObj(id -> new Chunk(id, 0, 1, 1, new Window(1, 1), -1, 1, "", 0, 100))
+                .toList();
+        List<String> indexes = new ArrayList<>();
+        for (int sequence = 0; indexes.size() < 15_800; sequence++) {
+            List<Pack> packs = new ArrayList<>();
+            while (packs.size() < 33) {
+                packs.add(new Pack(
+                        new Layout.ObjectId(99, sequence++).key(Layout.PACKS),
+                        packs.isEmpty() ? chunks : chunks.subList(0, 1)));
+            }
+            String key = new Layout.ObjectId(99, sequence).key(Layout.INDEXES);
+            writer.summaries().add(key, new Index(packs, List.of()));
+            indexes.add(key);
+        }
+        writer.commit(
+                state -> Change.of(new Change.Removal(Set.of(), Set.of(), Map.of(), Map.of(), 0, indexes, List.of())));
+
+        Selection selection = Repository.open(counted, null).select(Set.of(0), source.nowMs(), Long.MAX_VALUE);
+
+        assertThat(selection.packs()).hasSize(1);
+        assertThat(calls).hasSizeLessThan(350);
     }
 
     private long listings() {

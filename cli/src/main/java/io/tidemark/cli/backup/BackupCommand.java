@@ -27,6 +27,8 @@ public final class BackupCommand {
         backup.addSubcommand(new BackupList(session));
         backup.addSubcommand(new BackupVerify(session));
         backup.addSubcommand(new BackupPrune(session));
+        backup.addSubcommand(new BackupRepair(session));
+        backup.addSubcommand(new BackupChangePassphrase(session));
         return backup;
     }
 }

@@ -13,7 +13,6 @@ import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Table;
 import io.tidemark.cli.terminal.Terminal;
 import java.util.List;
-import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
@@ -139,7 +138,7 @@ final class BackupList implements Callable<Integer> {
         }
         for (Gap gap : log.gaps()) {
             terminal.line("Gap: " + name + ", " + BackupText.offsets(gap.startOffset(), gap.endOffset()) + " were "
-                    + gap.cause().name().toLowerCase(Locale.ROOT) + " before the backup read them");
+                    + gap.fate());
         }
     }
 

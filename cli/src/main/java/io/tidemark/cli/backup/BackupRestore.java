@@ -193,10 +193,14 @@ final class BackupRestore implements Callable<Integer> {
 
     static long parseTime(String text) {
         try {
-            return EPOCH_MILLIS.matcher(text).matches() ? Long.parseLong(text) : Times.parseEpochMillis(text);
+            return parseEpochMillis(text);
         } catch (IllegalArgumentException e) {
             throw CommandException.usage("--to-time: " + e.getMessage());
         }
+    }
+
+    static long parseEpochMillis(String text) {
+        return EPOCH_MILLIS.matcher(text).matches() ? Long.parseLong(text) : Times.parseEpochMillis(text);
     }
 
     private static Matcher match(Pattern form, String text, String expectation) {

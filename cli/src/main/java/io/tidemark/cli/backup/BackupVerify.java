@@ -33,6 +33,9 @@ final class BackupVerify implements Callable<Integer> {
     private String sample = "100%";
 
     @Mixin
+    private AsOfOption asOf = new AsOfOption();
+
+    @Mixin
     private OutputOptions output = new OutputOptions();
 
     record Report(boolean intact, @Json.Inline Verification verification) {}
@@ -49,7 +52,7 @@ final class BackupVerify implements Callable<Integer> {
         }
         double share = Double.parseDouble(sample.replace("%", "")) / 100;
         Verification result;
-        try (ObjectStore store = repository.openStore(session.terminal());
+        try (ObjectStore store = asOf.apply(repository.openStore(session.terminal()));
                 ProgressBar bar = new ProgressBar(session.terminal())) {
             result = Verification.sample(store, repository.passphrase(), share, bar::show);
         }
@@ -76,6 +79,6 @@ final class BackupVerify implements Callable<Integer> {
                 result.isIntact()
                         ? (result.unreadPacks() > 0 ? "The sample is intact." : "The repository is intact.")
                         : "Found " + BackupText.count(result.badObjects(), "missing or corrupt object")
-                                + ". Recover from a copy, or back up to a new location. Check that no lifecycle rule deletes objects here.");
+                                + ". Recover from a copy, or run 'tidemark backup repair'. Check that no lifecycle rule deletes objects here.");
     }
 }

@@ -65,7 +65,7 @@ public final class RepositoryOptions {
         return value == null ? null : oneLine(value, PASSPHRASE_VARIABLE);
     }
 
-    private static String fromFile(Path file) {
+    static String fromFile(Path file) {
         try {
             return oneLine(TextFiles.read(file), file.toString());
         } catch (IOException e) {

@@ -35,7 +35,8 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
             @Nullable String existingRenamedTo,
             int replicationFactor,
             Map<String, String> configs,
-            List<Range> partitions) {}
+            List<Range> partitions,
+            boolean readOnly) {}
 
     record Range(int partition, long startOffset, long endOffset) {}
 
@@ -155,7 +156,8 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
                 replaced == null ? null : replaced.newName(),
                 topic.replicationFactor(),
                 topic.configs(),
-                ranges);
+                ranges,
+                topic.readOnly());
     }
 
     private static List<GroupOffset> groupOffsets(RestorePlan plan) {

@@ -19,14 +19,17 @@ public final class SnapshotOptions {
             description = "Ignore later commits, to read a repository that has lost one.")
     private long lastCommit = Long.MAX_VALUE;
 
+    @Mixin
+    private AsOfOption asOf = new AsOfOption();
+
     /** Opens the store. The caller closes it. */
     public ObjectStore openStore() {
-        return repository.openStore();
+        return asOf.apply(repository.openStore());
     }
 
     /** Like {@link #openStore()}, and warns while the store keeps failing. */
     public ObjectStore openStore(Terminal terminal) {
-        return repository.openStore(terminal);
+        return asOf.apply(repository.openStore(terminal));
     }
 
     /** Opens the repository in that store. */

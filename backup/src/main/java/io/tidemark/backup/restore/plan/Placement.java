@@ -47,13 +47,19 @@ final class Placement {
         int factor = resumed == null
                 ? replicationFactor(source.settings())
                 : resumed.getPartitions(0).getReplicasCount();
+        boolean readOnly = source.settings().readOnly() != null;
+        if (readOnly) {
+            findings.warning("Topic " + sourceName
+                    + " was read-only and is restored read-only. Change that with 'tidemark topic set-state'.");
+        }
         return new TopicPlan(
                 source.id(),
                 sourceName,
                 destination(sourceName, name, owner, resumed),
                 factor,
                 resumed == null ? configs(source.settings(), factor) : resumed.getConfigsMap(),
-                ranges);
+                ranges,
+                readOnly);
     }
 
     /** Checks what concerns all topics together. */

@@ -9,11 +9,9 @@ import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
 import io.tidemark.text.Times;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -192,7 +190,7 @@ final class SourceSelection {
             findings.warning(
                     "An earlier topic named " + topic.name() + " was deleted, and this restore has only the later one."
                             + " To restore the earlier topic, pass --topic " + topic.name() + " --to-time "
-                            + Instant.ofEpochMilli(lastMs.getAsLong()) + ".");
+                            + Times.format(lastMs.getAsLong()) + ".");
         }
     }
 
@@ -226,7 +224,7 @@ final class SourceSelection {
 
     static String describe(Gap gap, String partition) {
         return "offsets " + gap.startOffset() + " to " + (gap.endOffset() - 1) + " of " + partition + " were "
-                + gap.cause().name().toLowerCase(Locale.ROOT) + " before the backup read them";
+                + gap.fate();
     }
 
     /** The windows nearest to a time. */

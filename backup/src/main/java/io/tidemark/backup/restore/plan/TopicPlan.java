@@ -10,6 +10,7 @@ import java.util.UUID;
  *
  * @param sourceName its name in the backup at the requested time
  * @param partitions by partition number
+ * @param readOnly whether clients could only read it at the requested time
  */
 public record TopicPlan(
         UUID sourceId,
@@ -17,7 +18,19 @@ public record TopicPlan(
         Destination destination,
         int replicationFactor,
         Map<String, String> configs,
-        List<LogRange> partitions) {
+        List<LogRange> partitions,
+        boolean readOnly) {
+    /** A writable topic. */
+    public TopicPlan(
+            UUID sourceId,
+            String sourceName,
+            Destination destination,
+            int replicationFactor,
+            Map<String, String> configs,
+            List<LogRange> partitions) {
+        this(sourceId, sourceName, destination, replicationFactor, configs, partitions, false);
+    }
+
     /** The approximate size of one replica. */
     public long bytes() {
         return partitions.stream().mapToLong(LogRange::bytes).sum();
