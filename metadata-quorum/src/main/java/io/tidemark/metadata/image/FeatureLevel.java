@@ -38,7 +38,7 @@ public final class FeatureLevel {
     /** A backup can lower or withdraw the restorable point that it reported. */
     public static final int BACKUP_LOCATIONS = 8;
 
-    /** Producer ids that are unique across clusters, and producer state that expires across restarts. */
+    /** Producer ids that do not repeat in another cluster, or in a copy of this one. */
     public static final int PRODUCER_STATE = 8;
 
     /** The highest level that this software supports. */
