@@ -13,7 +13,6 @@ import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Table;
 import io.tidemark.cli.terminal.Terminal;
 import java.util.List;
-import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
@@ -58,7 +57,7 @@ final class BackupList implements Callable<Integer> {
     @Override
     public Integer call() {
         Pattern filter = selection.pattern();
-        try (ObjectStore store = snapshot.openStore()) {
+        try (ObjectStore store = snapshot.openStore(session.terminal())) {
             Repository repository = snapshot.open(store);
             Catalog catalog = repository.catalog();
             List<TopicHistory> topics = catalog.topics().stream()
@@ -139,7 +138,7 @@ final class BackupList implements Callable<Integer> {
         }
         for (Gap gap : log.gaps()) {
             terminal.line("Gap: " + name + ", " + BackupText.offsets(gap.startOffset(), gap.endOffset()) + " were "
-                    + gap.cause().name().toLowerCase(Locale.ROOT) + " before the backup read them");
+                    + gap.fate());
         }
     }
 

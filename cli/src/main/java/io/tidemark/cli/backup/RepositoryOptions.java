@@ -4,6 +4,7 @@ package io.tidemark.cli.backup;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.ObjectStores;
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.text.TextFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,6 +41,13 @@ public final class RepositoryOptions {
         }
     }
 
+    /** Like {@link #openStore()}, and warns while the store keeps failing. */
+    ObjectStore openStore(Terminal terminal) {
+        ObjectStore store = openStore();
+        store.onRetry(terminal::warn);
+        return store;
+    }
+
     /** The passphrase without surrounding white space, or null if none was given. */
     public @Nullable String passphrase() {
         if (passphrase == null) {
@@ -57,7 +65,7 @@ public final class RepositoryOptions {
         return value == null ? null : oneLine(value, PASSPHRASE_VARIABLE);
     }
 
-    private static String fromFile(Path file) {
+    static String fromFile(Path file) {
         try {
             return oneLine(TextFiles.read(file), file.toString());
         } catch (IOException e) {
