@@ -94,6 +94,8 @@ final class LinkEdits {
             String consequence =
                     switch (mirror.getLink().getPhase()) {
                         case MIRROR_PHASE_MIRRORING -> ", stop copying and leave its topics read-only";
+                        case MIRROR_PHASE_DRAINING ->
+                            " and leave its topics read-only on both clusters ('tidemark mirror abort' avoids that)";
                         case MIRROR_PHASE_FAILING_OVER, MIRROR_PHASE_FAILED_OVER ->
                             ", which is needed to fence the old source and to fail back";
                         default -> "";

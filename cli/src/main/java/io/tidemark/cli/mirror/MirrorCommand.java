@@ -32,6 +32,7 @@ public final class MirrorCommand {
                 .addSubcommand(new LinkEdits.Resume(session))
                 .addSubcommand(new LinkEdits.Delete(session))
                 .addSubcommand(new Switches.Switchover(session))
+                .addSubcommand(new Switches.Abort(session))
                 .addSubcommand(new Switches.Failover(session))
                 .addSubcommand(new Switches.Failback(session))
                 .addSubcommand(new Switches.Resync(session));

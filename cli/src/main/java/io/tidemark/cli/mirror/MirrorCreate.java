@@ -2,6 +2,7 @@
 package io.tidemark.cli.mirror;
 
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.Printable;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Units;
 import io.tidemark.client.admin.MirrorAdmin;
@@ -113,6 +114,10 @@ final class MirrorCreate extends LinkCommand {
                 .setSyncIntervalMs((int) syncIntervalMs)
                 .putAllClientConfigs(sourceConfigs)
                 .build());
+        mirror.getReport()
+                .getProblemsList()
+                .forEach(
+                        problem -> terminal.warn(Printable.inline(problem.getSubject() + ": " + problem.getMessage())));
         return confirm(
                 mirror,
                 "Created mirror " + name + " of cluster " + mirror.getLink().getSourceClusterId()

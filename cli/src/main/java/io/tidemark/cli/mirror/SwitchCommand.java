@@ -9,6 +9,7 @@ import io.tidemark.cli.terminal.Units;
 import io.tidemark.client.admin.MirrorAdmin;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPlan;
+import io.tidemark.v1.MirrorSwitch;
 import io.tidemark.v1.SwitchMirrorRequest;
 import java.time.Duration;
 import java.util.List;
@@ -84,6 +85,11 @@ abstract class SwitchCommand extends LinkCommand {
             if (!after.getLink().getTailsList().equals(plan.getTailsList())) {
                 MirrorText.tails(terminal, LinkStatus.of(after).tails());
             }
+        }
+        if (request.getKind() == MirrorSwitch.MIRROR_SWITCH_SWITCHOVER
+                && after.getLink().getTailsCount() > 0) {
+            terminal.warn("The old source took writes during the switchover. The listed records were not moved.");
+            return ExitCode.UNHEALTHY;
         }
         return ExitCode.OK;
     }

@@ -53,6 +53,25 @@ final class Switches {
     }
 
     @Command(
+            name = "abort",
+            description = "End a switchover that is still draining, and make the source writable again." + PLAN)
+    static final class Abort extends SwitchCommand {
+        Abort(Session session) {
+            super(session);
+        }
+
+        @Override
+        SwitchMirrorRequest.Builder request() {
+            return SwitchMirrorRequest.newBuilder().setKind(MirrorSwitch.MIRROR_SWITCH_ABORT);
+        }
+
+        @Override
+        String nextStep(MirrorDescription after) {
+            return "Writes stay on the source, and this cluster continues to mirror it.";
+        }
+    }
+
+    @Command(
             name = "failover",
             description =
                     "Make the mirror topics writable without the source. Records that were not copied yet remain only on the source."

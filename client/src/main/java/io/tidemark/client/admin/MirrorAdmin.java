@@ -3,6 +3,7 @@ package io.tidemark.client.admin;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_ABORT;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILBACK;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_RESYNC;
@@ -25,6 +26,7 @@ import io.tidemark.v1.DescribeMirrorRequest;
 import io.tidemark.v1.ListMirrorsRequest;
 import io.tidemark.v1.ListMirrorsResponse;
 import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorPlan;
 import io.tidemark.v1.MirrorReport;
@@ -156,7 +158,7 @@ public final class MirrorAdmin {
         Pause pause = new Pause("wait for mirror " + name);
         while (true) {
             MirrorDescription mirror = find(name).orElseGet(() -> describe(name));
-            if (!isSwitching(mirror.getLink().getPhase())) {
+            if (!isSwitching(mirror.getLink())) {
                 // The responding broker may not have seen the switch begin. This empty change waits until it is up to
                 // date.
                 ask(
@@ -168,7 +170,7 @@ public final class MirrorAdmin {
                         false);
                 mirror = describe(name);
             }
-            if (!isSwitching(mirror.getLink().getPhase())) {
+            if (!isSwitching(mirror.getLink())) {
                 return mirror;
             }
             if (MonotonicClock.nowMs() >= deadlineMs) {
@@ -178,17 +180,33 @@ public final class MirrorAdmin {
                 throw new TidemarkException(
                         ERROR_CODE_REQUEST_TIMED_OUT,
                         "the switch of mirror " + name + " is not complete after " + timeout.toMillis()
-                                + " ms and continues in the background" + (cause.isEmpty() ? "" : ": " + cause),
+                                + " ms and continues in the background" + (cause.isEmpty() ? "" : ": " + cause)
+                                + (mirror.getLink().getPhase() == MirrorPhase.MIRROR_PHASE_DRAINING
+                                        ? ". To end it, run `tidemark mirror abort " + name + " --yes`"
+                                        : ""),
                         Outcome.UNKNOWN);
             }
             pause.between(POLL_MS, deadlineMs);
         }
     }
 
-    /** Like {@link #awaitSwitch(String, Duration)}, but fails if a failover has superseded the switchover or failback. */
+    /** Like {@link #awaitSwitch(String, Duration)}, but fails if the switch was aborted, or superseded by a failover. */
     public MirrorDescription awaitSwitch(String name, MirrorSwitch kind, Duration timeout) {
         MirrorDescription mirror = awaitSwitch(name, timeout);
         requireNotSuperseded(name, kind, mirror.getLink().getPhase());
+        if (kind == MIRROR_SWITCH_SWITCHOVER && mirror.getLink().getAborted()) {
+            throw new TidemarkException(
+                    ERROR_CODE_INVALID_REQUEST,
+                    "the switchover of mirror " + name + " was aborted; writes stay on the source",
+                    Outcome.NOT_WRITTEN);
+        }
+        if (kind == MIRROR_SWITCH_ABORT && mirror.getLink().getPhase() != MirrorPhase.MIRROR_PHASE_MIRRORING) {
+            throw new TidemarkException(
+                    ERROR_CODE_INVALID_REQUEST,
+                    "another switch of mirror " + name + " followed the abort; check `tidemark mirror describe " + name
+                            + "`",
+                    Outcome.UNKNOWN);
+        }
         return mirror;
     }
 
@@ -212,6 +230,11 @@ public final class MirrorAdmin {
     /** Moves writes to this cluster without loss, reverses the link, and waits for both. */
     public MirrorDescription switchover(String name) {
         return run(name, MIRROR_SWITCH_SWITCHOVER);
+    }
+
+    /** Ends a switchover that is still draining, and waits until the source is writable again. */
+    public MirrorDescription abort(String name) {
+        return run(name, MIRROR_SWITCH_ABORT);
     }
 
     /** Makes the mirror topics writable without the source, and waits for that. Unmirrored records stay on the source. */
@@ -255,8 +278,9 @@ public final class MirrorAdmin {
                 .findFirst();
     }
 
-    private static boolean isSwitching(MirrorPhase phase) {
-        return switch (phase) {
+    private static boolean isSwitching(MirrorLink link) {
+        return switch (link.getPhase()) {
+            case MIRROR_PHASE_MIRRORING -> link.getSourceFenced();
             case MIRROR_PHASE_DRAINING,
                     MIRROR_PHASE_SWITCHING_OVER,
                     MIRROR_PHASE_FAILING_OVER,

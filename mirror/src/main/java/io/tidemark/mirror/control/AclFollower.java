@@ -54,7 +54,7 @@ final class AclFollower {
             }
             return true;
         } catch (SourceException | LinkException failure) {
-            report.addProblems(problem("not copied: " + failure.getMessage()));
+            report.addProblems(Links.obstacle("ACLs", "not copied: " + failure.getMessage()));
             return false;
         }
     }

@@ -3,15 +3,14 @@ package io.tidemark.mirror.control;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
 import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_LOCAL_GROUP;
-import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_UNSPECIFIED;
 
 import io.tidemark.client.TidemarkException;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.SourceOffset;
 import io.tidemark.mirror.sync.GroupSync;
+import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.mirror.sync.Links;
-import io.tidemark.mirror.sync.NameFilter;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.v1.CommitOffsetsResponse;
 import io.tidemark.v1.MirrorLink;
@@ -64,10 +63,10 @@ final class GroupFollower {
         if (link.getSpec().getSkipGroups() || topics.isEmpty()) {
             return true;
         }
-        NameFilter filter = new NameFilter(link.getSpec().getGroupsList());
+        LinkFilter filter = new LinkFilter(link);
         boolean complete = true;
-        for (List<String> chunk :
-                Tasks.chunks(source.groups().stream().filter(filter::selects).toList(), TopicFollower.CHUNK)) {
+        for (List<String> chunk : Tasks.chunks(
+                source.groups().stream().filter(filter::selectsGroup).toList(), TopicFollower.CHUNK)) {
             List<Read> reads = Tasks.map(pool, chunk, groupId -> read(link, groupId));
             // The partitions are described afterwards. One that is still copying then has the history that the offsets
             // refer to.
@@ -82,10 +81,8 @@ final class GroupFollower {
             for (Work work : Tasks.map(pool, pending, this::commit)) {
                 if (!work.failure().isEmpty()) {
                     complete = false;
-                    report.addProblems(Links.problem(
-                            MIRROR_PROBLEM_KIND_UNSPECIFIED,
-                            work.groupId(),
-                            "the group's offsets are not copied: " + work.failure()));
+                    report.addProblems(
+                            Links.obstacle(work.groupId(), "the group's offsets are not copied: " + work.failure()));
                 } else if (work.usedLocally()) {
                     report.addProblems(
                             Links.problem(

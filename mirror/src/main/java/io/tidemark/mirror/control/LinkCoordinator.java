@@ -64,7 +64,10 @@ final class LinkCoordinator implements Runnable {
                 changed.drainPermits();
                 ClusterImage image = target.image();
                 MirrorLink link = image.rows(MirrorLinks.TABLE).get(name);
-                boolean settled = link != null && step(image, link) && link.getPhase() == MIRROR_PHASE_MIRRORING;
+                boolean settled = link != null
+                        && step(image, link)
+                        && link.getPhase() == MIRROR_PHASE_MIRRORING
+                        && !link.getSourceFenced();
                 int pauseMs = link != null && settled ? Links.syncIntervalMs(link.getSpec()) : pollMs;
                 pollMs = changed.tryAcquire(pauseMs, TimeUnit.MILLISECONDS)
                         ? SWITCH_POLL_MS
@@ -95,7 +98,12 @@ final class LinkCoordinator implements Runnable {
                 return false;
             }
             LOG.debug("Step {} of mirror {} failed", step, name, failure);
-            String context = step == LinkStep.FENCE ? "the source is not read-only yet: " : "";
+            String context =
+                    switch (step) {
+                        case FENCE -> "the source is not read-only yet: ";
+                        case UNFENCE -> "the source is not writable again yet: ";
+                        default -> "";
+                    };
             report.setError(shorten(context + Objects.requireNonNullElse(failure.getMessage(), failure.toString())));
         }
         if (Links.isPromoting(target.image(), link)) {
@@ -114,7 +122,10 @@ final class LinkCoordinator implements Runnable {
                 : stored.getProblemsList();
         List<MirrorProblem> problems = found.stream()
                 .limit(PROBLEMS_MAX)
-                .map(each -> Links.problem(each.getKind(), shorten(each.getSubject()), shorten(each.getMessage())))
+                .map(each -> each.toBuilder()
+                        .setSubject(shorten(each.getSubject()))
+                        .setMessage(shorten(each.getMessage()))
+                        .build())
                 .toList();
         MirrorReport next = report.clearProblems().addAllProblems(problems).build();
         if (next.equals(stored) || !link.equals(image.rows(MirrorLinks.TABLE).get(name))) {

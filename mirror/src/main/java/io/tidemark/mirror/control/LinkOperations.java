@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.control;
 
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_INCONSISTENT_CLUSTER_ID;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_DRAINING;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_BACK;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
 
-import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
-import io.tidemark.metadata.remote.CommandParts;
 import io.tidemark.mirror.source.MirrorSource;
+import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.Reversal;
@@ -22,18 +23,25 @@ import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorPlan;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.MirrorSpec;
-import io.tidemark.v1.MirrorTail;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.SwitchMirrorRequest;
-import io.tidemark.v1.TopicDescription;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** The admin operations on links. They block, and fail with {@link LinkException}. Thread-safe. */
 final class LinkOperations {
+    private static final long SETTLE_MS = 3_000;
+    private static final long SETTLE_POLL_MS = 50;
+
+    /** Shorter than the other cluster waits for the response. */
+    private static final String REACH_TIMEOUT_MS = "3000";
+
     private final TargetCluster target;
     private final LinkDescriptions descriptions;
 
@@ -138,69 +146,60 @@ final class LinkOperations {
             // Throws if an address is malformed.
             ClientConfig.of(reverseSource);
         }
+        MirrorDescription mirror = settled(request);
         ClusterImage image = target.image();
-        SwitchDecision decision =
-                new SwitchDecision(image, descriptions.describe(image, find(image, request.getName())), request);
+        SwitchDecision decision = new SwitchDecision(image, mirror, request);
         MirrorPlan.Builder plan = decision.plan().toBuilder();
-        MirrorLink next = decision.change().getLink();
-        if (next.getPhase() == MIRROR_PHASE_DRAINING || next.getPhase() == MIRROR_PHASE_FAILING_BACK) {
-            plan.addAllTails(checkSource(image, next));
-            if (target.broker().loops().tls() != null
-                    && Links.controlsSource(next)
-                    && !next.getOptions().getNoReverse()) {
-                plan.addWarnings(
-                        "the reversed link copies only if the source's brokers have a file for this cluster in mirror.credentials.dir");
-            }
+        ChangeMirror.Builder change = decision.change().toBuilder();
+        MirrorPhase next = change.getLink().getPhase();
+        if (next != mirror.getLink().getPhase()
+                && (next == MIRROR_PHASE_DRAINING || next == MIRROR_PHASE_FAILING_BACK)) {
+            change.setLink(new SourceCheck(target, image, change.getLink(), plan).run());
         }
         if (request.getExecute()) {
-            target.submit(decision.change().toBuilder());
+            target.submit(change);
         }
         return plan.build();
     }
 
-    /** Finds obstacles before anything becomes read-only, and returns the tails that a failback would keep. */
-    private List<MirrorTail> checkSource(ClusterImage image, MirrorLink link) {
-        if (!Links.controlsSource(link)) {
-            try (MirrorSource source = MirrorSource.open(target.sourceOf(link))) {
-                Links.requireSource(link, source.clusterId());
+    /** Describes the link. Before a switchover, it gives a leader change or the next synchronization a moment to finish. */
+    private MirrorDescription settled(SwitchMirrorRequest request) {
+        long deadlineMs = target.broker().clock().monotonicMs() + SETTLE_MS;
+        while (true) {
+            MirrorDescription mirror = describe(request.getName());
+            if (request.getKind() != MIRROR_SWITCH_SWITCHOVER
+                    || mirror.getLink().getPhase() != MIRROR_PHASE_MIRRORING
+                    || mirror.getLink().getPaused()
+                    || SwitchDecision.obstacle(target.image(), mirror).isEmpty()
+                    || target.broker().clock().monotonicMs() >= deadlineMs
+                    || Thread.currentThread().isInterrupted()) {
+                return mirror;
             }
-            return List.of();
-        }
-        try (SourceControl source = new SourceControl(target.sourceOf(link))) {
-            List<TopicDescription> topics = source.topics(image, link);
-            boolean failback = link.getPhase() == MIRROR_PHASE_FAILING_BACK;
-            MirrorLink other = source.counterpart(link).orElse(null);
-            if (other != null && Reversal.isReverseOf(other, link, image.clusterId())) {
-                return other.getTailsList();
-            }
-            boolean replaceable =
-                    other == null || Links.isFinished(other) || other.getCreatedVersion() == link.getReversesVersion();
-            Links.require(
-                    replaceable || (!failback && link.getOptions().getNoReverse()),
-                    "the link cannot be reversed, because the source has another mirror with this name; delete that one first");
-            List<SourceControl.Match> matches = SourceControl.match(image, link, topics);
-            SourceControl.requireOriginals(matches);
-            if (!failback && link.getOptions().getNoReverse()) {
-                return List.of();
-            }
-            source.requireMayReverse(link);
-            ReverseMirrorRequest preview = SourceControl.reversal(image, link, topics, source.highWatermarks(matches));
-            Links.require(
-                    Reversal.sizeBoundBytes(image, link, preview) < CommandParts.ENTRY_MAX_BYTES,
-                    "the mirror has too many topics to reverse in one metadata entry; use several mirrors with fewer topics each");
-            return failback ? preview.getLink().getTailsList() : List.of();
-        } catch (TidemarkException failure) {
-            throw new LinkException("this switch needs the source, and only a failover works without it. Source "
-                    + link.getSpec().getSource() + ": " + failure.getMessage());
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(SETTLE_POLL_MS));
         }
     }
 
     MirrorDescription reverse(ReverseMirrorRequest request) {
+        if (request.getCheckSource() && request.getClusterId().isEmpty()) {
+            requireReachable(request.getLink());
+        }
         ChangeMirror.Builder change = Reversal.accept(target.image(), request);
         if (change != null) {
             target.submit(change);
         }
         return summary(request.getLink().getSpec().getName());
+    }
+
+    private void requireReachable(MirrorLink link) {
+        Links.validate(link.getSpec());
+        MirrorSpec hasty = link.getSpec().toBuilder()
+                .putClientConfigs("default.api.timeout.ms", REACH_TIMEOUT_MS)
+                .build();
+        try (MirrorSource source = MirrorSource.open(target.resolve(hasty.getSource(), hasty))) {
+            Links.requireSource(link, source.clusterId());
+        } catch (SourceException | IllegalArgumentException failure) {
+            throw new LinkException(ERROR_CODE_INCONSISTENT_CLUSTER_ID, String.valueOf(failure.getMessage()));
+        }
     }
 
     private MirrorDescription summary(String name) {

@@ -5,7 +5,7 @@ import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILED_BACK;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_BACK;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHED_OVER;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHING_OVER;
-import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_RECREATED;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_UNSPECIFIED;
 
 import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.metadata.image.ClusterImage;
@@ -16,12 +16,13 @@ import io.tidemark.mirror.sync.LinkStep;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.Receipts;
 import io.tidemark.mirror.sync.Reversal;
+import io.tidemark.mirror.sync.SwitchoverCheck;
 import io.tidemark.mirror.sync.TopicSync;
+import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorReport;
-import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,7 @@ final class LinkSession implements AutoCloseable {
             case FOLLOW -> follow(link, report);
             case DRAIN -> report.setWaitingFor(drain(link, report));
             case FENCE -> fence(link);
+            case UNFENCE -> unfence(link);
             case REVERSE -> report.setWaitingFor(reverse(link));
             case FINISH -> target.submit(Links.replace(link, link.toBuilder().setPhase(MIRROR_PHASE_SWITCHED_OVER)));
             case IDLE, AWAIT_PROMOTION -> {}
@@ -102,20 +104,17 @@ final class LinkSession implements AutoCloseable {
         boolean controlled = Links.controlsSource(link);
         List<TopicDescription> current = controlled ? control().topics(target.image(), link) : List.of();
         TopicSync sync = topics.syncTopics(link, report);
-        if (!sync.isComplete()
-                || sync.problems().stream()
-                        .anyMatch(problem -> problem.getKind() == MIRROR_PROBLEM_KIND_SOURCE_RECREATED)) {
+        if (!sync.isComplete() || !SwitchoverCheck.ofProblems(sync.problems()).isEmpty()) {
             return "topics that cannot be copied; see the mirror's problems";
         }
+        SwitchedTopics switched = SwitchedTopics.of(target.image(), link, current, source::topics);
         Map<String, List<Long>> ends = new TreeMap<>();
         if (controlled) {
-            List<SourceControl.Match> matches = SourceControl.match(target.image(), link, current);
-            SourceControl.requireOriginals(matches);
-            if (!control().fence(target, link, matches)
-                    || matches.size() != sync.followed().size()) {
-                return "the source's topics to become read-only";
+            String unfenced = fenceForDrain(link, switched, sync);
+            if (!unfenced.isEmpty()) {
+                return unfenced;
             }
-            ends.putAll(control().sealedEnds(matches));
+            ends.putAll(control().sealedEnds(switched.affected()));
         } else {
             sync.followed().forEach(pair -> ends.put(pair.source().name(), source.endOffsets(pair.source())));
         }
@@ -134,56 +133,81 @@ final class LinkSession implements AutoCloseable {
         if (controlled
                 && !link.getSpec().getSkipGroups()
                 && !Drain.coordinatorsWereStable(
-                        offsetsPartitions(current), offsetsPartitions(control().topics(target.image(), link)))) {
+                        switched.offsetsPartitions(), switched(link).offsetsPartitions())) {
             return "every partition of the source's " + OffsetsTopic.NAME + " to have a stable leader";
         }
-        target.submit(Links.replace(
-                link, link.toBuilder().setPhase(MIRROR_PHASE_SWITCHING_OVER).setSourceFenced(controlled)));
+        ChangeMirror.Builder promotion = Links.replace(
+                link,
+                link.toBuilder()
+                        .setPhase(MIRROR_PHASE_SWITCHING_OVER)
+                        .setSourceFenced(controlled)
+                        .clearReadOnlyTopics());
+        List<String> orphans = sync.orphans();
+        Links.topicsOf(target.image(), link).stream()
+                .filter(topic -> orphans.contains(topic.name()))
+                .forEach(topic -> promotion.addTopics(Reversal.leaveBehind(topic)));
+        target.submit(promotion);
         return "";
+    }
+
+    /** Returns what the fence waits for; empty once the source is read-only. It stays writable while the drain could not end. */
+    private String fenceForDrain(MirrorLink link, SwitchedTopics switched, TopicSync sync) {
+        switched.requireOriginals();
+        if (!switched.idsIn(TOPIC_STATE_UNSPECIFIED).isEmpty()) {
+            ClusterImage image = target.image();
+            String obstacle = SwitchoverCheck.ofTarget(image, descriptions.describe(image, link), sync.orphans());
+            obstacle = obstacle.isEmpty() ? switched.obstacle(link) : obstacle;
+            if (!obstacle.isEmpty()) {
+                return "both clusters to be ready before the source becomes read-only: " + obstacle;
+            }
+        }
+        return control().fence(target, link, switched.affected())
+                        && switched.copied().size() == sync.followed().size()
+                ? ""
+                : "the source's topics to become read-only";
+    }
+
+    private SwitchedTopics switched(MirrorLink link) {
+        return SwitchedTopics.of(target.image(), link, control().topics(target.image(), link), source::topics);
     }
 
     private List<MirrorPartitionStatus> partitions(MirrorLink link) {
         return descriptions.describe(target.image(), link).getPartitionsList();
     }
 
-    private static List<PartitionRecord> offsetsPartitions(List<TopicDescription> topics) {
-        return topics.stream()
-                .filter(topic -> topic.getName().equals(OffsetsTopic.NAME))
-                .flatMap(topic -> topic.getPartitionsList().stream())
-                .toList();
+    private void fence(MirrorLink link) {
+        if (control().fence(target, link, switched(link).affected())) {
+            target.submit(Links.replace(link, link.toBuilder().setSourceFenced(true)));
+        }
     }
 
-    private void fence(MirrorLink link) {
-        if (control()
-                .fence(
-                        target,
-                        link,
-                        SourceControl.match(target.image(), link, control().topics(target.image(), link)))) {
-            target.submit(Links.replace(link, link.toBuilder().setSourceFenced(true)));
+    private void unfence(MirrorLink link) {
+        if (control().unfence(target, link, switched(link).affected())) {
+            target.submit(
+                    Links.replace(link, link.toBuilder().setSourceFenced(false).clearReadOnlyTopics()));
         }
     }
 
     /** Returns what the reversal waits for; empty once it is complete. */
     private String reverse(MirrorLink link) {
         ClusterImage image = target.image();
-        List<TopicDescription> current = control().topics(target.image(), link);
+        SwitchedTopics switched = switched(link);
         MirrorLink reversed = control()
                 .counterpart(link)
                 .filter(other -> Reversal.isReverseOf(other, link, image.clusterId()))
                 .orElse(null);
         if (reversed == null) {
-            List<SourceControl.Match> matches = SourceControl.match(image, link, current);
-            SourceControl.requireOriginals(matches);
-            if (!control().fence(target, link, matches)) {
+            switched.requireOriginals();
+            if (!control().fence(target, link, switched.affected())) {
                 return "the source's topics to become read-only";
             }
-            Map<String, List<Long>> ends = control().sealedEnds(matches);
+            Map<String, List<Long>> ends = control().sealedEnds(switched.affected());
             String unsealed = Drain.unsealed(ends);
             if (!unsealed.isEmpty()) {
                 return unsealed;
             }
             target.submit(Links.change(link));
-            reversed = control().reverse(SourceControl.reversal(image, link, current, ends));
+            reversed = control().reverse(switched.reversal(image, link, ends));
         }
         MirrorPhase done =
                 link.getPhase() == MIRROR_PHASE_FAILING_BACK ? MIRROR_PHASE_FAILED_BACK : MIRROR_PHASE_SWITCHED_OVER;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.control;
 
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_ABORT;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
 
 import com.google.protobuf.Message;
@@ -87,7 +88,7 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
         SwitchMirrorResponse.Builder response = SwitchMirrorResponse.newBuilder();
         serve(request, observer, Permission.CLUSTER_ALTER, () -> control.get()
                 .execute(
-                        request.getKind() != MIRROR_SWITCH_FAILOVER,
+                        request.getKind() != MIRROR_SWITCH_FAILOVER && request.getKind() != MIRROR_SWITCH_ABORT,
                         links -> response.setPlan(links.startSwitch(request)).build(),
                         (error, message) -> response.setError(error)
                                 .setErrorMessage(message)
@@ -96,7 +97,11 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
 
     @Override
     public void reverseMirror(ReverseMirrorRequest request, StreamObserver<MirrorResponse> observer) {
-        serve(request, observer, Permission.CLUSTER_ALTER, () -> link(false, links -> links.reverse(request)));
+        serve(
+                request,
+                observer,
+                Permission.CLUSTER_ALTER,
+                () -> link(request.getCheckSource(), links -> links.reverse(request)));
     }
 
     /** Uses no pool: brokers that describe a link at the same time wait for each other's local part. */

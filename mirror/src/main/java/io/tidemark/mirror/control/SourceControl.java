@@ -4,8 +4,8 @@ package io.tidemark.mirror.control;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_PROMOTING;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_UNSPECIFIED;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
 
-import com.google.protobuf.ByteString;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
@@ -19,11 +19,8 @@ import io.tidemark.client.transfer.TransferClient;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.sync.Links;
-import io.tidemark.mirror.sync.Reversal;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.MirrorDescription;
@@ -32,8 +29,7 @@ import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
-import io.tidemark.v1.TopicOrigin;
-import java.util.ArrayList;
+import io.tidemark.v1.TopicState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +38,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -58,9 +53,6 @@ final class SourceControl implements AutoCloseable {
     private final ClientConfig config;
     private final Admin admin;
     private @Nullable TransferClient transfer;
-
-    /** A local topic and the source topic that it was copied from. */
-    record Match(TopicImage local, TopicDescription source) {}
 
     SourceControl(SourceAddress address) {
         Map<String, String> settings = new TreeMap<>(address.settings());
@@ -93,90 +85,102 @@ final class SourceControl implements AutoCloseable {
         return topics;
     }
 
-    /** Fails before anything becomes read-only if the source would refuse the reversal at the end. */
-    void requireMayReverse(MirrorLink link) {
+    /** Fails before anything becomes read-only if the source would refuse to alter the topics. */
+    void requireMayAlter(List<TopicDescription> topics) {
+        for (List<TopicDescription> chunk : Tasks.chunks(topics, CHUNK)) {
+            admin.alterTopics(chunk.stream()
+                    .map(topic -> TopicAlteration.newBuilder()
+                            .setTopicId(topic.getTopicId())
+                            .build())
+                    .toList());
+        }
+    }
+
+    /**
+     * Fails before anything becomes read-only if the source would refuse the reversal at the end.
+     *
+     * @return why the reversed link could not copy yet; empty if it could, or if the source is too old to check
+     */
+    String checkReversal(MirrorLink reversed) {
         try {
             reverse(ReverseMirrorRequest.newBuilder()
-                    .setLink(MirrorLink.newBuilder().setSpec(link.getSpec()))
+                    .setLink(reversed)
+                    .setCheckSource(true)
                     .build());
+            return "";
         } catch (TidemarkException refused) {
             // The source authorizes the request before it rejects it for naming no cluster.
             Links.require(
                     refused.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED,
                     "reversing the link needs Alter on the source cluster; grant it to the mirror's user there");
-        }
-    }
-
-    /** Omits local topics whose source was deleted, renamed or recreated. */
-    static List<Match> match(ClusterImage image, MirrorLink link, List<TopicDescription> topics) {
-        Map<ByteString, TopicDescription> byId =
-                topics.stream().collect(Collectors.toMap(TopicDescription::getTopicId, topic -> topic));
-        List<Match> matches = new ArrayList<>();
-        for (TopicImage local : Links.topicsOf(image, link)) {
-            TopicOrigin origin = local.status().getOrigins(0);
-            TopicDescription source = byId.get(origin.getTopicId());
-            if (source != null && source.getName().equals(origin.getTopic())) {
-                matches.add(new Match(local, source));
-            }
-        }
-        return matches;
-    }
-
-    /** A topic that the source itself mirrors is written elsewhere, so its writes cannot be moved from there. */
-    static void requireOriginals(List<Match> matches) {
-        for (Match match : matches) {
-            Links.require(
-                    !TopicStates.isCopy(match.source().getStatus().getState()),
-                    "source topic " + match.source().getName() + " is itself a mirror topic; switch that mirror first");
+            return refused.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST ? "" : String.valueOf(refused.getMessage());
         }
     }
 
     /** Makes the writable source topics read-only, and returns whether all were closed to producers already. */
-    boolean fence(TargetCluster target, MirrorLink link, List<Match> matches) {
+    boolean fence(TargetCluster target, MirrorLink link, List<TopicDescription> topics) {
         // After a failover the source has the only copy of its tail, which retention must not delete.
         boolean holds = link.getPhase() != MirrorPhase.MIRROR_PHASE_DRAINING
                 && link.getPhase() != MirrorPhase.MIRROR_PHASE_SWITCHING_OVER;
-        List<TopicAlteration> alterations = matches.stream()
-                .map(Match::source)
+        List<TopicAlteration> alterations = topics.stream()
                 .filter(topic -> topic.getStatus().getState() == TOPIC_STATE_UNSPECIFIED
                         || (holds
                                 && topic.getStatus().getState() == TOPIC_STATE_READ_ONLY
                                 && !topic.getStatus().getCleanupHeld()))
-                .map(topic -> TopicAlteration.newBuilder()
-                        .setTopicId(topic.getTopicId())
-                        .setExpectedOwner(topic.getStatus().getOwner())
-                        .setState(TOPIC_STATE_READ_ONLY)
+                .map(topic -> enter(topic, TOPIC_STATE_READ_ONLY)
                         .setCleanupHeld(holds || topic.getStatus().getCleanupHeld())
                         .build())
                 .toList();
+        alter(target, link, alterations);
+        return alterations.isEmpty()
+                && topics.stream().noneMatch(topic -> topic.getStatus().getState() == TOPIC_STATE_PROMOTING);
+    }
+
+    /** Undoes the fence of an aborted switchover, and returns whether nothing was left to undo. */
+    boolean unfence(TargetCluster target, MirrorLink link, List<TopicDescription> topics) {
+        List<TopicAlteration> alterations = topics.stream()
+                .filter(topic -> topic.getStatus().getState() == TOPIC_STATE_READ_ONLY
+                        && !link.getReadOnlyTopicsList().contains(topic.getTopicId()))
+                .map(topic -> enter(topic, TOPIC_STATE_WRITABLE)
+                        .setOwner(topic.getStatus().getOwner())
+                        .build())
+                .toList();
+        alter(target, link, alterations);
+        return alterations.isEmpty();
+    }
+
+    private static TopicAlteration.Builder enter(TopicDescription topic, TopicState state) {
+        return TopicAlteration.newBuilder()
+                .setTopicId(topic.getTopicId())
+                .setExpectedOwner(topic.getStatus().getOwner())
+                .setState(state);
+    }
+
+    private void alter(TargetCluster target, MirrorLink link, List<TopicAlteration> alterations) {
         for (List<TopicAlteration> chunk : Tasks.chunks(alterations, CHUNK)) {
-            // Fails on a coordinator that missed the end of this switch, which must not fence the source again.
+            // Fails on a coordinator that missed the end of this step, which must not change the source again.
             target.submit(Links.change(link));
             admin.alterTopics(chunk);
         }
-        return alterations.isEmpty()
-                && matches.stream()
-                        .noneMatch(match -> match.source().getStatus().getState() == TOPIC_STATE_PROMOTING);
     }
 
     /** The current high watermarks, by source topic and partition number. */
-    Map<String, List<Long>> highWatermarks(List<Match> matches) {
+    Map<String, List<Long>> highWatermarks(List<TopicDescription> topics) {
         try (Consumer consumer = Consumer.create(config)) {
             return byTopic(
-                    matches,
+                    topics,
                     consumer.endOffsets(
-                            matches.stream().flatMap(SourceControl::partitions).toList()));
+                            topics.stream().flatMap(SourceControl::partitions).toList()));
         }
     }
 
     /** The final log ends of read-only topics; -1 for a partition whose in-sync replicas have not confirmed one. */
-    Map<String, List<Long>> sealedEnds(List<Match> matches) {
-        Map<String, List<Long>> hints = highWatermarks(matches);
-        List<ReadPosition> positions = matches.stream()
-                .flatMap(match -> partitions(match)
+    Map<String, List<Long>> sealedEnds(List<TopicDescription> topics) {
+        Map<String, List<Long>> hints = highWatermarks(topics);
+        List<ReadPosition> positions = topics.stream()
+                .flatMap(topic -> partitions(topic)
                         .map(each -> new ReadPosition(
-                                new TransferPartition(
-                                        each.topic(), match.source().getTopicId(), each.partition()),
+                                new TransferPartition(each.topic(), topic.getTopicId(), each.partition()),
                                 Objects.requireNonNull(hints.get(each.topic())).get(each.partition()))))
                 .toList();
         if (transfer == null) {
@@ -191,7 +195,7 @@ final class SourceControl implements AutoCloseable {
                                 result.sealedEndOffset().orElse(-1)));
             }
         }
-        return byTopic(matches, ends);
+        return byTopic(topics, ends);
     }
 
     /** The source's own link of the same name. */
@@ -200,17 +204,6 @@ final class SourceControl implements AutoCloseable {
                 .map(MirrorDescription::getLink)
                 .filter(other -> other.getSpec().getName().equals(link.getSpec().getName()))
                 .findFirst();
-    }
-
-    static ReverseMirrorRequest reversal(
-            ClusterImage image, MirrorLink link, List<TopicDescription> topics, Map<String, List<Long>> ends) {
-        Reversal reversal = new Reversal(
-                image, link, topics.stream().map(TopicDescription::getName).toList());
-        match(image, link, topics)
-                .forEach(match -> reversal.add(
-                        match.local(),
-                        Objects.requireNonNull(ends.get(match.source().getName()))));
-        return reversal.request();
     }
 
     /** Receipts are informational: a source that is too old or refuses them is still mirrored. */
@@ -226,16 +219,16 @@ final class SourceControl implements AutoCloseable {
         return admin.mirrors().reverse(request).getLink();
     }
 
-    private static Stream<TopicPartition> partitions(Match match) {
-        return IntStream.range(0, match.source().getPartitionsCount())
-                .mapToObj(number -> new TopicPartition(match.source().getName(), number));
+    private static Stream<TopicPartition> partitions(TopicDescription topic) {
+        return IntStream.range(0, topic.getPartitionsCount())
+                .mapToObj(number -> new TopicPartition(topic.getName(), number));
     }
 
-    private static Map<String, List<Long>> byTopic(List<Match> matches, Map<TopicPartition, Long> offsets) {
+    private static Map<String, List<Long>> byTopic(List<TopicDescription> topics, Map<TopicPartition, Long> offsets) {
         Map<String, List<Long>> result = new TreeMap<>();
-        matches.forEach(match -> result.put(
-                match.source().getName(),
-                partitions(match).map(each -> offsets.getOrDefault(each, -1L)).toList()));
+        topics.forEach(topic -> result.put(
+                topic.getName(),
+                partitions(topic).map(each -> offsets.getOrDefault(each, -1L)).toList()));
         return result;
     }
 

@@ -157,7 +157,10 @@ final class TopicFollower {
         CommandAnswer trial = ClusterController.decide(image, command, new CommandContext(image.index() + 1, 0, 0, 0))
                 .answer();
         if (!trial.isOk()) {
-            return Optional.of(Links.problem(MIRROR_PROBLEM_KIND_UNSPECIFIED, topic, trial.message()));
+            return Optional.of(
+                    command instanceof ClusterCommand.AlterConfigs
+                            ? Links.problem(MIRROR_PROBLEM_KIND_UNSPECIFIED, topic, trial.message())
+                            : Links.obstacle(topic, trial.message()));
         }
         target.submit(command);
         return Optional.empty();

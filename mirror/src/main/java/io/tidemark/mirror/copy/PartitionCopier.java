@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /** The state machine that copies one partition during one local leader epoch. It never truncates the local log. */
 final class PartitionCopier {
     private static final long SILENT_MS = 5_000;
+    /** A restarting source node briefly knows no topics. */
+    private static final long GONE_MS = 5_000;
+
     private static final int CHUNK_BATCHES_MAX = 2_048;
     private static final String TRUNCATED = "the source was truncated";
     private static final String REMEDY = ". The mirror keeps its records; resync it to copy the topic again";
@@ -326,7 +329,8 @@ final class PartitionCopier {
                 return i;
             } else if (!empty && mayLackTombstones(batch, offset, history != null)) {
                 checkpoint.stop("tombstones of " + task.source() + " after offset " + offset
-                        + " may have expired before they were copied (delete.retention.ms), so deleted keys could survive here"
+                        + " may have expired before they were copied (delete.retention.ms), so deleted keys could survive here."
+                        + " Raise delete.retention.ms on the source topic above the time that a full copy takes"
                         + REMEDY);
                 return i;
             } else if (!checkpoint.putEpoch(
@@ -383,7 +387,19 @@ final class PartitionCopier {
     /** The import to send now, if any. */
     @Nullable
     ImportRequest pollImport(long nowMs) {
-        return target.isDue(nowMs) ? queue.poll(checkpoint, sourceStartOffset, recoveryPoint.completeUntilMs()) : null;
+        return target.isDue(nowMs)
+                ? queue.poll(
+                        checkpoint,
+                        sourceStartOffset,
+                        isFinal(nowMs) ? clock.wallMs() : recoveryPoint.completeUntilMs())
+                : null;
+    }
+
+    /** A copy that will not grow is complete at any time, so that backups of this cluster do not wait for it. */
+    private boolean isFinal(long nowMs) {
+        boolean gone = source.state() == CopyState.SOURCE_DELETED || source.state() == CopyState.SOURCE_RECREATED;
+        return queue.committedOffset() == queue.endOffset()
+                && (isStopped() ? !checkpoint.isPending() : gone && nowMs - source.sinceMs() >= GONE_MS);
     }
 
     void onImported(ImportRequest request, ImportResponse response) {

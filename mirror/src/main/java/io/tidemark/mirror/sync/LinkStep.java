@@ -19,12 +19,14 @@ public enum LinkStep {
     /** Turn the old source into a mirror. */
     REVERSE,
     /** Complete a switchover that does not reverse the link. */
-    FINISH;
+    FINISH,
+    /** Make the source writable again after an aborted switchover. */
+    UNFENCE;
 
     /** The next step of a link. */
     public static LinkStep of(ClusterImage image, MirrorLink link) {
         return switch (link.getPhase()) {
-            case MIRROR_PHASE_MIRRORING -> link.getPaused() ? IDLE : FOLLOW;
+            case MIRROR_PHASE_MIRRORING -> link.getSourceFenced() ? UNFENCE : link.getPaused() ? IDLE : FOLLOW;
             case MIRROR_PHASE_DRAINING -> DRAIN;
             case MIRROR_PHASE_SWITCHING_OVER ->
                 Links.isPromoting(image, link) ? AWAIT_PROMOTION : afterSwitchover(link);

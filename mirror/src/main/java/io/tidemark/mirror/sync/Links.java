@@ -2,6 +2,7 @@
 package io.tidemark.mirror.sync;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INCONSISTENT_CLUSTER_ID;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILED_BACK;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHED_OVER;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
@@ -10,6 +11,7 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_PROMOTING;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.mirror.source.SourceAddress;
@@ -97,10 +99,16 @@ public final class Links {
         return topicsOf(image, link).stream().anyMatch(topic -> topic.state() == TOPIC_STATE_PROMOTING);
     }
 
-    /** The link's topics, without those that a deleted link of the same name left behind. */
+    /**
+     * The topics that the link copies or has promoted. An owner and an origin alone prove nothing: a deleted link of the same
+     * name leaves them behind, and a client can set them. Only a promotion records fork epochs.
+     */
     public static List<TopicImage> topicsOf(ClusterImage image, MirrorLink link) {
         return MirrorLinks.topicsOf(image, link.getSpec().getName()).stream()
-                .filter(topic -> !MirrorLinks.isFollowing(link) || topic.state() == TOPIC_STATE_MIRROR)
+                .filter(topic -> MirrorLinks.isFollowing(link)
+                        ? topic.state() == TOPIC_STATE_MIRROR
+                        : topic.state() == TOPIC_STATE_PROMOTING
+                                || topic.status().getForkEpochsCount() > 0)
                 .toList();
     }
 
@@ -128,6 +136,23 @@ public final class Links {
     /** A command that replaces the link and clears its report. */
     public static ChangeMirror.Builder replace(MirrorLink link, MirrorLink.Builder next) {
         return change(link).setLink(next).setReport(MirrorReport.getDefaultInstance());
+    }
+
+    /** An entry of a link's report that keeps a switchover from finishing. */
+    public static MirrorProblem obstacle(String subject, String message) {
+        return problem(MirrorProblemKind.MIRROR_PROBLEM_KIND_UNSPECIFIED, subject, message).toBuilder()
+                .setBlocksSwitchover(true)
+                .build();
+    }
+
+    /** Throws {@link LinkException} unless every broker supports the operations that release 0.3.0 added. */
+    public static void requireOperations(ClusterImage image, String operation) {
+        if (image.featureLevel() < FeatureLevel.MIRROR_OPERATIONS) {
+            throw new LinkException(
+                    ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
+                    operation + " requires feature level " + FeatureLevel.MIRROR_OPERATIONS
+                            + "; run `tidemark features upgrade` first");
+        }
     }
 
     /** An entry of a link's report. */

@@ -21,6 +21,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -85,14 +86,23 @@ public final class Reversal {
                     .setTopic(promoted.name());
             return;
         }
-        TopicAlteration kept = keep(origin.getTopicId(), origin.getTopic(), taken);
+        setAside(origin.getTopicId(), origin.getTopic(), sourceEnds, promoted::forkOffset);
+    }
+
+    /** Adds a selected topic of the old source that was never copied. All its records are listed. */
+    public void addUncopied(ByteString topicId, String name, List<Long> sourceEnds) {
+        setAside(topicId, name, sourceEnds, partition -> 0);
+    }
+
+    private void setAside(ByteString topicId, String name, List<Long> sourceEnds, IntToLongFunction forks) {
+        TopicAlteration kept = keep(topicId, name, taken);
         request.addTopics(kept);
         for (int partition = 0; partition < sourceEnds.size(); partition++) {
-            long fork = Math.max(0, promoted.forkOffset(partition));
+            long fork = Math.max(0, forks.applyAsLong(partition));
             if (sourceEnds.get(partition) > fork && request.getLinkBuilder().getTailsCount() < TAILS_MAX) {
                 request.getLinkBuilder()
                         .addTailsBuilder()
-                        .setTopic(origin.getTopic())
+                        .setTopic(name)
                         .setPartition(partition)
                         .setForkOffset(fork)
                         .setEndOffset(sourceEnds.get(partition))
@@ -161,6 +171,16 @@ public final class Reversal {
         return Links.replace(present, wanted.toBuilder().clearCreatedVersion())
                 .setName(name)
                 .addAllTopics(request.getTopicsList());
+    }
+
+    /** Keeps a copy whose source topic is gone read-only under its name, and out of every link. */
+    public static TopicAlteration leaveBehind(TopicImage copy) {
+        return TopicAlteration.newBuilder()
+                .setTopicId(Uuids.toBytes(copy.topicId()))
+                .setState(TOPIC_STATE_READ_ONLY)
+                .setOwner(MirrorLinks.DIVERGED_OWNER)
+                .setCleanupHeld(true)
+                .build();
     }
 
     /** Names in the form in which they must be unique. */

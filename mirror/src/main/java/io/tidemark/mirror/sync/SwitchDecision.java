@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.sync;
 
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING;
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_STOPPED;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_DRAINING;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILED_BACK;
@@ -52,6 +53,7 @@ public final class SwitchDecision {
             case MIRROR_SWITCH_FAILOVER -> failover();
             case MIRROR_SWITCH_FAILBACK -> failback(image);
             case MIRROR_SWITCH_RESYNC -> resync(image);
+            case MIRROR_SWITCH_ABORT -> abort(image);
             default -> throw new LinkException("the kind of switch is missing or unknown");
         }
     }
@@ -74,20 +76,27 @@ public final class SwitchDecision {
                 link.getPhase() == MIRROR_PHASE_MIRRORING,
                 "the mirror has failed over; after a failback, run the switchover on the other cluster");
         Links.require(!link.getPaused(), "the mirror is paused; resume it first");
+        Links.require(
+                !link.getSourceFenced(),
+                "the abort of the last switchover has not finished; repeat `tidemark mirror abort` to wait for it");
         SortedSet<String> stopped = stoppedTopics();
         Links.require(
                 stopped.isEmpty(),
                 "copying of " + stopped
                         + " has stopped, so a switchover would lose records; run `tidemark mirror resync` first");
+        SwitchoverCheck.require(obstacle(image, mirror));
+        List<String> orphans = orphans(mirror);
+        String moved = count(mirror.getTopicsCount() - orphans.size());
         boolean controlled = Links.controlsSource(link);
         if (controlled) {
-            plan.addSteps("Make " + topics() + " read-only on " + source() + ".");
+            plan.addSteps("Make " + moved + " read-only on " + source() + ".");
         } else {
             plan.addWarnings(
                     "A Kafka source cannot be made read-only. Stop its producers first; later writes are not copied.");
         }
         plan.addSteps("Copy the remaining records" + (link.getSpec().getSkipGroups() ? "." : " and group offsets."));
-        plan.addSteps("Make " + topics() + " writable on this cluster.");
+        plan.addSteps("Make " + moved + " writable on this cluster.");
+        orphans.forEach(name -> plan.addSteps("Leave " + name + " read-only, because its source topic is gone."));
         if (controlled && !request.getOptions().getNoReverse()) {
             plan.addSteps("Reverse the link, so that " + source() + " mirrors this cluster.");
             warnOfOtherTopics(image);
@@ -98,6 +107,44 @@ public final class SwitchDecision {
         }
         warnOfProblems();
         enter(MIRROR_PHASE_DRAINING);
+    }
+
+    /** Why a switchover could not finish, as far as this cluster knows; empty if it could. */
+    public static String obstacle(ClusterImage image, MirrorDescription mirror) {
+        String problem = SwitchoverCheck.ofProblems(mirror.getReport().getProblemsList());
+        return problem.isEmpty() ? SwitchoverCheck.ofTarget(image, mirror, orphans(mirror)) : problem;
+    }
+
+    private static List<String> orphans(MirrorDescription mirror) {
+        return mirror.getReport().getProblemsList().stream()
+                .filter(problem -> problem.getKind() == MIRROR_PROBLEM_KIND_SOURCE_DELETED)
+                .map(MirrorProblem::getSubject)
+                .filter(mirror.getTopicsList()::contains)
+                .toList();
+    }
+
+    private void abort(ClusterImage image) {
+        if (link.getPhase() == MIRROR_PHASE_MIRRORING) {
+            plan.addSteps(
+                    link.getSourceFenced()
+                            ? "Wait for the abort that is in progress."
+                            : "Nothing to do: no switchover is in progress.");
+            return;
+        }
+        Links.require(
+                link.getPhase() == MIRROR_PHASE_DRAINING,
+                "only a switchover that is still draining can be aborted, and this cluster may already have taken writes; let the switch finish, then switch back");
+        Links.requireOperations(image, "aborting a switchover");
+        plan.addSteps("End the switchover, and continue mirroring.");
+        if (Links.controlsSource(link)) {
+            plan.addSteps("Make the topics writable again on " + source() + ".");
+        }
+        change.setLink(link.toBuilder()
+                        .setPhase(MIRROR_PHASE_MIRRORING)
+                        .setAborted(true)
+                        .setSourceFenced(Links.controlsSource(link))
+                        .clearOptions())
+                .setReport(MirrorReport.getDefaultInstance());
     }
 
     private void failover() {
@@ -126,6 +173,8 @@ public final class SwitchDecision {
                                     : "Records that the source acknowledged in the last " + lossMs
                                             + " ms may be missing here.");
             plan.addWarnings(
+                    "Topics and partitions that the source has created since the last contact are missing here.");
+            plan.addWarnings(
                     "Producers that still reach the source can write there until it is read-only. Redirect or stop them.");
         }
         warnOfProblems();
@@ -153,7 +202,7 @@ public final class SwitchDecision {
 
     /** The reversed link keeps the filter, which can also select this cluster's own topics. */
     private void warnOfOtherTopics(ClusterImage image) {
-        NameFilter filter = new NameFilter(link.getSpec().getTopicsList());
+        LinkFilter filter = new LinkFilter(link);
         String prefix = link.getSpec().getPrefix();
         SortedSet<String> others = new TreeSet<>();
         for (TopicImage topic : image.topics().values()) {
@@ -162,7 +211,7 @@ public final class SwitchDecision {
                     && topic.status().getOriginsCount() == 0
                     && !name.startsWith("__")
                     && name.startsWith(prefix)
-                    && filter.selects(name.substring(prefix.length()))) {
+                    && filter.selectsTopic(link.getSourcePrefix() + name.substring(prefix.length()))) {
                 others.add(name);
             }
         }
@@ -227,19 +276,31 @@ public final class SwitchDecision {
         mirror.getReport()
                 .getProblemsList()
                 .forEach(problem -> plan.addWarnings(problem.getSubject() + ": " + problem.getMessage()));
+        mirror.getPartitionsList().stream()
+                .filter(partition -> partition.getState() == MIRROR_PARTITION_STATE_COPYING
+                        && !partition.getMessage().isEmpty())
+                .forEach(partition -> plan.addWarnings(
+                        partition.getTopic() + "-" + partition.getPartition() + ": " + partition.getMessage()));
     }
 
     private void enter(MirrorPhase phase) {
         change.setLink(link.toBuilder()
                         .setPhase(phase)
                         .setPaused(false)
+                        .setAborted(false)
+                        .setSourceFenced(link.getSourceFenced() && link.getPhase() != MIRROR_PHASE_MIRRORING)
+                        .clearReadOnlyTopics()
                         .clearTails()
                         .setOptions(request.getOptions()))
                 .setReport(MirrorReport.getDefaultInstance());
     }
 
     private String topics() {
-        return mirror.getTopicsCount() + (mirror.getTopicsCount() == 1 ? " topic" : " topics");
+        return count(mirror.getTopicsCount());
+    }
+
+    private static String count(int topics) {
+        return topics + (topics == 1 ? " topic" : " topics");
     }
 
     private String source() {

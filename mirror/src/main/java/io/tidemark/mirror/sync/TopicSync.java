@@ -15,7 +15,6 @@ import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.TopicStatus;
-import io.tidemark.wire.ReservedNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -34,8 +33,6 @@ public record TopicSync(
         List<TopicImage> resumable,
         List<Pair> followed,
         List<MirrorProblem> problems) {
-    /** A drill names its scratch topic and its own link alike. */
-    private static final String DRILL_PREFIX = ReservedNames.DRILL_PREFIX;
 
     /** A mirror topic and its source. */
     public record Pair(TopicImage local, SourceTopic source) {
@@ -53,17 +50,10 @@ public record TopicSync(
         for (TopicImage local : Links.topicsOf(image, link)) {
             sync.compare(link, local, byName.remove(local.status().getOrigins(0).getTopic()));
         }
-        NameFilter filter = new NameFilter(link.getSpec().getTopicsList());
+        LinkFilter filter = new LinkFilter(link);
         for (SourceTopic source : byName.values()) {
-            // Cluster ids identify a loop whatever the link names, prefixes and addresses are.
-            if (source.name().startsWith(link.getSourcePrefix())
-                    && !source.originClusterIds().contains(image.clusterId())) {
-                String plain = source.name().substring(link.getSourcePrefix().length());
-                boolean ofAnotherDrill = plain.startsWith(DRILL_PREFIX)
-                        && !plain.equals(link.getSpec().getName());
-                if (filter.selects(plain) && !ofAnotherDrill) {
-                    sync.place(image, link, link.getSpec().getPrefix() + plain, source);
-                }
+            if (filter.selects(source, image.clusterId())) {
+                sync.place(image, link, filter.localName(source.name()), source);
             }
         }
         return sync;
@@ -117,6 +107,14 @@ public record TopicSync(
     /** Whether every selected topic that can be mirrored exists with all its partitions. */
     public boolean isComplete() {
         return missing.isEmpty() && resumable.isEmpty() && followed.stream().noneMatch(Pair::lacksPartitions);
+    }
+
+    /** The local names of the copies whose source topic is gone. */
+    public List<String> orphans() {
+        return problems.stream()
+                .filter(problem -> problem.getKind() == MIRROR_PROBLEM_KIND_SOURCE_DELETED)
+                .map(MirrorProblem::getSubject)
+                .toList();
     }
 
     /** The status of a new mirror topic. */

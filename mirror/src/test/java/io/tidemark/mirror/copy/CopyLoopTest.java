@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CopyLoopTest {
@@ -76,6 +77,30 @@ class CopyLoopTest {
 
         rig.assertCopied();
         assertThat(rig.status().skippedOffsets()).isEqualTo(15);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DELETED,true", "RECREATED,true", "UNAVAILABLE,false"})
+    void aCopyWhoseSourceIsGoneCountsAsCompleteButItsRecoveryPointAges(SourceRead.Cause cause, boolean complete) {
+        copy(10);
+        rig.sourceFailure = cause;
+        long goneMs = rig.wallMs();
+        rig.run(2_000);
+        assertThat(target.completeUntilMs).isLessThanOrEqualTo(goneMs);
+        rig.run(10_000);
+
+        assertThat(target.completeUntilMs > goneMs + 10_000).isEqualTo(complete);
+        assertThat(rig.recoveryPointMs()).isGreaterThanOrEqualTo(12_000);
+    }
+
+    @Test
+    void aStoppedCopyCountsAsComplete() {
+        copy(10);
+        source.electUncleanly(5);
+        long stoppedMs = rig.wallMs();
+        rig.run(5_000);
+
+        assertThat(target.completeUntilMs).isGreaterThan(stoppedMs + 3_000);
     }
 
     @Test
@@ -202,6 +227,7 @@ class CopyLoopTest {
         source.end++;
         copy(1);
         assertThat(rig.status().state()).isEqualTo(CopyState.TOMBSTONES_EXPIRED);
+        assertThat(rig.status().message()).contains("Raise delete.retention.ms on the source topic");
     }
 
     @Test

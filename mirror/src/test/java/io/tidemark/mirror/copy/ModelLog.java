@@ -29,6 +29,7 @@ final class ModelLog {
     long start;
     long end;
     long compactedEnd;
+    long completeUntilMs;
     int epoch;
     int restarts;
 
@@ -118,6 +119,7 @@ final class ModelLog {
                     .build();
         }
         batches.addAll(added);
+        completeUntilMs = Math.max(completeUntilMs, request.getCompleteUntilMs());
         end = Math.max(end, request.getEndOffset());
         start = Math.max(start, request.getLogStartOffset());
         assertThat(start).isLessThanOrEqualTo(end);

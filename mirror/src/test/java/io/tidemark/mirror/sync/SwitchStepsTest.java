@@ -2,12 +2,16 @@
 package io.tidemark.mirror.sync;
 
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING;
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_RETRYING;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILED_OVER;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHED_OVER;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHING_OVER;
+import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_NAME_CLASH;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_ABORT;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILBACK;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,15 +19,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.mirror.copy.CopyTask;
 import io.tidemark.mirror.copy.LinkPlan;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPartitionStatus;
+import io.tidemark.v1.MirrorPlan;
+import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorSwitch;
 import io.tidemark.v1.MirrorTail;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.SwitchMirrorRequest;
+import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicStatus;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +78,61 @@ class SwitchStepsTest {
                         .build());
 
         assertThat(decision.plan().getWarningsList()).anyMatch(line -> line.contains("this cluster's own local. "));
+    }
+
+    @Test
+    void aSwitchoverThatCouldNotFinishIsRefused() {
+        MirrorDescription.Builder retrying = MirrorDescription.newBuilder().setLink(west.link());
+        retrying.addPartitionsBuilder()
+                .setTopic("t")
+                .setState(MIRROR_PARTITION_STATE_RETRYING)
+                .setMessage("disk full");
+        assertThatThrownBy(() -> plan(retrying))
+                .hasMessageContaining("not started: partition t-0 is retrying: disk full");
+
+        for (MirrorProblem problem :
+                List.of(Links.problem(MIRROR_PROBLEM_KIND_NAME_CLASH, "x", "why"), Links.obstacle("x", "why"))) {
+            MirrorDescription.Builder blocked = MirrorDescription.newBuilder().setLink(west.link());
+            blocked.getReportBuilder().addProblems(problem);
+            assertThatThrownBy(() -> plan(blocked)).hasMessageContaining("not started: x: why");
+        }
+        TopicDescription.Builder source = TopicDescription.newBuilder().setName("t");
+        source.addPartitionsBuilder().setLeader(1).addIsr(1).setMinIsr(2);
+        assertThat(SwitchoverCheck.ofSource(List.of(source.build()))).contains("t-0 of the source");
+    }
+
+    @Test
+    void anAbortResumesAndIsPossibleOnlyBeforeThePromotion() {
+        west.start(MIRROR_SWITCH_SWITCHOVER);
+        west.start(MIRROR_SWITCH_ABORT);
+        assertResumesAt(west, MIRROR_SWITCH_ABORT, LinkStep.UNFENCE);
+        assertThat(west.topic("t").state()).isEqualTo(TOPIC_STATE_MIRROR);
+        assertThatThrownBy(() -> west.start(MIRROR_SWITCH_SWITCHOVER)).hasMessageContaining("has not finished");
+
+        west.start(MIRROR_SWITCH_FAILOVER);
+        assertResumesAt(west, MIRROR_SWITCH_FAILOVER, LinkStep.FENCE);
+        assertThatThrownBy(() -> west.start(MIRROR_SWITCH_ABORT)).hasMessageContaining("still draining");
+    }
+
+    @Test
+    void aTopicThatOnlyClaimsTheLinksOwnerIsNotItsTopic() {
+        west.start(MIRROR_SWITCH_FAILOVER);
+        west.fork("t", 7);
+        west.create("forged", west.topic("t").status());
+
+        assertThat(Links.topicsOf(west.image, west.link()))
+                .extracting(TopicImage::name)
+                .containsExactly("t");
+    }
+
+    private MirrorPlan plan(MirrorDescription.Builder mirror) {
+        return new SwitchDecision(
+                        west.image,
+                        mirror.build(),
+                        SwitchMirrorRequest.newBuilder()
+                                .setKind(MIRROR_SWITCH_SWITCHOVER)
+                                .build())
+                .plan();
     }
 
     @Test

@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.integration.mirror;
+
+import static io.tidemark.integration.mirror.LinkSite.eventually;
+import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_DELETED;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.backup.run.Backup;
+import io.tidemark.backup.run.BackupOptions;
+import io.tidemark.backup.store.MemoryStore;
+import io.tidemark.v1.MirrorTail;
+import io.tidemark.v1.SwitchMirrorRequest;
+import io.tidemark.v1.TopicAlteration;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A switch leaves no selected topic behind, touches no other, and can be aborted. */
+@Tag("full")
+@Timeout(180)
+class SwitchSafetyTest {
+    private static LinkSite east;
+    private static LinkSite west;
+
+    @BeforeAll
+    static void start() {
+        east = new LinkSite(1);
+        west = new LinkSite(1);
+    }
+
+    @AfterEach
+    void deleteLinks() {
+        east.deleteLinks();
+        west.deleteLinks();
+    }
+
+    @AfterAll
+    static void stop() {
+        try {
+            west.close();
+        } finally {
+            east.close();
+        }
+    }
+
+    @Test
+    void aTopicThatWasNeverCopiedIsFencedAndListedByTheFailback() {
+        mirror("orders");
+        west.pause("orders");
+        east.create("orders-new", "e1", "e2");
+        west.mirrors.failover("orders");
+        west.create("orders-new", "w");
+        eventually(() -> assertThat(west.mirrors.describe("orders").getLink().getSourceFenced())
+                .isTrue());
+        east.assertRefusesWrites("orders-new");
+
+        assertThat(west.mirrors.failback("orders").getLink().getTailsList())
+                .containsExactly(MirrorTail.newBuilder()
+                        .setTopic("orders-new")
+                        .setEndOffset(2)
+                        .setKeptAs("orders-new.diverged.1")
+                        .build());
+        east.mirrors.switchover("orders");
+        east.awaitRecords("orders-new", "w");
+        east.awaitRecords("orders-new.diverged.1", "e1", "e2");
+        west.assertRefusesWrites("orders-new");
+    }
+
+    @Test
+    void aSwitchoverRefusesWhileASelectedTopicIsNotMirrored() {
+        mirror("stock");
+        west.create("stock-own", "w");
+        east.create("stock-own", "e");
+
+        assertThatThrownBy(() -> west.mirrors.switchover("stock"))
+                .hasMessageContaining("not started: stock-own: not mirrored");
+        east.write("stock", "b");
+    }
+
+    @Test
+    void theCopyOfADeletedTopicIsBackedUpAndStaysBehind() {
+        mirror("carts");
+        east.create("carts-old", "a");
+        west.awaitRecords("carts-old", "a");
+        east.admin.deleteTopic("carts-old");
+        west.awaitProblem("carts", MIRROR_PROBLEM_KIND_SOURCE_DELETED);
+        long deletedMs = System.currentTimeMillis();
+        try (Backup backup = Backup.create(
+                west.cluster.clientConfig(),
+                new MemoryStore(),
+                BackupOptions.defaults().withTopics(Pattern.compile("carts.*")))) {
+            assertThat(backup.runOnce().lastRestorableMs()).isGreaterThan(deletedMs);
+        }
+
+        west.mirrors.switchover("carts");
+        west.assertRefusesWrites("carts-old");
+        west.create("carts-z", "z");
+        east.awaitRecords("carts-z", "z");
+        assertThat(east.topics("carts")).containsExactly("carts", "carts-z");
+    }
+
+    @Test
+    void anAbortMakesWritableWhatTheSwitchoverMadeReadOnly() {
+        mirror("jobs");
+        east.create("jobs-frozen", "a");
+        east.admin.alterTopics(List.of(TopicAlteration.newBuilder()
+                .setTopicId(east.topic("jobs-frozen").getTopicId())
+                .setState(TOPIC_STATE_READ_ONLY)
+                .build()));
+        west.awaitRecords("jobs-frozen", "a");
+        west.mirrors.throttle("jobs", 1);
+        east.write("jobs", "b".repeat(10_000));
+        east.write("jobs", "c".repeat(10_000));
+        east.write("jobs", "d");
+        west.start("jobs", MIRROR_SWITCH_SWITCHOVER);
+        eventually(() -> assertThat(east.topic("jobs").getStatus().getState()).isEqualTo(TOPIC_STATE_READ_ONLY));
+
+        west.mirrors.abort("jobs");
+        east.write("jobs", "e");
+        east.assertRefusesWrites("jobs-frozen");
+        west.assertRefusesWrites("jobs");
+        assertThatThrownBy(() -> west.mirrors.awaitSwitch("jobs", MIRROR_SWITCH_SWITCHOVER, LinkSite.LIMIT))
+                .hasMessageContaining("aborted");
+
+        west.mirrors.throttle("jobs", 0);
+        west.mirrors.switchover("jobs");
+        west.awaitRecords("jobs", "a", "b".repeat(10_000), "c".repeat(10_000), "d", "e");
+    }
+
+    @Test
+    void aForgedOriginDoesNotMakeTheLinkActOnAnotherTopic() {
+        mirror("etl");
+        east.create("etl-b", "a");
+        west.awaitRecords("etl-b", "a");
+        east.create("payroll", "a");
+        west.mirrors.failover("etl");
+        west.admin.alterTopics(List.of(TopicAlteration.newBuilder()
+                .setTopicId(west.topic("etl-b").getTopicId())
+                .addOrigins(west.topic("etl-b").getStatus().getOrigins(0).toBuilder()
+                        .setTopic("payroll")
+                        .setTopicId(east.topic("payroll").getTopicId()))
+                .build()));
+
+        west.mirrors.failback("etl");
+        east.write("payroll", "b");
+        assertThat(east.topics("payroll")).containsExactly("payroll");
+    }
+
+    @Test
+    void thePlanWarnsIfTheReversedLinkCouldNotCopy() {
+        mirror("views");
+        SwitchMirrorRequest.Builder request =
+                SwitchMirrorRequest.newBuilder().setName("views").setKind(MIRROR_SWITCH_SWITCHOVER);
+        assertThat(west.mirrors.submit(request.build()).getWarningsList())
+                .noneMatch(line -> line.contains("will not copy"));
+
+        request.getOptionsBuilder().setReverseSource(east.cluster.bootstrapServers());
+        assertThat(west.mirrors.submit(request.build()).getWarningsList())
+                .anyMatch(line -> line.contains("will not copy"));
+    }
+
+    private static void mirror(String name) {
+        east.create(name, "a");
+        west.mirrors.create(east.spec(name).build());
+        west.awaitRecords(name, "a");
+    }
+}

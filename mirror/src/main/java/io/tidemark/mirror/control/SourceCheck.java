@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.control;
+
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_BACK;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
+
+import io.tidemark.client.TidemarkException;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.remote.CommandParts;
+import io.tidemark.mirror.source.MirrorSource;
+import io.tidemark.mirror.sync.LinkException;
+import io.tidemark.mirror.sync.Links;
+import io.tidemark.mirror.sync.Reversal;
+import io.tidemark.mirror.sync.SwitchoverCheck;
+import io.tidemark.mirror.sync.TopicSync;
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorPlan;
+import io.tidemark.v1.ReverseMirrorRequest;
+import io.tidemark.v1.TopicDescription;
+import java.util.List;
+
+/** Asks the source for the obstacles to a switchover or failback, before anything becomes read-only. Calls block. */
+final class SourceCheck {
+    private static final int NAMES_MAX = 20;
+
+    private final TargetCluster target;
+    private final ClusterImage image;
+    private final MirrorLink link;
+    private final MirrorPlan.Builder plan;
+    private final boolean failback;
+
+    /** {@code link} is in the switch's first phase. Findings that are no obstacles go to the plan. */
+    SourceCheck(TargetCluster target, ClusterImage image, MirrorLink link, MirrorPlan.Builder plan) {
+        this.target = target;
+        this.image = image;
+        this.link = link;
+        this.plan = plan;
+        this.failback = link.getPhase() == MIRROR_PHASE_FAILING_BACK;
+    }
+
+    /** Returns the link to store. Throws {@link LinkException} if the switch could not finish. */
+    MirrorLink run() {
+        try (MirrorSource source = MirrorSource.open(target.sourceOf(link))) {
+            if (!Links.controlsSource(link)) {
+                Links.requireSource(link, source.clusterId());
+                requireMirrored(source);
+                return link;
+            }
+            try (SourceControl control = new SourceControl(target.sourceOf(link))) {
+                return check(source, control);
+            }
+        } catch (TidemarkException failure) {
+            throw new LinkException("this switch needs the source, and only a failover works without it. Source "
+                    + link.getSpec().getSource() + ": " + failure.getMessage());
+        }
+    }
+
+    private MirrorLink check(MirrorSource source, SourceControl control) {
+        SwitchedTopics topics = SwitchedTopics.of(image, link, control.topics(image, link), source::topics);
+        MirrorLink other = control.counterpart(link).orElse(null);
+        if (other != null && Reversal.isReverseOf(other, link, image.clusterId())) {
+            plan.addAllTails(other.getTailsList());
+            return link;
+        }
+        boolean reverses = failback || !link.getOptions().getNoReverse();
+        Links.require(
+                !reverses
+                        || other == null
+                        || Links.isFinished(other)
+                        || other.getCreatedVersion() == link.getReversesVersion(),
+                "the link cannot be reversed, because the source has another mirror with this name; delete that one first");
+        topics.requireOriginals();
+        if (!failback) {
+            requireMirrored(source);
+            SwitchoverCheck.require(topics.obstacle(link));
+        }
+        if (reverses) {
+            checkReversal(control, topics);
+        }
+        control.requireMayAlter(topics.affected());
+        return failback
+                ? link
+                : link.toBuilder()
+                        .addAllReadOnlyTopics(topics.idsIn(TOPIC_STATE_READ_ONLY))
+                        .build();
+    }
+
+    /** The link's report may be older than the source's newest topics. */
+    private void requireMirrored(MirrorSource source) {
+        SwitchoverCheck.require(SwitchoverCheck.ofProblems(
+                TopicSync.of(image, link, source.topics()).problems()));
+    }
+
+    private void checkReversal(SourceControl control, SwitchedTopics topics) {
+        String unreachable = control.checkReversal(
+                new Reversal(image, link, List.of()).request().getLink());
+        if (!unreachable.isEmpty()) {
+            plan.addWarnings(
+                    "The reversed link will not copy, because the source cannot read this cluster. Pass --reverse-source, or give its brokers a file for this cluster in mirror.credentials.dir. "
+                            + unreachable);
+        } else if (target.broker().loops().tls() != null) {
+            plan.addWarnings(
+                    "the reversed link copies only if the source's brokers have a file for this cluster in mirror.credentials.dir");
+        }
+        ReverseMirrorRequest preview = topics.reversal(image, link, control.highWatermarks(topics.affected()));
+        Links.require(
+                Reversal.sizeBoundBytes(image, link, preview) < CommandParts.ENTRY_MAX_BYTES,
+                "the mirror has too many topics to reverse in one metadata entry; use several mirrors with fewer topics each");
+        if (failback) {
+            plan.addAllTails(preview.getLink().getTailsList());
+        }
+        if (!topics.uncopied().isEmpty()) {
+            List<String> names = topics.uncopied().stream()
+                    .map(TopicDescription::getName)
+                    .limit(NAMES_MAX)
+                    .toList();
+            plan.addWarnings(
+                    "These topics of the old source were never copied, and are kept there as NAME.diverged.N too: "
+                            + String.join(", ", names)
+                            + (topics.uncopied().size() > NAMES_MAX
+                                    ? " and " + (topics.uncopied().size() - NAMES_MAX) + " more."
+                                    : "."));
+        }
+    }
+}
