@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.backup.run.Backup;
 import io.tidemark.backup.run.BackupOptions;
 import io.tidemark.backup.store.MemoryStore;
+import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.MirrorTail;
 import io.tidemark.v1.SwitchMirrorRequest;
 import io.tidemark.v1.TopicAlteration;
@@ -165,6 +166,22 @@ class SwitchSafetyTest {
         request.getOptionsBuilder().setReverseSource(east.cluster.bootstrapServers());
         assertThat(west.mirrors.submit(request.build()).getWarningsList())
                 .anyMatch(line -> line.contains("will not copy"));
+    }
+
+    @Test
+    void aGroupThatIsConsumingIsCopiedBetweenSynchronizations() {
+        east.create("busy", "a", "b", "c", "d", "e");
+        east.commit("busy", "busy", 1);
+        west.mirrors.create(east.spec("busy").setSyncIntervalMs(10_000).build());
+        west.awaitCommitted("busy", "busy", 1);
+        east.commit("busy-idle", "busy", 1);
+        east.commit("busy", "busy", 2);
+        west.awaitCommitted("busy", "busy", 2);
+
+        // Only a synchronization discovers a group, so none has run since the commit.
+        assertThat(west.groups.listGroups())
+                .extracting(GroupListing::getGroupId)
+                .doesNotContain("busy-idle");
     }
 
     private static void mirror(String name) {

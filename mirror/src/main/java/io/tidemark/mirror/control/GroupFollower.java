@@ -2,6 +2,7 @@
 package io.tidemark.mirror.control;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
 import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_LOCAL_GROUP;
 
 import io.tidemark.client.TidemarkException;
@@ -13,19 +14,31 @@ import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.v1.CommitOffsetsResponse;
+import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.OffsetToCommit;
 import io.tidemark.v1.PartitionCommit;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Copies the committed offsets of a link's groups. One thread at a time. */
+/** Copies the committed offsets of a link's groups. One thread at a time synchronizes, and another may refresh. */
 final class GroupFollower {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupFollower.class);
+
+    /** A group is refreshed for this long after it moved, which spans the usual intervals of automatic commits. */
+    private static final long ACTIVE_MS = 12_000;
     /** Half of the shortest {@code offsets.retention.minutes}. */
     private static final long REFRESH_MS = 30_000;
 
@@ -36,9 +49,20 @@ final class GroupFollower {
     private final MirrorSource source;
     private final ExecutorService pool;
     private final Set<String> followed = new ConcurrentSkipListSet<>();
+    private final Map<String, Long> movedAtMs = new ConcurrentHashMap<>();
+
+    /** Held from reading offsets until they are committed, so that older ones never overwrite newer ones. */
+    private final Lock copying = new ReentrantLock(true);
+
+    private volatile @Nullable Scope latest;
+
+    /** What a synchronization applies to. Copying fails once the link has changed. */
+    private record Scope(
+            MirrorLink link, List<TopicSync.Pair> topics, Supplier<List<MirrorPartitionStatus>> partitions) {}
 
     /** The offsets to commit for a group, or why it was skipped. A failure does not hold up the other groups. */
-    private record Work(String groupId, List<OffsetToCommit> offsets, boolean usedLocally, String failure) {}
+    private record Work(
+            String groupId, List<OffsetToCommit> offsets, boolean concerned, boolean usedLocally, String failure) {}
 
     private record Read(String groupId, List<SourceOffset> offsets, String failure) {}
 
@@ -61,24 +85,16 @@ final class GroupFollower {
             MirrorReport.Builder report) {
         followed.clear();
         if (link.getSpec().getSkipGroups() || topics.isEmpty()) {
+            latest = null;
             return true;
         }
+        Scope scope = new Scope(link, topics, partitions);
+        latest = link.getPhase() == MIRROR_PHASE_MIRRORING ? scope : null;
         LinkFilter filter = new LinkFilter(link);
         boolean complete = true;
         for (List<String> chunk : Tasks.chunks(
                 source.groups().stream().filter(filter::selectsGroup).toList(), TopicFollower.CHUNK)) {
-            List<Read> reads = Tasks.map(pool, chunk, groupId -> read(link, groupId));
-            // The partitions are described afterwards. One that is still copying then has the history that the offsets
-            // refer to.
-            GroupSync sync = new GroupSync(
-                    topics, partitions.get(), target.broker().clock().wallMs() - REFRESH_MS);
-            List<Work> pending = Tasks.map(pool, reads, read -> compare(sync, read));
-            if (pending.stream()
-                    .anyMatch(
-                            work -> !work.offsets().isEmpty() || !work.failure().isEmpty())) {
-                TopicFollower.requireUnchanged(source, topics);
-            }
-            for (Work work : Tasks.map(pool, pending, this::commit)) {
+            for (Work work : copy(scope, chunk)) {
                 if (!work.failure().isEmpty()) {
                     complete = false;
                     report.addProblems(
@@ -89,10 +105,49 @@ final class GroupFollower {
                                     MIRROR_PROBLEM_KIND_LOCAL_GROUP,
                                     work.groupId(),
                                     "the group is used in this cluster, so its offsets are not overwritten; delete it here to follow the source again"));
+                } else if (work.concerned()) {
+                    followed.add(work.groupId());
                 }
             }
         }
         return complete;
+    }
+
+    /** Copies the offsets of the groups that moved recently. The next {@link #sync} reports any failure. */
+    void refresh() {
+        Scope scope = latest;
+        long sinceMs = target.broker().clock().monotonicMs() - ACTIVE_MS;
+        movedAtMs.values().removeIf(movedMs -> movedMs < sinceMs);
+        try {
+            if (scope != null) {
+                Tasks.chunks(List.copyOf(movedAtMs.keySet()), TopicFollower.CHUNK)
+                        .forEach(chunk -> copy(scope, chunk));
+            }
+        } catch (RuntimeException failure) {
+            LOG.debug("Failed to refresh group offsets", failure);
+        }
+    }
+
+    private List<Work> copy(Scope scope, List<String> groupIds) {
+        copying.lock();
+        try {
+            List<Read> reads = Tasks.map(pool, groupIds, groupId -> read(scope.link(), groupId));
+            // The partitions are described afterwards. One that is still copying then has the history that the offsets
+            // refer to.
+            GroupSync sync = new GroupSync(
+                    scope.topics(),
+                    scope.partitions().get(),
+                    target.broker().clock().wallMs() - REFRESH_MS);
+            List<Work> pending = Tasks.map(pool, reads, read -> compare(sync, read));
+            if (pending.stream()
+                    .anyMatch(
+                            work -> !work.offsets().isEmpty() || !work.failure().isEmpty())) {
+                TopicFollower.requireUnchanged(source, scope.topics());
+            }
+            return Tasks.map(pool, pending, this::commit);
+        } finally {
+            copying.unlock();
+        }
     }
 
     private Read read(MirrorLink link, String groupId) {
@@ -109,14 +164,15 @@ final class GroupFollower {
     private Work compare(GroupSync sync, Read read) {
         String groupId = read.groupId();
         if (!sync.concerns(read.offsets())) {
-            return new Work(groupId, List.of(), false, read.failure());
+            return new Work(groupId, List.of(), false, false, read.failure());
         }
         try {
-            GroupSync.Commits commits = sync.decide(read.offsets(), target.describeGroup(groupId));
-            if (!commits.usedLocally()) {
-                followed.add(groupId);
+            DescribeGroupResponse local = target.describeGroup(groupId);
+            GroupSync.Commits commits = sync.decide(read.offsets(), local);
+            if (commits.moves(local)) {
+                movedAtMs.put(groupId, target.broker().clock().monotonicMs());
             }
-            return new Work(groupId, commits.offsets(), commits.usedLocally(), "");
+            return new Work(groupId, commits.offsets(), true, commits.usedLocally(), "");
         } catch (TidemarkException failure) {
             return failed(groupId, String.valueOf(failure.getMessage()));
         }
@@ -142,6 +198,6 @@ final class GroupFollower {
     }
 
     private static Work failed(String groupId, String cause) {
-        return new Work(groupId, List.of(), false, cause);
+        return new Work(groupId, List.of(), false, false, cause);
     }
 }

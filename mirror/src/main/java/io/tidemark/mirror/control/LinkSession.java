@@ -7,6 +7,7 @@ import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHED_OVER;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHING_OVER;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_UNSPECIFIED;
 
+import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.mirror.source.MirrorSource;
@@ -28,11 +29,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out a link's steps over one set of connections. Every step can be repeated. One thread at a time. */
 final class LinkSession implements AutoCloseable {
     private static final int PARALLEL_CALLS = 4;
+
+    /** The shortest pause between copies of the offsets of groups that are consuming. */
+    private static final int ACTIVE_GROUPS_MS = 200;
 
     private final TargetCluster target;
     private final LinkDescriptions descriptions;
@@ -40,6 +47,11 @@ final class LinkSession implements AutoCloseable {
     private final SourceAddress address;
     private final MirrorSource source;
     private final ExecutorService pool = Tasks.pool("mirror-sync", PARALLEL_CALLS, 2 * TopicFollower.CHUNK);
+    /** Separate, so that slow topic and config requests do not hold up group offsets. */
+    private final ExecutorService groupPool = Tasks.pool("mirror-groups", PARALLEL_CALLS, 2 * TopicFollower.CHUNK);
+
+    private final ScheduledExecutorService refresher =
+            Executors.newSingleThreadScheduledExecutor(new NamedThreads("mirror-offsets"));
     private final TopicFollower topics;
     private final GroupFollower groups;
     private final AclFollower acls;
@@ -55,7 +67,9 @@ final class LinkSession implements AutoCloseable {
         this.source = MirrorSource.open(address);
         this.acls = new AclFollower(target, source);
         this.topics = new TopicFollower(target, source, pool);
-        this.groups = new GroupFollower(target, source, pool);
+        this.groups = new GroupFollower(target, source, groupPool);
+        long pauseMs = Math.max(ACTIVE_GROUPS_MS, Links.syncIntervalMs(link.getSpec()) / 5);
+        var unused = refresher.scheduleWithFixedDelay(groups::refresh, pauseMs, pauseMs, TimeUnit.MILLISECONDS);
     }
 
     boolean serves(MirrorLink link) {
@@ -85,8 +99,8 @@ final class LinkSession implements AutoCloseable {
                     .setLink(link.toBuilder().clearSourceBrokers().addAllSourceBrokers(brokers)));
             return;
         }
-        topics.syncConfigs(link, sync.followed(), report);
         groups.sync(link, sync.followed(), () -> partitions(link), report);
+        topics.syncConfigs(link, sync.followed(), report);
         acls.sync(link, sync.followed(), groups.followed(), report);
         if (Links.controlsSource(link)) {
             var sourceTopics =
@@ -225,7 +239,7 @@ final class LinkSession implements AutoCloseable {
 
     @Override
     public void close() {
-        Tasks.stop(pool);
+        List.of(refresher, groupPool, pool).forEach(Tasks::stop);
         source.close();
         if (control != null) {
             control.close();

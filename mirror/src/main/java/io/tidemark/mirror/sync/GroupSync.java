@@ -28,7 +28,19 @@ public final class GroupSync {
      *
      * @param usedLocally whether offsets were skipped because the group has members or its own commits in the target
      */
-    public record Commits(List<OffsetToCommit> offsets, boolean usedLocally) {}
+    public record Commits(List<OffsetToCommit> offsets, boolean usedLocally) {
+        /** Whether a commit changes a position of the group, rather than renewing it. */
+        public boolean moves(DescribeGroupResponse local) {
+            Map<PartitionKey, Long> positions = new HashMap<>();
+            local.getOffsetsList()
+                    .forEach(each -> positions.put(
+                            new PartitionKey(Uuids.of(each.getTopicId()), each.getPartition()), each.getOffset()));
+            return offsets.stream()
+                    .anyMatch(each -> each.getOffset()
+                            != positions.getOrDefault(
+                                    new PartitionKey(Uuids.of(each.getTopicId()), each.getPartition()), -1L));
+        }
+    }
 
     /**
      * Prepares the decisions of one synchronization.
