@@ -25,8 +25,6 @@ final class PartitionCopier {
     private static final long GONE_MS = 5_000;
 
     private static final int CHUNK_BATCHES_MAX = 2_048;
-    private static final String TRUNCATED = "the source was truncated";
-    private static final String REMEDY = ". The mirror keeps its records; resync it to copy the topic again";
 
     private final CopyLimits limits;
     private final Clock clock;
@@ -191,10 +189,7 @@ final class PartitionCopier {
             long endOffset = Objects.requireNonNull(continuity.last()).endOffset();
             switch (continuity.onProbe(
                     Marks.probe(records), checkpoint.epochAt(endOffset - 1), recoveryPoint.completeUntilMs())) {
-                case DIFFERENT ->
-                    checkpoint.stop(TRUNCATED + ": " + task.source()
-                            + " no longer has the records that were copied up to offset " + endOffset
-                            + ", as after a start from older data" + REMEDY);
+                case DIFFERENT -> checkpoint.stop(StopReasons.replaced(task.source(), endOffset));
                 case WAITING ->
                     source.fail(
                             records.highWatermark() < endOffset ? CopyState.SOURCE_UNAVAILABLE : CopyState.STARTING,
@@ -221,8 +216,7 @@ final class PartitionCopier {
             forkEpoch = diverged.epoch();
             return;
         }
-        checkpoint.stop(TRUNCATED + ": " + task.source() + " lost its records from offset " + diverged.endOffset()
-                + " or earlier, and they were copied up to " + queue.endOffset() + REMEDY);
+        checkpoint.stop(StopReasons.truncated(task.source(), diverged.endOffset(), queue.endOffset()));
     }
 
     private void onFailed(SourceRead.Failed failed) {
@@ -328,10 +322,7 @@ final class PartitionCopier {
                 reject(source, offset, "the source returned a batch that ends at " + endOffset);
                 return i;
             } else if (!empty && mayLackTombstones(batch, offset, history != null)) {
-                checkpoint.stop("tombstones of " + task.source() + " after offset " + offset
-                        + " may have expired before they were copied (delete.retention.ms), so deleted keys could survive here."
-                        + " Raise delete.retention.ms on the source topic above the time that a full copy takes"
-                        + REMEDY);
+                checkpoint.stop(StopReasons.tombstonesExpired(task.source(), offset));
                 return i;
             } else if (!checkpoint.putEpoch(
                     RecordBatch.leaderEpoch(batch), offset, endOffset, queue.committedOffset())) {
@@ -468,10 +459,7 @@ final class PartitionCopier {
     CopyStatus status(String link, boolean paused) {
         if (isStopped()) {
             String reason = checkpoint.row().getStopReason();
-            return status(
-                    link,
-                    reason.startsWith(TRUNCATED) ? CopyState.SOURCE_TRUNCATED : CopyState.TOMBSTONES_EXPIRED,
-                    reason);
+            return status(link, StopReasons.stateOf(reason), reason);
         } else if (paused) {
             return status(link, CopyState.PAUSED, "");
         } else if (source.message().isEmpty() && flight != null && clock.monotonicMs() - flight.sentMs() > SILENT_MS) {
@@ -480,11 +468,7 @@ final class PartitionCopier {
         Retry side = source.message().isEmpty() && !target.message().isEmpty() ? target : source;
         long unverified = checkpoint.row().getUnverifiedEndOffset();
         if (side.message().isEmpty() && unverified > sourceStartOffset) {
-            return status(
-                    link,
-                    side.state(),
-                    "the records below offset " + unverified
-                            + " could not be compared with the source after a reconnection, because it has compacted them; resync the topic if the source was started from older data");
+            return status(link, side.state(), StopReasons.unverified(unverified));
         }
         return status(link, side.state(), side.message());
     }

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.copy;
+
+import io.tidemark.mirror.source.SourcePartition;
+
+/** The messages about a copy that does not, or may not, continue its source. The stored text identifies the state. */
+final class StopReasons {
+    private static final String TRUNCATED = "the source was truncated";
+    private static final String REMEDY = ". The mirror keeps its records; resync it to copy the topic again";
+
+    private StopReasons() {}
+
+    static CopyState stateOf(String reason) {
+        return reason.startsWith(TRUNCATED) ? CopyState.SOURCE_TRUNCATED : CopyState.TOMBSTONES_EXPIRED;
+    }
+
+    static String truncated(SourcePartition source, long lostOffset, long copiedEndOffset) {
+        return TRUNCATED + ": " + source + " lost its records from offset " + lostOffset
+                + " or earlier, and they were copied up to " + copiedEndOffset + REMEDY;
+    }
+
+    static String replaced(SourcePartition source, long copiedEndOffset) {
+        return TRUNCATED + ": " + source + " no longer has the records that were copied up to offset " + copiedEndOffset
+                + ", as after a start from older data" + REMEDY;
+    }
+
+    static String tombstonesExpired(SourcePartition source, long offset) {
+        return "tombstones of " + source + " after offset " + offset
+                + " may have expired before they were copied (delete.retention.ms), so deleted keys could survive here."
+                + " Raise delete.retention.ms on the source topic above the time that a full copy takes" + REMEDY;
+    }
+
+    static String unverified(long endOffset) {
+        return "the records below offset " + endOffset + " could not be compared with the source after a reconnection,"
+                + " because it has compacted them; resync the topic if the source was started from older data";
+    }
+}
