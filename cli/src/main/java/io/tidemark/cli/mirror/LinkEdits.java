@@ -9,6 +9,8 @@ import io.tidemark.cli.terminal.Units;
 import io.tidemark.client.admin.MirrorAdmin;
 import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorPatterns;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +22,10 @@ import picocli.CommandLine.Option;
 final class LinkEdits {
     private LinkEdits() {}
 
-    @Command(name = "alter", description = "Change a link's throttle or the addresses of its source.")
+    @Command(
+            name = "alter",
+            description =
+                    "Change a link's filters, throttle or source addresses. A filter option replaces that whole filter, and an empty value clears it.")
     static final class Alter extends LinkCommand {
         @Option(
                 names = "--throttle",
@@ -35,43 +40,128 @@ final class LinkEdits {
                 description = "New addresses of the same source cluster.")
         private @Nullable String source;
 
+        @Option(
+                names = "--topic",
+                paramLabel = "REGEX",
+                description = "Topics to copy; may be repeated. The copies of all others become read-only.")
+        private List<String> topics = new ArrayList<>();
+
+        @Option(names = "--exclude-topic", paramLabel = "REGEX", description = "Topics to leave out; may be repeated.")
+        private List<String> excludeTopics = new ArrayList<>();
+
+        @Option(names = "--group", paramLabel = "REGEX", description = "Groups whose offsets to copy; may be repeated.")
+        private List<String> groups = new ArrayList<>();
+
+        @Option(names = "--exclude-group", paramLabel = "REGEX", description = "Groups to leave out; may be repeated.")
+        private List<String> excludeGroups = new ArrayList<>();
+
         Alter(Session session) {
             super(session);
         }
 
         @Override
         int run(MirrorAdmin mirrors) {
-            if (throttle == null && source == null) {
-                throw CommandException.usage("nothing to change: pass --throttle or --source");
-            }
-            var request = AlterMirrorRequest.newBuilder().setName(name);
+            var request = AlterMirrorRequest.newBuilder();
             Optional.ofNullable(throttle).ifPresent(request::setThrottleBytesPerS);
             Optional.ofNullable(source).ifPresent(request::setSource);
-            return confirm(mirrors.alter(request.build()), "Changed mirror " + name + ".");
+            patterns(topics).ifPresent(request::setTopics);
+            patterns(excludeTopics).ifPresent(request::setExcludeTopics);
+            patterns(groups).ifPresent(request::setGroups);
+            patterns(excludeGroups).ifPresent(request::setExcludeGroups);
+            if (request.build().getSerializedSize() == 0) {
+                throw CommandException.usage(
+                        "nothing to change: pass --throttle or --source, or a filter such as --topic");
+            }
+            List<String> dropped = new ArrayList<>(
+                    request.hasTopics() || request.hasExcludeTopics()
+                            ? mirrors.describe(name).getTopicsList()
+                            : List.of());
+            MirrorDescription changed = mirrors.alter(request.setName(name).build());
+            dropped.removeAll(changed.getTopicsList());
+            dropped.forEach(
+                    topic -> terminal.warn("Topic " + topic + " is no longer copied. It stays here, read-only."));
+            return confirm(changed, "Changed mirror " + name + ".");
+        }
+
+        private static Optional<MirrorPatterns> patterns(List<String> given) {
+            return given.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(MirrorPatterns.newBuilder()
+                            .addAllPatterns(given.stream()
+                                    .filter(pattern -> !pattern.isEmpty())
+                                    .toList())
+                            .build());
         }
     }
 
     @Command(name = "pause", description = "Stop copying. The recovery point ages until the link is resumed.")
     static final class Pause extends LinkCommand {
+        @Option(names = "--topic", paramLabel = "NAME", description = "Pause only this mirror topic; may be repeated.")
+        private List<String> topics = new ArrayList<>();
+
         Pause(Session session) {
             super(session);
         }
 
         @Override
         int run(MirrorAdmin mirrors) {
-            return confirm(mirrors.pause(name), "Paused mirror " + name + ".");
+            return topics.isEmpty()
+                    ? confirm(mirrors.pause(name), "Paused mirror " + name + ".")
+                    : confirm(
+                            mirrors.alter(AlterMirrorRequest.newBuilder()
+                                    .setName(name)
+                                    .addAllPauseTopics(topics)
+                                    .build()),
+                            "Paused " + String.join(", ", topics) + " of mirror " + name + ".");
         }
     }
 
-    @Command(name = "resume", description = "Continue a paused link.")
+    @Command(name = "resume", description = "Continue a paused link and its paused topics.")
     static final class Resume extends LinkCommand {
+        @Option(names = "--topic", paramLabel = "NAME", description = "Resume only this mirror topic; may be repeated.")
+        private List<String> topics = new ArrayList<>();
+
         Resume(Session session) {
             super(session);
         }
 
         @Override
         int run(MirrorAdmin mirrors) {
-            return confirm(mirrors.resume(name), "Resumed mirror " + name + ".");
+            return topics.isEmpty()
+                    ? confirm(mirrors.resume(name), "Resumed mirror " + name + ".")
+                    : confirm(
+                            mirrors.alter(AlterMirrorRequest.newBuilder()
+                                    .setName(name)
+                                    .addAllResumeTopics(topics)
+                                    .build()),
+                            "Resumed " + String.join(", ", topics) + " of mirror " + name + ".");
+        }
+    }
+
+    @Command(
+            name = "split",
+            description =
+                    "Move topics to a new link, so that they can be failed over or switched by themselves. Nothing is copied again.")
+    static final class Split extends LinkCommand {
+        @Option(
+                names = "--topic",
+                required = true,
+                paramLabel = "NAME",
+                description = "A mirror topic to move; may be repeated.")
+        private List<String> topics = new ArrayList<>();
+
+        @Option(names = "--into", required = true, paramLabel = "NAME", description = "Name of the new link.")
+        private String into = "";
+
+        Split(Session session) {
+            super(session);
+        }
+
+        @Override
+        int run(MirrorAdmin mirrors) {
+            return confirm(
+                    mirrors.split(name, into, topics),
+                    "Moved " + String.join(", ", topics) + " from mirror " + name + " to mirror " + into + ".");
         }
     }
 

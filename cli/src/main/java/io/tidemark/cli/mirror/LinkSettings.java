@@ -19,7 +19,9 @@ record LinkSettings(
         boolean copiesGroups,
         boolean copiesAcls,
         String prefix,
-        long throttleBytesPerSecond) {
+        long throttleBytesPerSecond,
+        List<String> excludedTopicPatterns,
+        List<String> excludedGroupPatterns) {
     static LinkSettings of(MirrorDescription mirror) {
         MirrorLink link = mirror.getLink();
         MirrorSpec spec = link.getSpec();
@@ -35,6 +37,8 @@ record LinkSettings(
                 !spec.getSkipGroups(),
                 spec.getSyncAcls(),
                 spec.getPrefix(),
-                spec.getThrottleBytesPerS());
+                spec.getThrottleBytesPerS(),
+                List.copyOf(spec.getExcludeTopicsList()),
+                List.copyOf(spec.getExcludeGroupsList()));
     }
 }

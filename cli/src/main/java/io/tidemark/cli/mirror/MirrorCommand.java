@@ -30,6 +30,7 @@ public final class MirrorCommand {
                 .addSubcommand(new LinkEdits.Alter(session))
                 .addSubcommand(new LinkEdits.Pause(session))
                 .addSubcommand(new LinkEdits.Resume(session))
+                .addSubcommand(new LinkEdits.Split(session))
                 .addSubcommand(new LinkEdits.Delete(session))
                 .addSubcommand(new Switches.Switchover(session))
                 .addSubcommand(new Switches.Abort(session))

@@ -46,6 +46,12 @@ final class MirrorCreate extends LinkCommand {
             description = "Groups whose offsets to copy; may be repeated. Default: all.")
     private List<String> groups = new ArrayList<>();
 
+    @Option(names = "--exclude-topic", paramLabel = "REGEX", description = "Topics to leave out; may be repeated.")
+    private List<String> excludeTopics = new ArrayList<>();
+
+    @Option(names = "--exclude-group", paramLabel = "REGEX", description = "Groups to leave out; may be repeated.")
+    private List<String> excludeGroups = new ArrayList<>();
+
     @Option(names = "--no-groups", description = "Copy no group offsets.")
     private boolean skipGroups;
 
@@ -98,6 +104,9 @@ final class MirrorCreate extends LinkCommand {
         if (skipGroups && !groups.isEmpty()) {
             throw CommandException.usage("--no-groups cannot be combined with --group");
         }
+        if (skipGroups && !excludeGroups.isEmpty()) {
+            throw CommandException.usage("--no-groups cannot be combined with --exclude-group");
+        }
         if (syncIntervalMs != (int) syncIntervalMs) {
             throw CommandException.usage("--sync-interval must be 50ms to 1h");
         }
@@ -106,6 +115,8 @@ final class MirrorCreate extends LinkCommand {
                 .setSource(source)
                 .addAllTopics(topics)
                 .addAllGroups(groups)
+                .addAllExcludeTopics(excludeTopics)
+                .addAllExcludeGroups(excludeGroups)
                 .setSkipGroups(skipGroups)
                 .setSyncAcls(syncAcls)
                 .setPrefix(prefix)

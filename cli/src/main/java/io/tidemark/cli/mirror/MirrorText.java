@@ -31,8 +31,14 @@ final class MirrorText {
         field(
                 terminal,
                 "Topics",
-                patterns(settings.topicPatterns()) + " (" + link.topics().size() + " found)");
-        field(terminal, "Groups", settings.copiesGroups() ? patterns(settings.groupPatterns()) : "none");
+                patterns(settings.topicPatterns(), settings.excludedTopicPatterns()) + " ("
+                        + link.topics().size() + " found)");
+        field(
+                terminal,
+                "Groups",
+                settings.copiesGroups()
+                        ? patterns(settings.groupPatterns(), settings.excludedGroupPatterns())
+                        : "none");
         field(terminal, "Prefix", settings.prefix());
         if (settings.throttleBytesPerSecond() > 0) {
             field(terminal, "Throttle", settings.throttleBytesPerSecond() + " bytes/s per broker");
@@ -132,8 +138,9 @@ final class MirrorText {
                 + (labels.size() > 1 ? " and " + (labels.size() - 1) + " more" : "") + ": " + Printable.inline(note)));
     }
 
-    private static String patterns(List<String> patterns) {
-        return patterns.isEmpty() ? "all" : String.join(", ", patterns);
+    private static String patterns(List<String> patterns, List<String> excluded) {
+        return (patterns.isEmpty() ? "all" : String.join(", ", patterns))
+                + (excluded.isEmpty() ? "" : " except " + String.join(", ", excluded));
     }
 
     private static void field(Terminal terminal, String label, String value) {

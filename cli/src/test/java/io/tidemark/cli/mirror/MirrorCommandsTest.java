@@ -105,6 +105,18 @@ class MirrorCommandsTest {
         run(west, 0, "mirror resync logs --topic logs --yes");
         awaitOutput(west, "mirror describe logs", "logs-0 +copying +1 ");
 
+        assertThat(run(west, 0, "mirror abort logs --yes")).contains("no switchover is in progress");
+        run(west, 0, "mirror pause logs --topic logs");
+        awaitOutput(west, "mirror describe logs", "logs-0 +paused");
+        run(west, 0, "mirror resume logs --topic logs");
+        run(west, 0, "mirror alter logs --exclude-topic l.* --exclude-group test");
+        assertThat(run(west, 0, "mirror describe logs")).contains("logs except l.* (0 found)", "except test");
+        run(west, 0, "mirror alter logs --exclude-topic=");
+        awaitOutput(west, "mirror describe logs", "logs-0 +copying +1 ");
+        run(west, 0, "mirror split logs --topic logs --into single");
+        awaitOutput(west, "mirror describe single", "logs-0 +copying +1 ");
+        run(west, 0, "mirror delete single --yes");
+
         run(west, 2, "mirror delete logs");
         run(west, 0, "mirror delete logs --yes");
 

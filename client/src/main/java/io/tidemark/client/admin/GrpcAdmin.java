@@ -150,7 +150,7 @@ final class GrpcAdmin implements Admin {
 
     @Override
     public MirrorAdmin mirrors() {
-        return new MirrorAdmin(calls, timeoutMs);
+        return new MirrorAdmin(calls, timeoutMs, () -> describeQuorum().getFeatureLevel());
     }
 
     @Override

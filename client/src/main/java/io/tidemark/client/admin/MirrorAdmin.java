@@ -3,6 +3,7 @@ package io.tidemark.client.admin;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_ABORT;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILBACK;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
@@ -33,6 +34,7 @@ import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.MirrorResponse;
 import io.tidemark.v1.MirrorServiceGrpc;
 import io.tidemark.v1.MirrorSpec;
+import io.tidemark.v1.MirrorSplit;
 import io.tidemark.v1.MirrorSwitch;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.SwitchMirrorRequest;
@@ -42,6 +44,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 
 /**
  * Manages the links that copy topics into a cluster; see {@link Admin#mirrors}. Thread-safe. Failures are reported with
@@ -49,20 +52,26 @@ import java.util.Optional;
  */
 public final class MirrorAdmin {
     private static final int POLL_MS = 25;
+    private static final int OPERATIONS_FEATURE_LEVEL = 8;
 
     /** A broker needs five seconds to find that the source is unreachable. */
     private static final int SOURCE_ATTEMPT_MS = 20_000;
 
     private final AnyNodeCalls calls;
     private final int timeoutMs;
+    private final IntSupplier featureLevel;
 
-    MirrorAdmin(AnyNodeCalls calls, int timeoutMs) {
+    MirrorAdmin(AnyNodeCalls calls, int timeoutMs, IntSupplier featureLevel) {
+        this.featureLevel = featureLevel;
         this.calls = calls;
         this.timeoutMs = timeoutMs;
     }
 
     /** Creates a link. Fails if the source is unreachable or is this cluster. Succeeds if an identical link exists. */
     public MirrorDescription create(MirrorSpec spec) {
+        if (spec.getExcludeTopicsCount() + spec.getExcludeGroupsCount() > 0) {
+            requireOperations("create mirror " + spec.getName());
+        }
         return call(
                 "create mirror " + spec.getName(),
                 MirrorServiceGrpc.getCreateMirrorMethod(),
@@ -96,7 +105,7 @@ public final class MirrorAdmin {
                 AlterMirrorRequest.newBuilder().setName(name).setPaused(true).build());
     }
 
-    /** Continues a paused link. */
+    /** Continues a paused link, and its paused topics. */
     public MirrorDescription resume(String name) {
         return alter(
                 AlterMirrorRequest.newBuilder().setName(name).setPaused(false).build());
@@ -112,7 +121,36 @@ public final class MirrorAdmin {
 
     /** Changes the settings that are present in the request. */
     public MirrorDescription alter(AlterMirrorRequest request) {
+        if (request.toBuilder()
+                        .clearName()
+                        .clearPaused()
+                        .clearThrottleBytesPerS()
+                        .clearSource()
+                        .build()
+                        .getSerializedSize()
+                > 0) {
+            requireOperations("alter mirror " + request.getName());
+        }
         return call("alter mirror " + request.getName(), MirrorServiceGrpc.getAlterMirrorMethod(), request);
+    }
+
+    /** Moves topics to a new link with the same settings, which can be switched by itself. Describes the new link. */
+    public MirrorDescription split(String name, String newName, List<String> topics) {
+        return alter(AlterMirrorRequest.newBuilder()
+                .setName(name)
+                .setSplit(MirrorSplit.newBuilder().setName(newName).addAllTopics(topics))
+                .build());
+    }
+
+    /** An older broker would ignore the request's new fields and report success. */
+    private void requireOperations(String what) {
+        if (featureLevel.getAsInt() < OPERATIONS_FEATURE_LEVEL) {
+            throw new TidemarkException(
+                    ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
+                    what + ": this needs feature level " + OPERATIONS_FEATURE_LEVEL
+                            + "; upgrade all nodes, then run `tidemark features upgrade`",
+                    Outcome.NOT_WRITTEN);
+        }
     }
 
     /** Deletes a link. Its mirror topics become read-only; a new link of the same name and source continues them. */

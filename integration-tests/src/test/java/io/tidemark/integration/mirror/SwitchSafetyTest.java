@@ -2,6 +2,7 @@
 package io.tidemark.integration.mirror;
 
 import static io.tidemark.integration.mirror.LinkSite.eventually;
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_PAUSED;
 import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_DELETED;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
@@ -11,7 +12,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.backup.run.Backup;
 import io.tidemark.backup.run.BackupOptions;
 import io.tidemark.backup.store.MemoryStore;
+import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.GroupListing;
+import io.tidemark.v1.MirrorPatterns;
 import io.tidemark.v1.MirrorTail;
 import io.tidemark.v1.SwitchMirrorRequest;
 import io.tidemark.v1.TopicAlteration;
@@ -182,6 +185,46 @@ class SwitchSafetyTest {
         assertThat(west.groups.listGroups())
                 .extracting(GroupListing::getGroupId)
                 .doesNotContain("busy-idle");
+    }
+
+    @Test
+    void singleTopicsArePausedExcludedAndSwitched() {
+        mirror("shop");
+        east.create("shop-b", "a");
+        west.awaitRecords("shop-b", "a");
+        west.mirrors.alter(AlterMirrorRequest.newBuilder()
+                .setName("shop")
+                .addPauseTopics("shop-b")
+                .build());
+        eventually(
+                () -> assertThat(west.mirrors.describe("shop").getPartitions(1).getState())
+                        .isEqualTo(MIRROR_PARTITION_STATE_PAUSED));
+        east.write("shop-b", "b");
+        east.write("shop", "b");
+        west.awaitRecords("shop", "a", "b");
+        west.awaitRecords("shop-b", "a");
+        west.mirrors.resume("shop");
+
+        AlterMirrorRequest.Builder filters = AlterMirrorRequest.newBuilder().setName("shop");
+        assertThat(west.mirrors
+                        .alter(filters.setExcludeTopics(
+                                        MirrorPatterns.newBuilder().addPatterns(".*-b"))
+                                .build())
+                        .getTopicsList())
+                .containsExactly("shop");
+        west.mirrors.alter(
+                filters.setExcludeTopics(MirrorPatterns.getDefaultInstance()).build());
+        east.write("shop-b", "c");
+        west.awaitRecords("shop-b", "a", "b", "c");
+
+        west.mirrors.split("shop", "shop-b", List.of("shop-b"));
+        west.mirrors.switchover("shop-b");
+        west.write("shop-b", "d");
+        east.write("shop", "c");
+        east.awaitRecords("shop-b", "a", "b", "c", "d");
+        west.awaitRecords("shop", "a", "b", "c");
+        east.assertRefusesWrites("shop-b");
+        west.assertRefusesWrites("shop");
     }
 
     private static void mirror(String name) {

@@ -9,11 +9,14 @@ import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
 
 import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.metadata.command.CommandAnswer;
+import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
+import io.tidemark.mirror.sync.LinkEdit;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.Reversal;
@@ -28,6 +31,7 @@ import io.tidemark.v1.MirrorPlan;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.MirrorSpec;
+import io.tidemark.v1.MirrorSplit;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.SwitchMirrorRequest;
 import java.util.List;
@@ -58,6 +62,9 @@ final class LinkOperations {
                     ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
                     "mirroring requires feature level " + FeatureLevel.TOPIC_STATES
                             + "; run `tidemark features upgrade` first");
+        }
+        if (Links.excludes(spec)) {
+            Links.requireOperations(image, "an exclude filter");
         }
         MirrorLink present = image.rows(MirrorLinks.TABLE).get(spec.getName());
         if (present != null) {
@@ -110,28 +117,35 @@ final class LinkOperations {
     }
 
     MirrorDescription alter(AlterMirrorRequest request) {
-        MirrorLink link = find(target.image(), request.getName());
-        MirrorLink.Builder next = link.toBuilder();
-        if (request.hasPaused()) {
+        ClusterImage image = target.image();
+        MirrorLink link = find(image, request.getName());
+        if (request.hasSplit()) {
             Links.require(
-                    link.getPhase() == MIRROR_PHASE_MIRRORING,
-                    "a mirror cannot be paused or resumed once a switch has begun");
-            next.setPaused(request.getPaused());
+                    request.toBuilder().clearName().clearSplit().build().getSerializedSize() == 0,
+                    "a split cannot be combined with other changes");
+            return split(image, link, request.getSplit());
         }
-        if (request.hasThrottleBytesPerS()) {
-            next.getSpecBuilder().setThrottleBytesPerS(request.getThrottleBytesPerS());
-        }
-        if (request.hasSource()) {
-            next.clearSourceBrokers().getSpecBuilder().setSource(request.getSource());
-        }
-        Links.validate(next.getSpec());
+        ChangeMirror.Builder change = new LinkEdit(image, link).alter(request);
         if (request.hasSource()) {
             try (MirrorSource source = MirrorSource.open(target.resolve(request.getSource(), link.getSpec()))) {
-                Links.requireSource(next.build(), source.clusterId());
+                Links.requireSource(change.getLink(), source.clusterId());
             }
         }
-        target.submit(Links.change(link).setLink(next));
+        target.submit(change);
         return summary(request.getName());
+    }
+
+    private MirrorDescription split(ClusterImage image, MirrorLink link, MirrorSplit split) {
+        List<ChangeMirror.Builder> changes = new LinkEdit(image, link).split(split);
+        for (ChangeMirror.Builder change : changes) {
+            // The topics must not leave their link if the new one would be refused.
+            CommandAnswer trial = target.tryOut(new TopicStateCommands.ChangeLink(change.build()));
+            if (!trial.isOk()) {
+                throw new LinkException(trial.error(), trial.message());
+            }
+        }
+        changes.forEach(target::submit);
+        return summary(split.getName());
     }
 
     MirrorDescription delete(String name) {

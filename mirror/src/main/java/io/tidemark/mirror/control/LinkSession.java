@@ -190,7 +190,16 @@ final class LinkSession implements AutoCloseable {
     }
 
     private void fence(MirrorLink link) {
-        if (control().fence(target, link, switched(link).affected())) {
+        SwitchedTopics switched = switched(link);
+        // Separate requests, so that a refusal for a topic that was never copied does not leave the others writable.
+        boolean copiedFenced = control()
+                .fence(
+                        target,
+                        link,
+                        switched.copied().stream()
+                                .map(SwitchedTopics.Match::source)
+                                .toList());
+        if (control().fence(target, link, switched.uncopied()) && copiedFenced) {
             target.submit(Links.replace(link, link.toBuilder().setSourceFenced(true)));
         }
     }

@@ -11,6 +11,7 @@ import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.transport.UnaryCalls;
 import io.tidemark.metadata.remote.CommandParts;
+import io.tidemark.mirror.sync.LinkEdit;
 import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.CreateMirrorRequest;
 import io.tidemark.v1.DeleteMirrorRequest;
@@ -143,11 +144,12 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
         });
     }
 
-    /** A link that copies ACLs would take them from its new source. */
+    /** A link that copies ACLs would take them from its new source, or for other topics and groups. */
     private static boolean mayCopyAcls(Message request) {
         return (request instanceof CreateMirrorRequest create
                         && create.getSpec().getSyncAcls())
-                || (request instanceof AlterMirrorRequest alter && alter.hasSource())
+                || (request instanceof AlterMirrorRequest alter
+                        && (alter.hasSource() || LinkEdit.changesFilters(alter)))
                 || (request instanceof ReverseMirrorRequest reverse
                         && reverse.getLink().getSpec().getSyncAcls());
     }

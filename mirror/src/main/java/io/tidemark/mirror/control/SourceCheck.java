@@ -6,6 +6,7 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
 
 import io.tidemark.client.TidemarkException;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.remote.CommandParts;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.sync.LinkException;
@@ -92,6 +93,10 @@ final class SourceCheck {
     }
 
     private void checkReversal(SourceControl control, SwitchedTopics topics) {
+        Links.require(
+                !Links.excludes(link.getSpec()) || control.featureLevel() >= FeatureLevel.MIRROR_OPERATIONS,
+                "the reversed link has exclude filters, which need feature level " + FeatureLevel.MIRROR_OPERATIONS
+                        + " on the source; run `tidemark features upgrade` there");
         String unreachable = control.checkReversal(
                 new Reversal(image, link, List.of()).request().getLink());
         if (!unreachable.isEmpty()) {

@@ -198,6 +198,10 @@ final class SourceControl implements AutoCloseable {
         return byTopic(topics, ends);
     }
 
+    int featureLevel() {
+        return admin.describeQuorum().getFeatureLevel();
+    }
+
     /** The source's own link of the same name. */
     Optional<MirrorLink> counterpart(MirrorLink link) {
         return admin.mirrors().list().stream()

@@ -16,7 +16,9 @@ import io.tidemark.client.metadata.UnaryCall;
 import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
+import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.metadata.control.ClusterController;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
@@ -107,6 +109,13 @@ final class TargetCluster implements AutoCloseable {
 
     void submit(ChangeMirror.Builder change) {
         submit(new TopicStateCommands.ChangeLink(change.build()));
+    }
+
+    /** What the quorum would decide on this broker's image. */
+    CommandAnswer tryOut(ClusterCommand command) {
+        ClusterImage image = image();
+        return ClusterController.decide(image, command, new CommandContext(image.index() + 1, 0, 0, 0))
+                .answer();
     }
 
     /** Ends a long step early if the link has changed since it began. */

@@ -10,10 +10,7 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
 import io.tidemark.engine.request.admin.TopicStateRequests;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
-import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.TopicStateCommands;
-import io.tidemark.metadata.control.ClusterController;
-import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.MirrorSource;
@@ -21,6 +18,7 @@ import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.mirror.sync.ConfigSync;
 import io.tidemark.mirror.sync.HoldSync;
 import io.tidemark.mirror.sync.LinkException;
+import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.v1.CreateTopicRequest;
@@ -57,6 +55,11 @@ final class TopicFollower {
 
     /** Applies the differences in topics and partitions, and returns the comparison afterwards. */
     TopicSync syncTopics(MirrorLink link, MirrorReport.Builder report) {
+        // A topic may have been created while the filters were changed.
+        List<TopicAlteration> dropped = new LinkFilter(link).dropped(target.image());
+        if (!dropped.isEmpty()) {
+            target.submit(Links.change(link).addAllTopics(dropped));
+        }
         List<SourceTopic> topics = source.topics();
         Links.requireSource(link, source.clusterId());
         TopicSync sync = TopicSync.of(target.image(), link, topics);
@@ -152,10 +155,8 @@ final class TopicFollower {
 
     /** Tries the command on the local image first, so that a lasting refusal does not fill the metadata log. */
     private Optional<MirrorProblem> apply(MirrorLink link, String topic, ClusterCommand command) {
-        ClusterImage image = target.image();
         target.requireUnchanged(link);
-        CommandAnswer trial = ClusterController.decide(image, command, new CommandContext(image.index() + 1, 0, 0, 0))
-                .answer();
+        CommandAnswer trial = target.tryOut(command);
         if (!trial.isOk()) {
             return Optional.of(
                     command instanceof ClusterCommand.AlterConfigs

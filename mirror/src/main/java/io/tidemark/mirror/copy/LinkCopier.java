@@ -64,7 +64,7 @@ final class LinkCopier {
 
     List<CopyStatus> statuses() {
         return copiers.values().stream()
-                .map(copier -> copier.status(plan.name(), plan.paused()))
+                .map(copier -> copier.status(plan.name(), plan.pauses(copier.task())))
                 .toList();
     }
 
@@ -91,16 +91,14 @@ final class LinkCopier {
         boolean timed = plan.source().address().scheme().equals(SourceAddress.TIDEMARK);
         added.forEach(
                 (key, task) -> copiers.put(key, new PartitionCopier(task, ports.stored(key), timed, limits, clock)));
-        if (plan.paused()) {
-            copiers.values().forEach(PartitionCopier::pause);
-        }
+        copiers.values().stream().filter(copier -> plan.pauses(copier.task())).forEach(PartitionCopier::pause);
     }
 
     /** Sorts the partitions into lanes by their current source leader. */
     void route(long nowMs) {
         lanes.values().forEach(FetchLane::clearPartitions);
-        if (!plan.paused()) {
-            for (PartitionCopier copier : copiers.values()) {
+        for (PartitionCopier copier : copiers.values()) {
+            if (!plan.pauses(copier.task())) {
                 int leader = source.leaderOf(copier.task().source());
                 lanes.computeIfAbsent(leader, id -> new FetchLane(limits))
                         .add(copier, copier.wantsFetch(leader, nowMs));

@@ -8,6 +8,7 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.source.SourcePartition;
 import io.tidemark.v1.MirrorLink;
@@ -16,17 +17,36 @@ import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * What one broker copies for one link.
  *
  * @param throttleBytesPerS 0 for no limit
+ * @param pausedTopics ids of the local topics that are paused even if the link is not
  */
-public record LinkPlan(String name, Source source, boolean paused, long throttleBytesPerS, List<CopyTask> tasks) {
+public record LinkPlan(
+        String name,
+        Source source,
+        boolean paused,
+        long throttleBytesPerS,
+        List<CopyTask> tasks,
+        Set<UUID> pausedTopics) {
+    /** Without paused topics. */
+    public LinkPlan(String name, Source source, boolean paused, long throttleBytesPerS, List<CopyTask> tasks) {
+        this(name, source, paused, throttleBytesPerS, tasks, Collections.emptySet());
+    }
+
+    boolean pauses(CopyTask task) {
+        return paused || pausedTopics.contains(task.key().topicId());
+    }
     /** A cluster and its address. */
     public record Source(SourceAddress address, String clusterId) {}
 
@@ -51,7 +71,14 @@ public record LinkPlan(String name, Source source, boolean paused, long throttle
                         SourceAddress.parse(MirrorLinks.sourceOf(link), spec.getClientConfigsMap()),
                         link.getSourceClusterId());
                 plans.add(new LinkPlan(
-                        spec.getName(), source, !MirrorLinks.isCopying(link), spec.getThrottleBytesPerS(), tasks));
+                        spec.getName(),
+                        source,
+                        !MirrorLinks.isCopying(link),
+                        spec.getThrottleBytesPerS(),
+                        tasks,
+                        link.getPausedTopicsList().stream()
+                                .map(Uuids::of)
+                                .collect(Collectors.toCollection(TreeSet::new))));
             }
         }
         return plans;

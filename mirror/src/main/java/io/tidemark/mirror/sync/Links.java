@@ -55,7 +55,8 @@ public final class Links {
         require(
                 syncIntervalMs(spec) >= 50 && syncIntervalMs(spec) <= 3_600_000,
                 "the sync interval must be between 50 ms and one hour");
-        Stream.of(spec.getTopicsList(), spec.getGroupsList()).forEach(NameFilter::new);
+        Stream.of(spec.getTopicsList(), spec.getGroupsList(), spec.getExcludeTopicsList(), spec.getExcludeGroupsList())
+                .forEach(NameFilter::new);
     }
 
     /** Throws {@link LinkException} with the message unless the condition holds. */
@@ -75,6 +76,11 @@ public final class Links {
                             + ", but the mirror follows " + link.getSourceClusterId()
                             + "; correct the address, or create a new mirror");
         }
+    }
+
+    /** Whether the spec has filters that release 0.2.0 would ignore. */
+    public static boolean excludes(MirrorSpec spec) {
+        return spec.getExcludeTopicsCount() + spec.getExcludeGroupsCount() > 0;
     }
 
     /** The time between synchronizations. */

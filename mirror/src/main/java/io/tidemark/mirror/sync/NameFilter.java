@@ -58,7 +58,11 @@ public final class NameFilter {
 
     /** Whether an expression matches the whole name. */
     public boolean selects(String name) {
-        return patterns.isEmpty() || patterns.stream().anyMatch(pattern -> matches(pattern, name));
+        return patterns.isEmpty() || matchesAny(name);
+    }
+
+    boolean matchesAny(String name) {
+        return patterns.stream().anyMatch(pattern -> matches(pattern, name));
     }
 
     private static boolean matches(Pattern pattern, String name) {

@@ -77,6 +77,10 @@ public final class SwitchDecision {
                 "the mirror has failed over; after a failback, run the switchover on the other cluster");
         Links.require(!link.getPaused(), "the mirror is paused; resume it first");
         Links.require(
+                Links.topicsOf(image, link).stream()
+                        .noneMatch(topic -> link.getPausedTopicsList().contains(Uuids.toBytes(topic.topicId()))),
+                "topics of the mirror are paused; resume it first");
+        Links.require(
                 !link.getSourceFenced(),
                 "the abort of the last switchover has not finished; repeat `tidemark mirror abort` to wait for it");
         SortedSet<String> stopped = stoppedTopics();
@@ -289,6 +293,7 @@ public final class SwitchDecision {
                         .setPaused(false)
                         .setAborted(false)
                         .setSourceFenced(link.getSourceFenced() && link.getPhase() != MIRROR_PHASE_MIRRORING)
+                        .clearPausedTopics()
                         .clearReadOnlyTopics()
                         .clearTails()
                         .setOptions(request.getOptions()))
