@@ -161,6 +161,38 @@ class RollbackTest {
         }
     }
 
+    @Test
+    void aSourceThatIsItselfAMirrorIsComparedByItsOriginsArrivalTimes(@TempDir Path directory) throws IOException {
+        try (LinkSite origin = new LinkSite(1);
+                LinkSite middle = new LinkSite(1);
+                LinkSite target = new LinkSite(1)) {
+            origin.create("lost-longer", "a");
+            middle.mirrors.create(origin.spec("lost").build());
+            target.mirrors.create(middle.spec("lost").build());
+            target.awaitRecords("lost-longer", "a");
+            backUp(middle);
+            DiskCopy disk = copyDisk(middle, directory);
+            write(origin, "lost-longer", "b", "c");
+            target.awaitRecords("lost-longer", "a", "b", "c");
+            backUp(middle);
+            assertThat(warnings).isEmpty();
+
+            target.pause("lost");
+            origin.cluster.stop(1);
+            putBack(middle, disk);
+            middle.mirrors.failover("lost");
+            write(middle, "lost-longer", "x", "y", "z");
+            target.mirrors.resume("lost");
+
+            LinkSite.eventually(() -> assertThat(
+                            target.mirrors.describe("lost").getPartitions(0).getMessage())
+                    .contains("truncated"));
+            target.awaitRecords("lost-longer", "a", "b", "c");
+            restore(target, backUp(middle), "after");
+            target.awaitRecords("after", "a", "x", "y", "z");
+        }
+    }
+
     private void writeOtherHistory(LinkSite source) {
         write(source, "lost-shorter", "x");
         write(source, "lost-equal", "x", "y");

@@ -4,6 +4,7 @@ package io.tidemark.mirror.control;
 import com.google.protobuf.ByteString;
 import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.metadata.image.Uuids;
@@ -31,13 +32,13 @@ import java.util.stream.Stream;
  *
  * @param all every topic of the source
  * @param copied the link's topics whose source topic still exists under its name
- * @param uncopied after a failover, the other topics that the link selects. They must not stay writable either.
+ * @param uncopied once the promotion has begun, the other topics that the link selects. They must not stay writable either.
  */
 record SwitchedTopics(List<TopicDescription> all, List<Match> copied, List<TopicDescription> uncopied) {
     /** A local topic and the source topic that it was copied from. */
     record Match(TopicImage local, TopicDescription source) {}
 
-    /** {@code listing} is called only after a failover. */
+    /** {@code listing} is called only once the promotion has begun. */
     static SwitchedTopics of(
             ClusterImage image, MirrorLink link, List<TopicDescription> all, Supplier<List<SourceTopic>> listing) {
         Map<ByteString, TopicDescription> unmatched = new LinkedHashMap<>();
@@ -53,12 +54,8 @@ record SwitchedTopics(List<TopicDescription> all, List<Match> copied, List<Topic
                 unmatched.remove(source.getTopicId());
             }
         }
-        boolean failedOver =
-                switch (link.getPhase()) {
-                    case MIRROR_PHASE_FAILING_OVER, MIRROR_PHASE_FAILED_OVER, MIRROR_PHASE_FAILING_BACK -> true;
-                    default -> false;
-                };
-        List<TopicDescription> uncopied = (failedOver ? listing.get() : List.<SourceTopic>of())
+
+        List<TopicDescription> uncopied = (MirrorLinks.isFollowing(link) ? List.<SourceTopic>of() : listing.get())
                 .stream()
                         .filter(topic -> topic.originClusterIds().isEmpty() && filter.selects(topic, image.clusterId()))
                         .flatMap(topic -> Stream.ofNullable(unmatched.get(Uuids.toBytes(topic.topicId()))))
