@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.observe;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import io.tidemark.engine.transport.http.Page;
+import io.tidemark.engine.transport.http.PageServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,15 +32,10 @@ public final class HttpEndpoint implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpEndpoint.class);
 
-    /** Enough that probes get a response while two scrapes wait for a stalled shard. */
-    private static final int THREADS = 4;
+    private final PageServer server;
 
-    private final HttpServer server;
-    private final ExecutorService threads;
-
-    private HttpEndpoint(HttpServer server, ExecutorService threads) {
+    private HttpEndpoint(PageServer server) {
         this.server = server;
-        this.threads = threads;
     }
 
     /** Starts to listen. */
@@ -52,21 +46,19 @@ public final class HttpEndpoint implements AutoCloseable {
     /** Serves the given pages by path. Each is created on a request's thread and may block briefly. */
     public static HttpEndpoint start(InetSocketAddress address, Map<String, Supplier<HttpPage>> routes)
             throws IOException {
-        HttpServer server = HttpServer.create(address, 16);
-        ExecutorService threads = Executors.newFixedThreadPool(THREADS, work -> {
-            Thread thread = new Thread(work, "tidemark-http");
-            thread.setDaemon(true);
-            return thread;
-        });
-        server.setExecutor(threads);
-        routes.forEach((path, page) -> server.createContext(path, exchange -> send(exchange, create(path, page))));
-        server.start();
-        return new HttpEndpoint(server, threads);
+        return new HttpEndpoint(PageServer.start(address, guarded(routes)));
+    }
+
+    /** The same pages, each with a 500 response in place of a failure. */
+    public static Map<String, Supplier<Page>> guarded(Map<String, Supplier<HttpPage>> routes) {
+        Map<String, Supplier<Page>> pages = new HashMap<>();
+        routes.forEach((path, page) -> pages.put(path, () -> create(path, page)));
+        return pages;
     }
 
     /** Where it listens. */
     public InetSocketAddress address() {
-        return server.getAddress();
+        return server.address();
     }
 
     /** Creates a page, or a 500 response if that fails. */
@@ -79,17 +71,8 @@ public final class HttpEndpoint implements AutoCloseable {
         }
     }
 
-    /** If the body throws, the server drops the connection without the last chunk, so a partial page never looks complete. */
-    private static void send(HttpExchange exchange, HttpPage page) throws IOException {
-        exchange.getResponseHeaders().set("Content-Type", page.contentType());
-        exchange.sendResponseHeaders(page.status(), page.lengthBytes());
-        page.body().writeTo(exchange.getResponseBody());
-        exchange.close();
-    }
-
     @Override
     public void close() {
-        server.stop(0);
-        threads.shutdown();
+        server.close();
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.observe;
 
+import io.tidemark.engine.transport.http.Page;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +11,7 @@ import java.nio.charset.StandardCharsets;
  *
  * @param lengthBytes size of the body; 0 if it is streamed
  */
-public record HttpPage(int status, String contentType, long lengthBytes, Body body) {
+public record HttpPage(int status, String contentType, long lengthBytes, Body body) implements Page {
     public static final String PLAIN = "text/plain; charset=utf-8";
     public static final String JSON = "application/json";
     public static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
@@ -20,6 +21,11 @@ public record HttpPage(int status, String contentType, long lengthBytes, Body bo
     public interface Body {
         /** Called at most once. */
         void writeTo(OutputStream out) throws IOException;
+    }
+
+    @Override
+    public void writeTo(OutputStream out) throws IOException {
+        body.writeTo(out);
     }
 
     /** A response that is complete in memory. */

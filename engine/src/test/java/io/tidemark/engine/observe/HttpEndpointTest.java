@@ -8,14 +8,18 @@ import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class HttpEndpointTest {
     private volatile Supplier<String> notReady = () -> "";
@@ -89,6 +93,32 @@ class HttpEndpointTest {
         assertThat(partition.getAsJsonObject("state").get("highWatermark").getAsLong())
                 .isEqualTo(18);
         assertThat(dump.get("imageIndex").getAsLong()).isEqualTo(5);
+    }
+
+    @Test
+    @Timeout(30)
+    void unfinishedRequestsDoNotBlockAProbe() throws Exception {
+        List<Socket> unfinished = new ArrayList<>();
+        try {
+            for (int i = 0; i < 100; i++) {
+                Socket socket = new Socket(
+                        InetAddress.getLoopbackAddress(), endpoint.address().getPort());
+                unfinished.add(socket);
+                socket.getOutputStream().write("GET /rea".getBytes(StandardCharsets.US_ASCII));
+            }
+
+            assertThat(get("/ready").statusCode()).isEqualTo(200);
+        } finally {
+            for (Socket socket : unfinished) {
+                socket.close();
+            }
+        }
+    }
+
+    @Test
+    void aPathMayHaveASuffix() throws Exception {
+        assertThat(get("/readyz").statusCode()).isEqualTo(200);
+        assertThat(get("/metrics/?a=b").body()).isEqualTo("a_metric 1\n");
     }
 
     @Test

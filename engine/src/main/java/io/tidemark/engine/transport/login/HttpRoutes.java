@@ -8,6 +8,8 @@ import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.security.login.Peer;
 import io.tidemark.engine.security.login.Session;
+import io.tidemark.engine.transport.http.Page;
+import io.tidemark.engine.transport.http.PageServer;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -18,29 +20,21 @@ import org.jspecify.annotations.Nullable;
  * @param anonymousMetrics whether {@code /metrics} is open
  */
 public record HttpRoutes(Map<String, Supplier<HttpPage>> pages, Authorizer authorizer, boolean anonymousMetrics) {
-    static boolean isProbe(String path) {
-        return path.equals("/ready") || path.equals("/in-sync");
-    }
-
     boolean isOpen(String path) {
-        return isProbe(path) || (anonymousMetrics && path.equals("/metrics"));
+        return PageServer.isProbe(path) || (anonymousMetrics && path.equals("/metrics"));
     }
 
     /** Null if the caller may read the pages that are not open. */
     @Nullable
-    HttpPage denial(Peer peer, Session session) {
+    Page denial(Peer peer, Session session) {
         RequestContext context = new RequestContext(session.principal(), peer.listener(), peer.address(), "");
         if (authorizer.defers(context)) {
-            return error(503, "this node has not loaded the current ACLs yet; retry");
+            return Page.error(503, "this node has not loaded the current ACLs yet; retry");
         }
         Refusal denied = authorizer.check(context, Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER);
         if (denied == null) {
             return null;
         }
-        return error(403, denied.message());
-    }
-
-    static HttpPage error(int status, String reason) {
-        return HttpPage.text(status, HttpPage.PLAIN, reason + "\n");
+        return Page.error(403, denied.message());
     }
 }

@@ -10,6 +10,7 @@ import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.tidemark.engine.security.login.Peer;
+import io.tidemark.engine.transport.connection.PendingConnections;
 import io.tidemark.tls.NodeTls;
 import io.tidemark.tls.PendingHandshakes;
 import io.tidemark.tls.TlsPeer;
@@ -56,7 +57,7 @@ public final class TlsDetector extends ChannelInboundHandlerAdapter {
             return;
         }
         if (NodeTls.startsHandshake(bytes.getByte(bytes.readerIndex()))) {
-            WaitingConnections.reach(ctx.channel(), PendingHandshakes.Stage.HANDSHAKING);
+            PendingConnections.reach(ctx.channel(), PendingHandshakes.Stage.HANDSHAKING);
             tls = logins.tls().newServerHandler(ctx.alloc());
             ctx.pipeline().addFirst(new TlsRecords(), tls);
         } else {
@@ -83,7 +84,7 @@ public final class TlsDetector extends ChannelInboundHandlerAdapter {
             TlsPeer peer = logins.tls().identify(session);
             Runnable unwatch = logins.tls().watch(session, peer, ctx.channel()::close);
             ctx.channel().closeFuture().addListener(closed -> unwatch.run());
-            WaitingConnections.reach(ctx.channel(), PendingHandshakes.Stage.ENCRYPTED);
+            PendingConnections.reach(ctx.channel(), PendingHandshakes.Stage.ENCRYPTED);
             install(ctx, peer);
         } catch (CertificateException distrusted) {
             refuse(ctx, distrusted);

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.engine.transport.login;
+package io.tidemark.engine.transport.http;
 
 import io.netty.channel.Channel;
-import io.tidemark.engine.observe.HttpEndpoint;
-import io.tidemark.engine.observe.HttpPage;
+import io.tidemark.engine.transport.connection.PendingConnections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,13 +20,13 @@ final class SharedProbe {
     private static final int WAITING_MAX = 256;
 
     private final String path;
-    private final Supplier<HttpPage> page;
+    private final Supplier<Page> page;
     private final Executor worker;
-    private final WaitingConnections waiting = new WaitingConnections(WAITING_MAX, () -> {});
+    private final PendingConnections waiting = new PendingConnections(WAITING_MAX, () -> {});
     private final Map<Channel, HttpReply> next = new LinkedHashMap<>();
     private boolean running;
 
-    SharedProbe(String path, Supplier<HttpPage> page, Executor worker) {
+    SharedProbe(String path, Supplier<Page> page, Executor worker) {
         this.path = path;
         this.page = page;
         this.worker = worker;
@@ -47,12 +46,12 @@ final class SharedProbe {
         running = true;
         List<HttpReply> replies = List.copyOf(next.values());
         next.clear();
-        CompletableFuture.supplyAsync(() -> HttpEndpoint.create(path, page), worker)
+        CompletableFuture.supplyAsync(page, worker)
                 .whenCompleteAsync(
                         (result, failure) -> {
                             running = false;
-                            replies.forEach(reply ->
-                                    reply.send(failure == null ? result : HttpRoutes.error(500, path + " failed")));
+                            replies.forEach(
+                                    reply -> reply.send(failure == null ? result : Page.error(500, path + " failed")));
                             evaluate(networkThread);
                         },
                         networkThread);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.engine.transport.login;
+package io.tidemark.engine.transport.http;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -9,7 +9,6 @@ import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.tidemark.engine.observe.HttpPage;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -33,7 +32,7 @@ final class HttpReply extends OutputStream {
     }
 
     /** A page that fails lacks its last chunk, so it never looks complete. */
-    void send(HttpPage page) {
+    void send(Page page) {
         DefaultHttpResponse head =
                 new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(page.status()));
         head.headers().set("Content-Type", page.contentType()).set("Connection", "close");
@@ -48,7 +47,7 @@ final class HttpReply extends OutputStream {
         try {
             channel.write(head);
             OutputStream body = new BufferedOutputStream(this, CHUNK_BYTES);
-            page.body().writeTo(body);
+            page.writeTo(body);
             body.flush();
             transmit(LastHttpContent.EMPTY_LAST_CONTENT);
         } catch (IOException gone) {
