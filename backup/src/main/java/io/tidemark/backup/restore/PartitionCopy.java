@@ -28,6 +28,7 @@ final class PartitionCopy {
     private List<ArrivedBatch> waiting = new ArrayList<>();
     private long waitingBytes;
     private long sentEndOffset;
+    private boolean startSent;
     private long records;
     private long bytes;
 
@@ -70,10 +71,13 @@ final class PartitionCopy {
 
     /** Whether an import is still needed after the last chunk. An earlier attempt may have stopped before the trim. */
     boolean needsLastImport() {
-        return sentEndOffset < range.endOffset() || range.startOffset() > 0;
+        return sentEndOffset < range.endOffset() || (range.startOffset() > 0 && !startSent);
     }
 
-    /** Takes the waiting batches. The last import also gives the log its planned start and end. */
+    /**
+     * Takes the waiting batches. The last import also gives the log its planned end. The start is set while the log is empty, if
+     * possible: raising it over existing offsets needs the permission to delete records.
+     */
     ImportChunk take(boolean last) {
         ByteBuffer joined = ByteBuffer.allocate(
                 waiting.stream().mapToInt(each -> each.batch().remaining()).sum());
@@ -85,11 +89,13 @@ final class PartitionCopy {
         }
         waiting = new ArrayList<>();
         waitingBytes = 0;
+        boolean setsStart = !startSent && (last || (expectedEndOffset == 0 && sentEndOffset > range.startOffset()));
+        startSent |= setsStart;
         return new ImportChunk(
                 expectedEndOffset,
                 RawBatches.wrap(joined.flip(), arrivals, approximateEndOffset),
                 last ? range.endOffset() : 0,
-                last ? range.startOffset() : 0);
+                setsStart ? range.startOffset() : 0);
     }
 
     void addReadBack(ByteBuffer batch) {

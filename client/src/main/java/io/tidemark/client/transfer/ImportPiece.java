@@ -54,6 +54,7 @@ final class ImportPiece {
         long endOffset = chunk.expectedEndOffset();
         int next = 0;
         int position = 0;
+        boolean startSent = false;
         do {
             long expectedEnd = endOffset;
             int first = next;
@@ -73,8 +74,13 @@ final class ImportPiece {
                     .toImport()
                     .setExpectedEndOffset(expectedEnd);
             if (next == batches.size()) {
-                request.setEndOffset(chunk.fillToOffset()).setLogStartOffset(chunk.logStartOffset());
+                request.setEndOffset(chunk.fillToOffset());
                 endOffset = Math.max(endOffset, Math.max(chunk.fillToOffset(), chunk.logStartOffset()));
+            }
+            if (!startSent && endOffset >= chunk.logStartOffset()) {
+                // As early as possible, since raising it over the offsets of an earlier request counts as a deletion.
+                request.setLogStartOffset(chunk.logStartOffset());
+                startSent = true;
             }
             pieces.add(new ImportPiece(request, endOffset));
         } while (next < batches.size());

@@ -3,6 +3,7 @@ package io.tidemark.engine.request;
 
 import com.google.protobuf.Message;
 import io.tidemark.v1.ErrorCode;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -18,6 +19,12 @@ public interface AuditLog {
      * @param request the change; an implementation must not record its verifiers or client settings
      */
     default void changed(RequestContext context, String operation, Message request, ErrorCode outcome) {}
+
+    /** As {@link #changed}, for a request that has only the ids of these topics. */
+    default void changedTopics(
+            RequestContext context, String operation, Message request, ErrorCode outcome, List<String> topics) {
+        changed(context, operation, request, outcome);
+    }
 
     /** Records a missing permission. {@code enforced} is false if the request was served anyway. */
     default void denied(RequestContext context, Permission permission, String resource, boolean enforced) {}

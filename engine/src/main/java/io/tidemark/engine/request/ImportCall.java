@@ -37,14 +37,14 @@ final class ImportCall implements ProduceReply {
     private final MemoryPool.Lease lease;
     private final Consumer<ImportResponse> answer;
 
-    ImportCall(DataPath path, PartitionKey key, String peer, Consumer<ImportResponse> answer) {
+    ImportCall(DataPath path, PartitionKey key, RequestContext context, Consumer<ImportResponse> answer) {
         this.path = path;
         this.key = key;
-        this.lease = path.memory().produce().lease(peer);
+        this.lease = path.memory().produce().lease(context.peer());
         this.answer = answer;
     }
 
-    void start(ImportRequest request, Executor validation) {
+    void start(ImportRequest request, ImportDeletion deletion, Executor validation) {
         ByteBuffer batches = FieldBytes.inPlace(request.getBatches());
         int count = Math.max(ImportLayout.count(batches), request.getArrivalTimesMsCount());
         if (request.getTimeoutMs() < 0 || request.getTimeoutMs() > ProduceRequests.TIMEOUT_LIMIT_MS) {
@@ -53,7 +53,7 @@ final class ImportCall implements ProduceReply {
             refuse(Refusal.invalid("an import may have at most " + ImportLayout.BATCHES_MAX + " batches; split it"));
         } else if (holdOrRefuse(request, count)) {
             try {
-                validation.execute(() -> validate(request, batches));
+                validation.execute(() -> validate(request, deletion, batches));
             } catch (RejectedExecutionException stopping) {
                 refuse(Refusal.overloaded("the node is shutting down"));
             }
@@ -84,7 +84,7 @@ final class ImportCall implements ProduceReply {
                 FieldBytes.inPlace(request.getTopicId()).array().length);
     }
 
-    private void validate(ImportRequest request, ByteBuffer batches) {
+    private void validate(ImportRequest request, ImportDeletion deletion, ByteBuffer batches) {
         long requestBytes = lease.bytes();
         List<StampedBatch> run;
         try {
@@ -105,7 +105,14 @@ final class ImportCall implements ProduceReply {
         // Of the memory for clipping, only the result remains.
         lease.shrinkTo(requestBytes + (run.isEmpty() ? 0 : run.get(0).batch().remaining()));
         if (holdOrRefuse(request, run.size())) {
-            submit((host, nowMs) -> host.importBatches(this, token -> toInput(token, request, run, nowMs), nowMs));
+            submit((host, nowMs) -> {
+                Refusal denied = deletion.authorize(host);
+                if (denied == null) {
+                    host.importBatches(this, token -> toInput(token, request, run, nowMs), nowMs);
+                } else {
+                    refuse(denied);
+                }
+            });
         }
     }
 

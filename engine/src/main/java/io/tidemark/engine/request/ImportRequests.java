@@ -2,13 +2,14 @@
 package io.tidemark.engine.request;
 
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ImportRequest;
 import io.tidemark.v1.ImportResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Imports for restores and mirrors. They share the produce budget. Thread-safe. */
+/** Imports for restores and mirrors. They share the produce budget and count towards the produce quota. Thread-safe. */
 public final class ImportRequests {
     private final DataPath path;
     private final TopicAccess topics;
@@ -35,12 +36,37 @@ public final class ImportRequests {
         TopicAccess.Resolved target = topics.resolve(
                 context, Permission.TOPIC_IMPORT, new PartitionRef("", request.getTopicId(), request.getPartition()));
         PartitionKey key = target.key();
-        if (key == null) {
+        TopicImage topic = target.topic();
+        if (key == null || topic == null) {
             answer.accept(ImportCall.failure(new Refusal(target.error(), target.message()))
                     .build());
-        } else {
-            new ImportCall(path, key, context.peer(), answer).start(request, validation);
+            return;
         }
+        ByteRateQuota quota = path.quotas().produce();
+        if (quota.throttleMs(context) > ByteRateQuota.DELAY_MAX_MS) {
+            Refusal refusal = Refusal.overloaded("the produce quota of " + context.principal()
+                    + " is exceeded; retry with back-off, or raise it with 'tidemark quota'");
+            paced(context, 0, answer).accept(ImportCall.failure(refusal).build());
+            return;
+        }
+        ImportDeletion deletion = new ImportDeletion(path.authorizer(), context, topic.name(), request);
+        Consumer<ImportResponse> paced = paced(context, request.getBatches().size(), answer);
+        new ImportCall(path, key, context, paced.andThen(deletion::audit)).start(request, deletion, validation);
+    }
+
+    /** Charges the bytes, refunds them if nothing was appended, and delays the response as that of a produce request. */
+    private Consumer<ImportResponse> paced(RequestContext context, int bytes, Consumer<ImportResponse> answer) {
+        ByteRateQuota quota = path.quotas().produce();
+        if (quota.rate(context) == 0) {
+            return answer;
+        }
+        long dueMs = quota.nowMs() + Math.min(quota.charge(context, bytes), ByteRateQuota.DELAY_MAX_MS);
+        return response -> {
+            if (response.getErrorValue() != 0 && !response.getAppended()) {
+                quota.charge(context, -bytes);
+            }
+            quota.runAt(context, dueMs, ProduceRequests.WRITE_OVERHEAD_BYTES, () -> answer.accept(response));
+        };
     }
 
     /**
@@ -51,7 +77,7 @@ public final class ImportRequests {
      */
     public CompletableFuture<ImportResponse> sealedEnd(PartitionKey key, int leaderEpoch, int timeoutMs) {
         CompletableFuture<ImportResponse> response = new CompletableFuture<>();
-        new ImportCall(path, key, "", response::complete).awaitSealedEnd(leaderEpoch, timeoutMs);
+        new ImportCall(path, key, RequestContext.LOCAL, response::complete).awaitSealedEnd(leaderEpoch, timeoutMs);
         return response;
     }
 }

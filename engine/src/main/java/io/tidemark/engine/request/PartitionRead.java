@@ -55,16 +55,18 @@ final class PartitionRead {
                 new PartitionRef(wanted.getTopic(), wanted.getTopicId(), wanted.getPartition()));
         this.key = target.key();
         this.topicName = target.topic() == null ? "" : target.topic().name();
-        this.refusal = refusalOf(target, wanted.getOwner());
+        this.refusal = refusalOf(context, target);
     }
 
-    private static @Nullable Refusal refusalOf(TopicAccess.Resolved target, String owner) {
+    private @Nullable Refusal refusalOf(RequestContext context, TopicAccess.Resolved target) {
         TopicImage topic = target.topic();
         if (topic == null) {
             return new Refusal(target.error(), target.message());
         }
+        // Anyone who may describe the topic sees its owner, so that alone does not identify the restore.
         if (topic.state() == TopicState.TOPIC_STATE_RESTORING
-                && !topic.status().getOwner().equals(owner)) {
+                && !(topic.status().getOwner().equals(wanted.getOwner())
+                        && topics.check(context, Permission.TOPIC_IMPORT, topic.name()) == null)) {
             return new Refusal(
                     ErrorCode.ERROR_CODE_TOPIC_RESTORING,
                     "topic \"" + topic.name() + "\" is being restored; read it when the restore has finished");

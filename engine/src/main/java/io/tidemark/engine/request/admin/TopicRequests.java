@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request.admin;
 
+import com.google.protobuf.Message;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.PartitionRef;
@@ -58,18 +59,20 @@ public final class TopicRequests {
 
     /** Creates a topic, or only validates the request. */
     public CompletionStage<CreateTopicResponse> createTopic(RequestContext context, CreateTopicRequest request) {
-        return createTopic(context, request, () -> creation.toCommand(request), CompletableFuture::completedFuture);
+        return createTopic(
+                context, request, request, () -> creation.toCommand(request), CompletableFuture::completedFuture);
     }
 
     CompletionStage<CreateTopicResponse> createTopic(
             RequestContext context,
+            Message audited,
             CreateTopicRequest request,
             Supplier<ClusterCommand> command,
             Function<CommandAnswer, CompletionStage<CommandAnswer>> revise) {
         authorizer.require(context, Permission.TOPIC_CREATE, request.getName());
         ControlLimits.check(request.getConfigsCount(), ControlLimits.CONFIGS_MAX, "configs");
         return backend.audited(
-                        context, request, create(request, command).thenCompose(revise), request.getValidateOnly())
+                        context, audited, create(request, command).thenCompose(revise), request.getValidateOnly())
                 .thenApply(answer -> {
                     CreateTopicResponse.Builder response = CreateTopicResponse.newBuilder()
                             .setError(answer.error())

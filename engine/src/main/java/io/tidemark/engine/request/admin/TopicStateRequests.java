@@ -15,6 +15,7 @@ import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.AlterTopicsRequest;
@@ -25,7 +26,9 @@ import io.tidemark.v1.CreateTopicResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicState;
+import io.tidemark.v1.TopicStatus;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -51,7 +54,13 @@ public final class TopicStateRequests {
     public CompletionStage<CreateTopicResponse> createTopicInState(
             RequestContext context, CreateTopicInStateRequest request) {
         ControlLimits.check(request.getStatus().getSerializedSize(), REQUEST_MAX_BYTES, "bytes of status");
-        authorizeMirroring(context, request.getStatus().getState());
+        TopicStatus status = request.getStatus();
+        authorizeMirroring(context, status.getState());
+        // A restore records its source, which no link acts on.
+        boolean restore = status.getState() == TopicState.TOPIC_STATE_RESTORING;
+        if (MirrorLinks.isLinkOwner(status.getOwner()) || (status.getOriginsCount() > 0 && !restore)) {
+            requireClusterAlter(context);
+        }
         UUID token = request.getRetryToken().isEmpty() ? UUID.randomUUID() : Uuids.of(request.getRetryToken());
         if (token.equals(Uuids.NONE)) {
             throw RejectedRequestException.invalid(
@@ -64,6 +73,7 @@ public final class TopicStateRequests {
         UUID id = new UUID(mark, UUID.randomUUID().getLeastSignificantBits());
         return topics.createTopic(
                 context,
+                request,
                 request.getTopic(),
                 () -> new TopicStateCommands.Create(withDefaults(request.getTopic(), id), request.getStatus(), 0),
                 answer -> acceptRetry(answer, request.getTopic().getName(), mark));
@@ -86,7 +96,7 @@ public final class TopicStateRequests {
         return creation.toCommand(request, topicId);
     }
 
-    /** Changes topics, all or none. A rename also needs Read and Delete on the old name, and Create and Write on the new. */
+    /** Changes topics, all or none. Besides Alter, each change needs the permissions for its effect. */
     public CompletionStage<AlterTopicsResponse> alterTopics(RequestContext context, AlterTopicsRequest request) {
         ControlLimits.check(request.getTopicsCount(), TOPICS_MAX, "topics");
         ControlLimits.check(request.getSerializedSize(), REQUEST_MAX_BYTES, "bytes");
@@ -103,6 +113,7 @@ public final class TopicStateRequests {
         if (alterations.isEmpty()) {
             authorizer.require(context, Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER);
         }
+        List<String> names = new ArrayList<>();
         for (TopicAlteration alteration : alterations) {
             UUID id = Uuids.of(alteration.getTopicId());
             TopicImage topic = image.topics().get(id);
@@ -113,29 +124,55 @@ public final class TopicStateRequests {
                         starting ? ERROR_CODE_QUORUM_UNAVAILABLE : ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION,
                         "no topic with id " + id);
             }
-            authorizer.require(context, Permission.TOPIC_ALTER, topic.name());
-            authorizeMirroring(context, topic.state());
-            authorizeMirroring(context, alteration.getState());
-            if (alteration.hasNewName()) {
-                authorizer.require(context, Permission.TOPIC_READ, topic.name());
-                authorizer.require(context, Permission.TOPIC_DELETE, topic.name());
-                authorizer.require(context, Permission.TOPIC_CREATE, alteration.getNewName());
-                authorizer.require(context, Permission.TOPIC_WRITE, alteration.getNewName());
-            }
+            authorize(context, topic, alteration);
+            names.add(topic.name());
             if (TopicAccess.isInternal(topic.name()) || TopicAccess.isInternal(alteration.getNewName())) {
                 return AdminBackend.refuse(
                         ERROR_CODE_INVALID_REQUEST,
                         "the name and state of an internal topic cannot be changed or taken over");
             }
         }
-        return backend.audited(
-                context, request, backend.submit(new TopicStateCommands.Alter(alterations)), alterations.isEmpty());
+        return backend.submit(new TopicStateCommands.Alter(alterations)).whenComplete((answer, failure) -> {
+            if (!names.isEmpty()) {
+                ErrorCode outcome = failure == null ? answer.error() : ErrorCode.ERROR_CODE_UNKNOWN_SERVER_ERROR;
+                authorizer.audit().changedTopics(context, "AlterTopics", request, outcome, names);
+            }
+        });
+    }
+
+    private void authorize(RequestContext context, TopicImage topic, TopicAlteration alteration) {
+        Authorizer authorizer = backend.authorizer();
+        authorizer.require(context, Permission.TOPIC_ALTER, topic.name());
+        authorizeMirroring(context, topic.state());
+        authorizeMirroring(context, alteration.getState());
+        String owner = topic.status().getOwner();
+        boolean changesLink = alteration.hasOwner()
+                && !alteration.getOwner().equals(owner)
+                && (MirrorLinks.isLinkOwner(owner) || MirrorLinks.isLinkOwner(alteration.getOwner()));
+        if (changesLink || alteration.getOriginsCount() > 0) {
+            requireClusterAlter(context);
+        }
+        if (topic.status().getCleanupHeld() && alteration.hasCleanupHeld() && !alteration.getCleanupHeld()) {
+            // Retention and compaction then remove the records that the hold has kept.
+            authorizer.require(context, Permission.TOPIC_DELETE, topic.name());
+        }
+        if (alteration.hasNewName()) {
+            authorizer.require(context, Permission.TOPIC_READ, topic.name());
+            authorizer.require(context, Permission.TOPIC_DELETE, topic.name());
+            authorizer.require(context, Permission.TOPIC_CREATE, alteration.getNewName());
+            authorizer.require(context, Permission.TOPIC_WRITE, alteration.getNewName());
+        }
+    }
+
+    /** A link uses its own credentials on the origins of the topics that it owns. */
+    private void requireClusterAlter(RequestContext context) {
+        backend.authorizer().require(context, Permission.CLUSTER_ALTER, Authorizer.CLUSTER);
     }
 
     /** A mirror topic receives whichever source topic its status names, read with the link's credentials. */
     private void authorizeMirroring(RequestContext context, TopicState state) {
         if (state == TopicState.TOPIC_STATE_MIRROR || state == TopicState.TOPIC_STATE_PROMOTING) {
-            backend.authorizer().require(context, Permission.CLUSTER_ALTER, Authorizer.CLUSTER);
+            requireClusterAlter(context);
         }
     }
 }

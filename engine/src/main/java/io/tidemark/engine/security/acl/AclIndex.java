@@ -20,6 +20,7 @@ import io.tidemark.security.SecurityNames;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.AclResourceType;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -90,11 +91,27 @@ final class AclIndex {
         if (known != null && known.topic.equals(topic) && known.user.equals(user) && known.peer.equals(peer)) {
             return known.mask;
         }
-        int mask = mask(topics, caller, topic);
+        int mask = searchTopic(caller, topic);
         if (Math.max(topic.length(), user.length()) <= ControlLimits.NAME_MAX_CHARS) {
             recent[slot] = new Recent(user, peer, topic, mask);
         }
         return mask;
+    }
+
+    private int searchTopic(RequestContext caller, String topic) {
+        int own = mask(topics, caller, topic);
+        TopicCopy copy = TopicCopy.of(topic);
+        if (copy == null) {
+            return own;
+        }
+        int original = searchTopic(caller, copy.original());
+        if (copy.shortened()) {
+            // The end of the original's name is lost, so any denial that may have applied to it does.
+            for (String user : List.of(caller.principal().name(), Acls.WILDCARD)) {
+                original |= topics.getOrDefault(user, NameRules.NONE).denialsBelow(copy.original(), caller);
+            }
+        }
+        return Grant.ofCopy(own, original, copy.scratch());
     }
 
     private static int mask(Map<String, NameRules> rules, RequestContext user, String name) {

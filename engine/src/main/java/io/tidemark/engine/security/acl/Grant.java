@@ -4,6 +4,7 @@ package io.tidemark.engine.security.acl;
 import static io.tidemark.v1.AclOperation.ACL_OPERATION_ALL;
 import static io.tidemark.v1.AclOperation.ACL_OPERATION_DESCRIBE;
 import static io.tidemark.v1.AclOperation.ACL_OPERATION_DESCRIBE_CONFIGS;
+import static io.tidemark.v1.AclOperation.ACL_OPERATION_READ;
 
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.security.Acls;
@@ -29,6 +30,18 @@ final class Grant {
 
     static boolean permits(int mask, AclOperation operation) {
         return (mask & ~(mask >>> DENY_SHIFT) & bit(operation)) != 0;
+    }
+
+    /** The mask of a copy, which needs its original's permission too: to read a drill's copy, and for everything on another. */
+    static int ofCopy(int own, int original, boolean scratch) {
+        int operations = scratch ? bit(ACL_OPERATION_READ) | bit(ACL_OPERATION_DESCRIBE) : EVERY_OPERATION;
+        int permitted = original & ~(original >>> DENY_SHIFT);
+        return own & ~(operations & ~permitted);
+    }
+
+    /** Only the denials of a mask. */
+    static int denials(int mask) {
+        return mask & ~EVERY_OPERATION;
     }
 
     void add(Acl acl) {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One principal's ACLs on one kind of resource. A check takes a hash look-up and a tree search. Immutable. */
@@ -53,6 +54,19 @@ final class NameRules {
             mask |= prefix.grant().mask(caller);
         }
         return mask;
+    }
+
+    /** The denials of every name and prefix that starts with the text. It searches all rules. */
+    int denialsBelow(String text, RequestContext caller) {
+        return Stream.concat(
+                        literals.entrySet().stream()
+                                .filter(literal -> literal.getKey().startsWith(text))
+                                .map(Map.Entry::getValue),
+                        prefixes.values().stream()
+                                .filter(prefix -> prefix.text().startsWith(text))
+                                .map(Prefix::grant))
+                .mapToInt(grant -> Grant.denials(grant.mask(caller)))
+                .reduce(0, (a, b) -> a | b);
     }
 
     /** Whether these rules and the others together permit the operation on one of the names or prefixes listed here. */

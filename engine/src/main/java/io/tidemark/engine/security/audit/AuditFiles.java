@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.security.audit;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.protobuf.Message;
 import io.micrometer.core.instrument.Counter;
@@ -78,6 +79,12 @@ public final class AuditFiles implements AuditLog, AutoCloseable {
 
     @Override
     public void changed(RequestContext context, String operation, Message request, ErrorCode outcome) {
+        changedTopics(context, operation, request, outcome, List.of());
+    }
+
+    @Override
+    public void changedTopics(
+            RequestContext context, String operation, Message request, ErrorCode outcome, List<String> topics) {
         JsonObject json = event("change", new Caller(context));
         json.addProperty("client_id", RequestJson.bounded(context.clientId()));
         json.addProperty("operation", operation);
@@ -86,6 +93,11 @@ public final class AuditFiles implements AuditLog, AutoCloseable {
                 outcome == ErrorCode.ERROR_CODE_UNSPECIFIED
                         ? "OK"
                         : outcome.name().replace("ERROR_CODE_", ""));
+        if (!topics.isEmpty()) {
+            JsonArray names = new JsonArray();
+            topics.forEach(names::add);
+            json.add("topics", names);
+        }
         json.add("request", RequestJson.of(request));
         String line = json.toString();
         synchronized (pending) {

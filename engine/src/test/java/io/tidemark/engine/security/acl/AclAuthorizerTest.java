@@ -206,6 +206,55 @@ class AclAuthorizerTest {
         apply(new ClusterCommand.AlterConfigs(List.of(new ClusterCommand.ConfigChange(null, "retention.ms", "5000"))));
     }
 
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            ALLOW alice READ TOPIC *; DENY alice ALL TOPIC payroll, false
+            ALLOW alice READ TOPIC *; DENY * READ TOPIC pay+,       false
+            ALLOW alice READ TOPIC payroll.+; ALLOW alice READ TOPIC restore-drill.+, false
+            ALLOW alice READ TOPIC payroll,                         false
+            ALLOW alice READ TOPIC *; DENY alice ALL TOPIC pay,     true
+            ALLOW alice READ TOPIC payroll+; ALLOW alice READ TOPIC restore-drill.+, true
+            """)
+    void aCopyIsReadableOnlyWithItsOriginal(String acls, boolean readable) {
+        authorizer.readyAt(0);
+        apply(new SecurityCommands.AlterAcls(parse(acls), List.of()));
+
+        assertThat(List.of(
+                        "payroll.replaced-1a2b3c4d",
+                        "payroll.restoring-1a2b3c4d",
+                        "payroll.diverged.12",
+                        "payroll.diverged.1.replaced-1a2b3c4d",
+                        "restore-drill.payroll",
+                        "restore-drill.payroll.diverged.1"))
+                .allMatch(copy -> authorizer.allows(ALICE, Permission.TOPIC_READ, copy) == readable);
+    }
+
+    @Test
+    void aDrillMayWriteItsCopyOfAProtectedTopicButNobodyElseMay() {
+        authorizer.readyAt(0);
+        apply(new SecurityCommands.AlterAcls(
+                parse("ALLOW alice ALL TOPIC *; DENY alice WRITE TOPIC payroll"), List.of()));
+
+        assertThat(authorizer.allows(ALICE, Permission.TOPIC_IMPORT, "restore-drill.payroll"))
+                .isTrue();
+        assertThat(authorizer.allows(ALICE, Permission.TOPIC_IMPORT, "payroll.restoring-1a2b3c4d"))
+                .isFalse();
+    }
+
+    @Test
+    void aCopyWithAShortenedNameKeepsTheDenialsOfItsOriginal() {
+        String name = "p".repeat(245);
+        authorizer.readyAt(0);
+        apply(new SecurityCommands.AlterAcls(
+                parse("ALLOW alice READ TOPIC *; DENY alice READ TOPIC " + name), List.of()));
+
+        assertThat(List.of(
+                        name.substring(0, 231) + ".replaced-1a2b3c4d",
+                        name.substring(0, 238) + ".diverged.1",
+                        "restore-drill." + name.substring(0, 221) + ".long-1a2b3c4d"))
+                .noneMatch(copy -> authorizer.allows(ALICE, Permission.TOPIC_READ, copy));
+    }
+
     private void apply(ClusterCommand command) {
         ClusterImage before = image;
         ClusterDelta delta = Objects.requireNonNull(
