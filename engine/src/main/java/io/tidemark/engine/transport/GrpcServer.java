@@ -45,6 +45,10 @@ public final class GrpcServer implements AutoCloseable {
     private static final int NAME_REQUEST_BYTES = 2 << 10;
 
     private static final int SLACK_BYTES = 64 << 10;
+
+    /** Room for the longest credential in base64. */
+    private static final int LOGIN_HEADERS_BYTES = 24 << 10;
+
     private static final int CALLS_PER_CONNECTION = 1_024;
 
     private final Server server;
@@ -100,6 +104,9 @@ public final class GrpcServer implements AutoCloseable {
         NettyServerBuilder builder = loops.serverAt(
                         address, Math.max(2 * maxBatchBytes, MESSAGE_MIN_BYTES) + SLACK_BYTES)
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION);
+        if (loops.logins() != null) {
+            builder.maxInboundMetadataSize(LOGIN_HEADERS_BYTES);
+        }
         // The interceptor that is added last runs first.
         NodeTls tls = loops.tls();
         builder.intercept(new FaultInterceptor()).intercept(new CallLimits(loops.memory()));

@@ -18,8 +18,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
     private static final int LINE_MAX_BYTES = 4 << 10;
 
-    /** Room for the longest credential. */
-    private static final int HEADERS_MAX_BYTES = 20 << 10;
+    /** Room for the longest credential in base64. */
+    private static final int HEADERS_MAX_BYTES = 24 << 10;
 
     private final PageServer server;
     private final PageServer.Access access;
