@@ -40,6 +40,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -266,6 +269,32 @@ class LoginTest {
             assertThatThrownBy(fetch::get).hasMessageContaining("has expired or was changed");
             assertThatThrownBy(socket::receiveFrame).isInstanceOf(EOFException.class);
         }
+    }
+
+    @Test
+    void changingOneVerifierEndsTheOldPasswordForBasic() throws Exception {
+        node.setPassword("carol", PASSWORD);
+        assertThat(whoAmI(node.grpc(basic("carol", PASSWORD)))).isEqualTo("User:carol");
+
+        try (Admin admin = Admin.create(node.cluster.security().kafkaSettings("admin"))) {
+            admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
+                            "carol", new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4_096), "changed")))
+                    .all()
+                    .get();
+        }
+
+        assertThat(whoAmI(node.grpc(basic("carol", PASSWORD)))).startsWith("UNAUTHENTICATED");
+        assertThat(whoAmI(node.grpc(basic("carol", "changed")))).isEqualTo("User:carol");
+    }
+
+    @Test
+    void grpcAcceptsACredentialOfTheSameLengthAsHttp() throws Exception {
+        String password = "p".repeat(16_000);
+        node.setPassword("dave", password);
+
+        assertThat(whoAmI(LoginCluster.with(node.connect(null), basic("dave", password))))
+                .isEqualTo("User:dave");
+        assertThat(node.get("https", "/state", basic("dave", password))).startsWith("403");
     }
 
     @Test

@@ -8,6 +8,7 @@ import static io.tidemark.metadata.image.SecurityTables.USERS;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnknownFieldSet;
 import io.tidemark.metadata.command.SecurityCommands;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.SecurityTables;
 import io.tidemark.metadata.image.Table;
 import io.tidemark.security.Acls;
@@ -23,6 +24,7 @@ import io.tidemark.v1.UserChange;
 import io.tidemark.v1.UserRecord;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +58,9 @@ final class SecurityChanges {
                 return invalid(cluster, "user " + name + ": " + problem);
             }
             UserRecord user = apply(stored.getOrDefault(name, UserRecord.getDefaultInstance()), change);
+            if (cluster.before().featureLevel() >= FeatureLevel.NEWEST_PASSWORD) {
+                user = newestFirst(user, stored.getOrDefault(name, user), change);
+            }
             store(cluster, USERS, user, user.getVerifiersCount() > 0);
         }
         return withinLimits(cluster, USERS, USERS_MAX);
@@ -93,6 +98,17 @@ final class SecurityChanges {
                 .setName(change.getName())
                 .addAllVerifiers(verifiers.values())
                 .build();
+    }
+
+    /** Verifiers that are set together keep the order of their mechanisms. */
+    private static UserRecord newestFirst(UserRecord user, UserRecord before, UserChange change) {
+        List<ScramMechanism> set =
+                change.getSetList().stream().map(ScramVerifier::getMechanism).toList();
+        List<ScramVerifier> ordered = new ArrayList<>(user.getVerifiersList());
+        ordered.sort(Comparator.comparingInt(verifier -> set.contains(verifier.getMechanism())
+                ? -1
+                : before.getVerifiersList().indexOf(verifier)));
+        return user.toBuilder().clearVerifiers().addAllVerifiers(ordered).build();
     }
 
     static Decision alterAcls(ClusterDraft cluster, SecurityCommands.AlterAcls command) {

@@ -124,6 +124,18 @@ class SecurityChangesTest {
         assertRejected(quota(QuotaChange.newBuilder().setConsumerByteRate(-1)));
     }
 
+    @Test
+    void theVerifierThatWasSetLastComesFirst() {
+        ScramVerifier sha512 = verifier(SCRAM_MECHANISM_SHA_512);
+        apply(users(alice().addSet(sha512).addSet(SHA_256)));
+        assertThat(Objects.requireNonNull(SecurityTables.user(image, "alice")).getVerifiersList())
+                .containsExactly(SHA_256, sha512);
+
+        apply(users(alice().addSet(sha512)));
+        assertThat(Objects.requireNonNull(SecurityTables.user(image, "alice")).getVerifiersList())
+                .containsExactly(sha512, SHA_256);
+    }
+
     /** Applies a command, and checks that a retry succeeds without a change. */
     private void apply(ClusterCommand command) {
         ClusterDelta delta = Objects.requireNonNull(decide(command).delta());

@@ -30,6 +30,7 @@ import io.tidemark.v1.UserDescription;
 import io.tidemark.v1.UserRecord;
 import io.tidemark.v1.WhoAmIRequest;
 import io.tidemark.v1.WhoAmIResponse;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -84,7 +85,9 @@ public final class SecurityRequests {
                 backend.metadata().image().rows(SecurityTables.USERS).values()) {
             if (names.isEmpty() || names.contains(user.getName())) {
                 UserDescription.Builder description = response.addUsersBuilder().setName(user.getName());
-                for (ScramVerifier verifier : user.getVerifiersList()) {
+                for (ScramVerifier verifier : user.getVerifiersList().stream()
+                        .sorted(Comparator.comparing(ScramVerifier::getMechanism))
+                        .toList()) {
                     description
                             .addCredentialsBuilder()
                             .setMechanism(verifier.getMechanism())

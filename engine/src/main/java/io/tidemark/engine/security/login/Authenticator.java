@@ -128,8 +128,7 @@ public final class Authenticator implements AutoCloseable {
 
     CompletableFuture<Session> password(Peer peer, String user, String password) {
         checkUsable(peer, LoginSettings.PLAIN, user.length() + password.length());
-        Supplier<Password> stored = () -> Password.find(
-                users, user, ScramMechanism.SCRAM_MECHANISM_SHA_256, ScramMechanism.SCRAM_MECHANISM_SHA_512);
+        Supplier<Password> stored = () -> Password.find(users, user, passwordMechanisms());
         return submit(peer, user, () -> {
             Password found = stored.get();
             if (found.matches(password)) {
@@ -141,6 +140,15 @@ public final class Authenticator implements AutoCloseable {
                 return latest.session(!latest.equals(found) && latest.matches(password));
             });
         });
+    }
+
+    /** The verifiers that PLAIN may use. Nobody maintains that of a disabled SCRAM mechanism, unless both are disabled. */
+    private List<ScramMechanism> passwordMechanisms() {
+        boolean sha256 = settings.mechanisms().contains("SCRAM-SHA-256");
+        if (sha256 == settings.mechanisms().contains("SCRAM-SHA-512")) {
+            return List.of(ScramMechanism.SCRAM_MECHANISM_SHA_256, ScramMechanism.SCRAM_MECHANISM_SHA_512);
+        }
+        return List.of(sha256 ? ScramMechanism.SCRAM_MECHANISM_SHA_256 : ScramMechanism.SCRAM_MECHANISM_SHA_512);
     }
 
     CompletableFuture<Session> token(Peer peer, String token, String authorizationId) {

@@ -7,25 +7,32 @@ import com.google.protobuf.ByteString;
 import io.tidemark.security.ScramVerifiers;
 import io.tidemark.v1.ScramMechanism;
 import io.tidemark.v1.ScramVerifier;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The verifier that one login is checked against. An unknown user gets a decoy, so that neither the exchange nor its duration
  * reveals which users exist.
  */
-record Password(Users users, String user, ScramVerifier verifier, boolean known) {
-    /** The user's verifier for the first of the mechanisms that it has one for. */
-    static Password find(Users users, String user, ScramMechanism... mechanisms) {
+record Password(Users users, String user, List<ScramMechanism> mechanisms, ScramVerifier verifier, boolean known) {
+    /** The user's verifier that was set last, among those of these mechanisms. */
+    static Password find(Users users, String user, List<ScramMechanism> mechanisms) {
         if (!users.isReady()) {
             throw LoginException.busy("the node is still loading the cluster's users");
         }
-        ScramVerifier decoy = decoy(users, user, mechanisms[0]);
-        for (ScramMechanism mechanism : mechanisms) {
+        ScramVerifier decoy = decoy(users, user, mechanisms.get(0));
+        ScramVerifier verifier = newest(users, user, mechanisms);
+        return new Password(users, user, mechanisms, verifier == null ? decoy : verifier, verifier != null);
+    }
+
+    private static @Nullable ScramVerifier newest(Users users, String user, List<ScramMechanism> mechanisms) {
+        for (ScramMechanism mechanism : mechanisms.size() == 1 ? mechanisms : users.newestFirst(user)) {
             ScramVerifier verifier = users.verifier(user, mechanism);
             if (verifier != null) {
-                return new Password(users, user, verifier, true);
+                return verifier;
             }
         }
-        return new Password(users, user, decoy, false);
+        return null;
     }
 
     private static ScramVerifier decoy(Users users, String user, ScramMechanism mechanism) {
@@ -48,14 +55,11 @@ record Password(Users users, String user, ScramVerifier verifier, boolean known)
         return !password.isEmpty() && password.indexOf(0) < 0 && ScramVerifiers.matches(verifier, password);
     }
 
-    /** The session of a caller that has proved the password. It lasts as long as the verifier. */
+    /** The session of a caller that has proved the password. It lasts until another verifier would be used. */
     Session session(boolean proved) {
         if (!proved || !known) {
             throw LoginException.refused("wrong user name or password");
         }
-        return new Session(
-                Session.user(user),
-                Session.NEVER,
-                () -> verifier.equals(users.verifier(user, verifier.getMechanism())));
+        return new Session(Session.user(user), Session.NEVER, () -> verifier.equals(newest(users, user, mechanisms)));
     }
 }

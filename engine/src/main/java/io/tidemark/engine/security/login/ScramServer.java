@@ -26,7 +26,7 @@ final class ScramServer {
     ScramServer(Users users, ScramMechanism mechanism, String clientFirst, String serverNonce) {
         first = match(FIRST, clientFirst);
         SaslMessages.checkAuthorizationId(first.group("authzid"), first.group("user"));
-        password = Password.find(users, SaslMessages.unescape(first.group("user")), mechanism);
+        password = Password.find(users, SaslMessages.unescape(first.group("user")), List.of(mechanism));
         nonce = first.group("nonce") + serverNonce;
     }
 

@@ -5,8 +5,11 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.SecurityTables;
 import io.tidemark.v1.ScramMechanism;
 import io.tidemark.v1.ScramVerifier;
+import io.tidemark.v1.UserRecord;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The users in a node's metadata image. */
@@ -19,6 +22,17 @@ public record StoredUsers(Supplier<ClusterImage> image, BooleanSupplier caughtUp
     @Override
     public @Nullable ScramVerifier verifier(String user, ScramMechanism mechanism) {
         return SecurityTables.verifier(image.get(), user, mechanism);
+    }
+
+    @Override
+    public List<ScramMechanism> newestFirst(String user) {
+        UserRecord stored = SecurityTables.user(image.get(), user);
+        Stream<ScramMechanism> own = stored == null
+                ? Stream.empty()
+                : stored.getVerifiersList().stream().map(ScramVerifier::getMechanism);
+        return Stream.concat(own, Users.super.newestFirst(user).stream())
+                .distinct()
+                .toList();
     }
 
     /** The first user's key is the same on every node and after a restart. With no user, there is nothing to hide. */

@@ -3,6 +3,7 @@ package io.tidemark.engine.security.login;
 
 import io.tidemark.v1.ScramMechanism;
 import io.tidemark.v1.ScramVerifier;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster's password users, as this node knows them now. Thread-safe and never blocks. */
@@ -13,6 +14,11 @@ public interface Users {
     /** Null if the user does not exist or has no password for the mechanism. */
     @Nullable
     ScramVerifier verifier(String user, ScramMechanism mechanism);
+
+    /** Every mechanism, starting with the one whose verifier was set last for this user. */
+    default List<ScramMechanism> newestFirst(String user) {
+        return List.of(ScramMechanism.SCRAM_MECHANISM_SHA_256, ScramMechanism.SCRAM_MECHANISM_SHA_512);
+    }
 
     /** Bytes that all nodes share and strangers do not know; never empty. The salts of unknown users derive from them. */
     byte[] decoyKey();

@@ -82,6 +82,15 @@ class PasswordLoginTest {
     }
 
     @Test
+    void basicIgnoresTheVerifierOfADisabledMechanism() throws IOException {
+        var settings = new LoginSettings(
+                true, false, List.of("SCRAM-SHA-512", "PLAIN"), PrincipalRules.parse("DEFAULT"), null);
+        try (Authenticator logins = new Authenticator(settings, node, node, node)) {
+            assertThat(outcome(logins.login(TLS, basic("user:pencil")))).startsWith("refused");
+        }
+    }
+
+    @Test
     void basicNeedsTheExactPasswordTlsAndCurrentMetadata() throws IOException {
         node.users.put("zoë", ScramVerifiers.fromPassword(ScramMechanism.SCRAM_MECHANISM_SHA_512, "a:ß"));
         try (Authenticator logins = node.authenticator(null)) {
