@@ -90,7 +90,9 @@ public enum FindingCode {
     /** A node did not respond to the security check. */
     NODE_SECURITY_UNKNOWN(Severity.WARNING),
     /** A broker is configured with the quorum role but is not one of the voters. */
-    QUORUM_ROLE_NOT_VOTING(Severity.WARNING);
+    QUORUM_ROLE_NOT_VOTING(Severity.WARNING),
+    /** A node recently refused a user that had used up its share of a limit. */
+    USER_SHARE_EXHAUSTED(Severity.WARNING);
 
     private final Severity severity;
 

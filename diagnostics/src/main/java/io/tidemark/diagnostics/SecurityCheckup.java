@@ -9,6 +9,7 @@ import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeNodeSecurityResponse;
 import io.tidemark.v1.NodeCertificate;
 import io.tidemark.v1.QuorumVoter;
+import io.tidemark.v1.ShareRefusal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -69,6 +70,12 @@ final class SecurityCheckup {
                     FindingCode.CERTIFICATE_RELOAD_FAILED,
                     "still uses its previous certificates: " + node.getReloadError(),
                     "repair the files before the node restarts");
+        }
+        for (ShareRefusal refusal : node.getShareRefusalsList()) {
+            checkup.add(
+                    FindingCode.USER_SHARE_EXHAUSTED,
+                    "recently refused User:" + refusal.getUser() + " at its share of the " + refusal.getLimit(),
+                    "correct that user's clients, or give the node more memory");
         }
         checkup.checkSettings();
         return checkup.findings;

@@ -42,6 +42,15 @@ class SecurityCheckupTest {
     }
 
     @Test
+    void aUserThatWasRefusedAtItsShareIsNamed() {
+        node.setTlsMode("off").addShareRefusalsBuilder().setLimit("connections").setUser("etl");
+        assertThat(SecurityCheckup.check(node.build(), Resource.broker(1), 0))
+                .singleElement()
+                .asString()
+                .contains("USER_SHARE_EXHAUSTED", "User:etl", "connections");
+    }
+
+    @Test
     void certificatesAreReportedFromThirtyDaysBeforeTheyExpire() {
         IntStream.of(-1, 29, 31).forEach(days -> node.addCertificatesBuilder()
                 .setNotAfterMs(Duration.ofDays(days).toMillis()));

@@ -237,6 +237,7 @@ final class ConfigKey {
     static final TlsKeys TLS = new TlsKeys(ALL);
     static final LoginKeys LOGIN = new LoginKeys(ALL);
     static final AccessKeys ACCESS = new AccessKeys(ALL);
+    static final ConnectionKeys CONNECTIONS = new ConnectionKeys(ALL);
 
     static {
         KafkaProperties.addHints(ALL);

@@ -58,6 +58,8 @@ public final class Node {
     private final EventLoops loops;
 
     private final NodePages pages = new NodePages();
+    private final RecordedRefusals refusals =
+            new RecordedRefusals(pages.metrics().registry(), Clock.system());
     private final MetadataClient metadata;
     private final Authorizer authorizer;
     private final FormattedDirectory directory;
@@ -84,6 +86,7 @@ public final class Node {
             closing.add("pages", pages);
             loops = new EventLoops(ThreadCounts.ofJvm().network(), NodeMemory.of(MemoryLimits.ofJvm()), startTls());
             closing.add("network", loops);
+            loops.clients().limitAddresses(ConfigKey.CONNECTIONS.byAddress(config));
             directory = openDirectory();
             closing.add("directory lock", DirectoryLock.take(directory.path()));
             NativeCodecs.prepare(System.getProperties(), directory.path());
@@ -141,7 +144,7 @@ public final class Node {
         if (loops.tls() == null && ConfigKey.ACCESS.audit(config).isEmpty()) {
             return Authorizer.ALLOW_ALL;
         }
-        NodeAccess access = new NodeAccess(config, metadata, pages.metrics().registry());
+        NodeAccess access = new NodeAccess(config, metadata, pages.metrics().registry(), refusals);
         closing.add("access control", access);
         access.catchUp();
         return access.authorizer();
@@ -159,6 +162,7 @@ public final class Node {
                     loops.memory().limits());
             closing.add("authenticator", logins.authenticator());
             loops.authenticateWith(logins);
+            loops.clients().shareAmongUsers(authorizer);
         }
     }
 
@@ -226,7 +230,9 @@ public final class Node {
                 : broker.services(extensions, authorizer);
         SecurityPosture posture = new SecurityPosture(config, loops.tls());
         posture.log();
-        GrpcServer.Services all = services.withDirect(List.of(new NodeService(posture::describe)))
+        GrpcServer.Services all = services.withDirect(List.of(new NodeService(() -> posture.describe().toBuilder()
+                        .addAllShareRefusals(refusals.recent())
+                        .build())))
                 .withDirect(quorum == null ? List.of(startForwarder()) : quorum.services())
                 .observedBy(new ErrorCounter(pages.metrics()));
 

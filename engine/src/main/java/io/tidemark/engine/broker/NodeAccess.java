@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.tidemark.engine.observe.Metric;
 import io.tidemark.engine.request.AuditLog;
 import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.ShareRefusals;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.security.acl.AclAuthorizer;
 import io.tidemark.engine.security.audit.AuditFiles;
@@ -27,13 +28,15 @@ final class NodeAccess implements AutoCloseable {
     private volatile boolean closed;
 
     /** Call it before any other image listener is added. */
-    NodeAccess(NodeConfig config, MetadataClient metadata, MeterRegistry registry) throws StartupException {
+    NodeAccess(NodeConfig config, MetadataClient metadata, MeterRegistry registry, ShareRefusals refusals)
+            throws StartupException {
         this.metadata = metadata;
         this.audit = startAudit(config, registry);
         this.authorizer = new AclAuthorizer(
                 ConfigKey.ACCESS.mode(config),
                 ConfigKey.ACCESS.superUsers(config),
-                audit == null ? AuditLog.NONE : audit);
+                audit == null ? AuditLog.NONE : audit,
+                refusals);
         metadata.addListener(authorizer);
     }
 

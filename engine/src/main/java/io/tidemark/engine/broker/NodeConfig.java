@@ -90,6 +90,7 @@ public final class NodeConfig {
         ConfigKey.TLS.check(this);
         ConfigKey.LOGIN.check(this, ConfigKey.TLS);
         ConfigKey.ACCESS.check(this);
+        ConfigKey.CONNECTIONS.check(this);
         require(
                 2 * heartbeatIntervalMs() <= sessionTimeoutMs(),
                 "broker.heartbeat.interval.ms must be at most half of broker.session.timeout.ms");

@@ -1,21 +1,44 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.group;
 
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+
 /**
  * The heap that all coordinators of a broker may fill. Only growth is refused: state that is already in the log always
  * loads, and members keep committing the partitions that have an offset. Offsets and members have separate limits, so
  * abandoned offsets never keep the consumers of an existing group from restarting.
  *
- * <p>Changed on the group thread only. The public methods may be called on any thread.
+ * <p>Changed on the group thread only. The sizes may be read on any thread.
  */
 public final class GroupBudget {
+    private static final int SMALL_USER_FRACTION = 64;
+
     private final long limitBytes;
     private final int coordinators;
+    private final Share share;
+    private final Map<String, GroupUsage> byUser = new HashMap<>();
+    private GroupUsage ofUsers = GroupUsage.NONE;
+    private String caller = "";
     private volatile GroupUsage used = GroupUsage.NONE;
     private long uncommittedBytes;
 
+    /** Decides how much of a limit one user may hold. */
+    @FunctionalInterface
+    public interface Share {
+        /** Whether a user may hold {@code held} when all groups together then hold {@code used}. */
+        boolean allows(long held, long used, long capacity);
+    }
+
     /** Allows {@code limitBytes} for groups and offsets, and half as much for members, shared by up to so many coordinators. */
     public GroupBudget(long limitBytes, int coordinators) {
+        this(limitBytes, coordinators, (held, used, capacity) -> true);
+    }
+
+    /** Also keeps the groups of each user within a share. A group counts for the first user that changes it on this broker. */
+    public GroupBudget(long limitBytes, int coordinators, Share share) {
+        this.share = share;
         this.limitBytes = limitBytes;
         this.coordinators = coordinators;
     }
@@ -49,6 +72,50 @@ public final class GroupBudget {
     boolean allows(GroupUsage growth) {
         return (growth.offsetBytes() <= 0 || offsetBytes() + growth.offsetBytes() <= offsetLimitBytes())
                 && (growth.memberBytes() <= 0 || memberBytes() + growth.memberBytes() <= memberLimitBytes());
+    }
+
+    /** Runs a coordinator's input on behalf of a user; the empty name is subject to no share. For the group thread only. */
+    public void onBehalfOf(String user, Runnable input) {
+        caller = user;
+        try {
+            input.run();
+        } finally {
+            caller = "";
+        }
+    }
+
+    String caller() {
+        return caller;
+    }
+
+    /** Whether a group of this user may grow within its share. */
+    boolean allows(String user, GroupUsage growth) {
+        GroupUsage own = byUser.getOrDefault(user, GroupUsage.NONE);
+        return fits(own, growth, GroupUsage::offsetBytes, growth.offsetBytes(), offsetLimitBytes())
+                && fits(
+                        own,
+                        growth,
+                        usage -> usage.memberBytes() + usage.ownedBytes(),
+                        growth.memberBytes(),
+                        memberLimitBytes());
+    }
+
+    /**
+     * Nobody knows whose the groups are that were loaded and not changed since. They count for every user that is not small, or
+     * each failover would grant a new share.
+     */
+    private boolean fits(
+            GroupUsage own, GroupUsage growth, ToLongFunction<GroupUsage> part, long refusable, long limit) {
+        long held = part.applyAsLong(own.plus(growth));
+        long unknown = held > limit / SMALL_USER_FRACTION ? part.applyAsLong(used.minus(ofUsers)) : 0;
+        return refusable <= 0 || share.allows(held + unknown, part.applyAsLong(used.plus(growth)), limit);
+    }
+
+    /** Moves usage that {@link #add} has counted to a user. */
+    void attribute(String user, GroupUsage growth) {
+        ofUsers = ofUsers.plus(growth);
+        byUser.merge(user, growth, GroupUsage::plus);
+        byUser.remove(user, GroupUsage.NONE);
     }
 
     boolean isHalfFull() {

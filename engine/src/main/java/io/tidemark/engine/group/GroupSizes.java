@@ -50,20 +50,25 @@ public final class GroupSizes {
     static GroupUsage of(Groups groups) {
         GroupUsage usage = GroupUsage.NONE;
         for (Group group : groups.byId().values()) {
-            String id = group.groupId();
-            List<GroupRecord> records = new ArrayList<>();
-            group.members().forEach((key, value) -> records.add(new GroupRecord.Subscription(id, key, value)));
-            group.targets().forEach((key, value) -> records.add(new GroupRecord.Target(id, key, value)));
-            group.currents().forEach((key, value) -> records.add(new GroupRecord.Current(id, key, value)));
-            group.offsets().forEach((key, value) -> records.add(new GroupRecord.Offset(id, key, value)));
-            group.classic().members().forEach((key, value) -> records.add(new ClassicRecord.Joined(id, key, value)));
-            group.classic()
-                    .assignments()
-                    .forEach((key, value) -> records.add(new ClassicRecord.Assignment(id, key, value)));
-            usage = usage.plus(overhead(group));
-            for (GroupRecord record : records) {
-                usage = usage.plus(entry(group, record));
-            }
+            usage = usage.plus(of(group));
+        }
+        return usage;
+    }
+
+    static GroupUsage of(Group group) {
+        String id = group.groupId();
+        List<GroupRecord> records = new ArrayList<>();
+        group.members().forEach((key, value) -> records.add(new GroupRecord.Subscription(id, key, value)));
+        group.targets().forEach((key, value) -> records.add(new GroupRecord.Target(id, key, value)));
+        group.currents().forEach((key, value) -> records.add(new GroupRecord.Current(id, key, value)));
+        group.offsets().forEach((key, value) -> records.add(new GroupRecord.Offset(id, key, value)));
+        group.classic().members().forEach((key, value) -> records.add(new ClassicRecord.Joined(id, key, value)));
+        group.classic()
+                .assignments()
+                .forEach((key, value) -> records.add(new ClassicRecord.Assignment(id, key, value)));
+        GroupUsage usage = overhead(group);
+        for (GroupRecord record : records) {
+            usage = usage.plus(entry(group, record));
         }
         return usage;
     }

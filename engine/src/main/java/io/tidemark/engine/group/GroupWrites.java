@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupWrites {
     private final int maxBatchBytes;
     private final GroupBudget budget;
+    private final GroupOwners owners;
     private final Deque<Step> waiting = new ArrayDeque<>();
     private @Nullable Step underWay;
     private Groups committed = Groups.NONE;
@@ -33,6 +34,7 @@ final class GroupWrites {
 
     GroupWrites(int maxBatchBytes, GroupBudget budget) {
         this.budget = budget;
+        this.owners = new GroupOwners(budget);
         this.maxBatchBytes = maxBatchBytes;
     }
 
@@ -46,6 +48,7 @@ final class GroupWrites {
 
     /** Begins with what was read. */
     void restart(Groups read) {
+        owners.clear();
         waiting.clear();
         underWay = null;
         committed = read;
@@ -77,7 +80,7 @@ final class GroupWrites {
     private GroupError checkSize(GroupDraft draft) {
         LongStream sizes = draft.records().stream().mapToLong(GroupRecordCodec::sizeBytes);
         boolean fitsBatch = (draft.maySplit() ? sizes.max().orElse(0) : sizes.sum()) <= maxBatchBytes;
-        if (fitsBatch && budget.allows(draft.growth())) {
+        if (fitsBatch && budget.allows(draft.growth()) && owners.allows(draft)) {
             return GroupError.NONE;
         }
         refusals++;
@@ -94,6 +97,7 @@ final class GroupWrites {
     /** Applies a draft. Its records are committed together, unless it allows a split and exceeds a batch. */
     void decide(GroupDraft draft) {
         addUsage(draft.growth());
+        owners.onDecided(draft);
         List<GroupRecord> records = new ArrayList<>();
         int sizeBytes = 0;
         for (GroupRecord record : draft.records()) {

@@ -22,6 +22,7 @@ public final class MemoryPool {
     private final long capacityBytes;
     private final long shareBytes;
     private final Map<String, Long> heldByOwner = new HashMap<>();
+    private final Map<String, Long> heldByUser = new HashMap<>();
     /** Iterates in the order of the owners' turns. */
     private final Map<String, Map<Lease, Wait>> waiting = new LinkedHashMap<>();
 
@@ -74,7 +75,19 @@ public final class MemoryPool {
 
     /** A lease of zero bytes. */
     public Lease lease(String owner) {
-        return new Lease(owner);
+        return lease(owner, FairShare.EXEMPT);
+    }
+
+    /** A lease that {@link Lease#tryHold} also keeps within the {@link FairShare} of a user, unless it is the user's only one. */
+    public Lease lease(String owner, String user) {
+        return new Lease(owner, user);
+    }
+
+    /** Whether the pool is filled to at most this size, and the user's leases are within its share of that. */
+    public synchronized boolean isWithin(long limitBytes, String user) {
+        return user.equals(FairShare.EXEMPT)
+                ? usedBytes <= limitBytes
+                : FairShare.allows(heldByUser.getOrDefault(user, 0L), usedBytes, limitBytes);
     }
 
     /** Grants what fits, and returns the callbacks to run outside the lock. */
@@ -112,9 +125,12 @@ public final class MemoryPool {
     /** A resizable claim on the pool. It can be used again after a release. */
     public final class Lease {
         private final String owner;
+        private final String user;
         private long bytes;
+        private volatile boolean overUserShare;
 
-        private Lease(String owner) {
+        private Lease(String owner, String user) {
+            this.user = user;
             this.owner = owner;
         }
 
@@ -131,7 +147,12 @@ public final class MemoryPool {
                 if (totalBytes <= bytes) {
                     return true;
                 }
-                if (exhausted || waiting.containsKey(owner) || !fitsShare(totalBytes) || !fitsCapacity(totalBytes)) {
+                overUserShare = !fitsUserShare(totalBytes);
+                if (overUserShare
+                        || exhausted
+                        || waiting.containsKey(owner)
+                        || !fitsShare(totalBytes)
+                        || !fitsCapacity(totalBytes)) {
                     return false;
                 }
                 set(totalBytes);
@@ -182,6 +203,19 @@ public final class MemoryPool {
             return others == 0 || others + totalBytes <= shareBytes;
         }
 
+        /** The user whose share made the last {@link #tryHold} fail; null if none did. */
+        public @Nullable String refusedUser() {
+            return overUserShare ? user : null;
+        }
+
+        private boolean fitsUserShare(long totalBytes) {
+            if (user.equals(FairShare.EXEMPT)) {
+                return true;
+            }
+            long others = heldByUser.getOrDefault(user, 0L) - bytes;
+            return others == 0 || FairShare.allows(others + totalBytes, usedBytes - bytes + totalBytes, capacityBytes);
+        }
+
         private boolean fitsCapacity(long totalBytes) {
             return usedBytes - bytes + Math.min(totalBytes, capacityBytes - capacityBytes / 2) <= capacityBytes;
         }
@@ -192,6 +226,9 @@ public final class MemoryPool {
                 bytes = totalBytes;
                 usedBytes += change;
                 heldByOwner.merge(owner, change, (held, more) -> held + more == 0 ? null : held + more);
+                if (!user.equals(FairShare.EXEMPT)) {
+                    heldByUser.merge(user, change, (held, more) -> held + more == 0 ? null : held + more);
+                }
             }
         }
     }

@@ -215,6 +215,12 @@ public enum Metric {
             Section.SECURITY,
             "tidemark_authentication_evictions_total",
             "gRPC and Kafka connections closed for not logging in"),
+    SHARE_REFUSALS(
+            Section.SECURITY,
+            "tidemark_share_refusals_total",
+            "Requests and connections refused because their user had used up its share of a limit",
+            "limit",
+            "user"),
     PLAINTEXT_REQUESTS(
             Section.SECURITY,
             "tidemark_plaintext_requests_total",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
+import io.tidemark.engine.memory.FairShare;
 import io.tidemark.v1.AuthorizationMode;
 import io.tidemark.v1.ErrorCode;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,20 @@ public interface Authorizer {
     /** Whether the caller is exempt from ACLs. */
     default boolean isSuperUser(RequestContext context) {
         return false;
+    }
+
+    /** The user whose {@link FairShare} a request counts towards. Nodes, super users and clusters without users have none. */
+    default String shareOf(RequestContext context) {
+        Principal caller = context.principal();
+        boolean unsecured = mode() == AuthorizationMode.AUTHORIZATION_MODE_OFF && caller.equals(Principal.ANONYMOUS);
+        return unsecured || context.isLocal() || caller.isNode() || isSuperUser(context)
+                ? FairShare.EXEMPT
+                : caller.name();
+    }
+
+    /** Where refusals at a share are recorded. */
+    default ShareRefusals refusals() {
+        return ShareRefusals.NONE;
     }
 
     /** The node's {@code authorizer.mode}. */

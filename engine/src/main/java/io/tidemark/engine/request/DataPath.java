@@ -29,6 +29,8 @@ public record DataPath(
         EngineMetrics metrics,
         Executor decoding,
         ClientQuotas quotas) {
+    static final String OPEN_MEMORY = "memory for open requests";
+    static final String PRODUCE_MEMORY = "memory for unacknowledged writes";
     static final String SHARD_FULL = "the queue of this partition's shard is full";
     static final String TOO_MANY_OPEN = "the node has no memory for more open requests; retry with back-off";
 
@@ -60,7 +62,23 @@ public record DataPath(
             return Refusal.invalid(
                     "a request for " + partitions + " partitions is too large for this node's heap; split it");
         }
-        return lease.tryHold(bytes) ? null : overloaded(TOO_MANY_OPEN);
+        return lease.tryHold(bytes) ? null : overloaded(lease, OPEN_MEMORY, TOO_MANY_OPEN);
+    }
+
+    /** A lease within the shares of the caller's connection and user. */
+    MemoryPool.Lease lease(MemoryPool pool, RequestContext caller) {
+        return pool.lease(caller.peer(), authorizer.shareOf(caller));
+    }
+
+    /** The refusal for a lease that could not grow. It names the user if its share of the limit was the cause. */
+    Refusal overloaded(MemoryPool.Lease lease, String limit, String otherwise) {
+        String user = lease.refusedUser();
+        return user == null ? overloaded(otherwise) : overShare(user, limit);
+    }
+
+    Refusal overShare(String user, String limit) {
+        authorizer.refusals().add(limit, user);
+        return overloaded(ShareRefusals.message(user, limit) + "; retry with back-off");
     }
 
     Refusal overloaded(String message) {

@@ -3,6 +3,7 @@ package io.tidemark.engine.request;
 
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.memory.FairShare;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.runtime.PartitionShard;
@@ -185,9 +186,12 @@ final class FetchCall {
         mayPark = false;
         MemoryPool open = path.memory().open();
         // The last quarter is for requests that need not wait, so that idle consumers cannot lock out busy ones.
-        if (open.usedBytes() > open.capacityBytes() / 4 * 3) {
+        String user = path.authorizer().shareOf(context);
+        if (!open.isWithin(open.capacityBytes() / 4 * 3, user)) {
             if (foundBytes == 0) {
-                Refusal refusal = path.overloaded(DataPath.TOO_MANY_OPEN);
+                Refusal refusal = user.equals(FairShare.EXEMPT)
+                        ? path.overloaded(DataPath.TOO_MANY_OPEN)
+                        : path.overShare(user, DataPath.OPEN_MEMORY);
                 reads.forEach(read -> read.fail(refusal));
             }
             finish();

@@ -41,7 +41,7 @@ public final class FetchRequests {
             out.fail("INVALID_TRANSFER", Refusal.invalid("transfer cannot be combined with decode_records or rack"));
             return REFUSED;
         }
-        MemoryPool.Lease state = path.memory().open().lease(context.peer());
+        MemoryPool.Lease state = path.lease(path.memory().open(), context);
         Refusal refusal = path.admit(state, request.getPartitionsCount(), request.getSerializedSize());
         if (refusal != null) {
             out.fail(refusal);

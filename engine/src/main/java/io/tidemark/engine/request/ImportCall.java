@@ -40,7 +40,7 @@ final class ImportCall implements ProduceReply {
     ImportCall(DataPath path, PartitionKey key, RequestContext context, Consumer<ImportResponse> answer) {
         this.path = path;
         this.key = key;
-        this.lease = path.memory().produce().lease(context.peer());
+        this.lease = path.lease(path.memory().produce(), context);
         this.answer = answer;
     }
 
@@ -71,7 +71,7 @@ final class ImportCall implements ProduceReply {
         boolean held = lease.tryHold(
                 retainedBytes(request) + batches * BATCH_OVERHEAD_BYTES + ProduceRequests.WRITE_OVERHEAD_BYTES);
         if (!held) {
-            refuse(path.overloaded(NO_MEMORY));
+            refuse(path.overloaded(lease, DataPath.PRODUCE_MEMORY, NO_MEMORY));
         }
         return held;
     }

@@ -117,7 +117,7 @@ public final class OffsetRequests {
             BiConsumer<Q, Consumer<A>> ask,
             Function<List<A>, R> response,
             Responder<R> out) {
-        MemoryPool.Lease lease = path.memory().open().lease(context.peer());
+        MemoryPool.Lease lease = path.lease(path.memory().open(), context);
         int requestBytes = partitions.stream().mapToInt(sizeBytes).sum();
         Refusal refusal = path.admit(lease, partitions.size(), requestBytes);
         if (refusal != null) {

@@ -69,12 +69,11 @@ final class ProduceCall implements ProduceReply {
                 .build());
     }
 
-    void tooManyProducers() {
+    void tooManyProducers(String cause) {
         metrics.requestOverloaded();
-        finish(
-                refused(
-                        ErrorCode.ERROR_CODE_OVERLOADED,
-                        "the memory for producer ids is used up; reuse producers, lower producer.id.expiration.ms or raise the heap"));
+        finish(refused(
+                ErrorCode.ERROR_CODE_OVERLOADED,
+                cause + "; reuse producers, lower producer.id.expiration.ms or raise the heap"));
     }
 
     /** Refused before it reached the partition. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
+import io.tidemark.engine.memory.FairShare;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.replication.ProduceInput;
 import io.tidemark.engine.runtime.Clock;
@@ -29,6 +30,7 @@ public final class ProduceRequests {
     /** An estimate of the heap that a pending write needs besides its batch. */
     public static final int WRITE_OVERHEAD_BYTES = 512;
 
+    private static final String PRODUCER_MEMORY = "memory for producer ids";
     private static final long WINDOW_LIMIT_BYTES = 16L << 20;
 
     private final DataPath path;
@@ -162,14 +164,19 @@ public final class ProduceRequests {
             answer.accept(ProduceCall.refused(decoded.error(), decoded.message()));
             return;
         }
-        MemoryPool.Lease lease = path.memory().produce().lease(context.peer());
+        MemoryPool.Lease lease = path.lease(path.memory().produce(), context);
         if (!lease.tryHold(retainedBytes(batch) + WRITE_OVERHEAD_BYTES)) {
-            overloaded(answer, "the memory for unacknowledged writes is used up; retry with back-off");
+            Refusal refusal = path.overloaded(
+                    lease,
+                    DataPath.PRODUCE_MEMORY,
+                    "the memory for unacknowledged writes is used up; retry with back-off");
+            answer.accept(ProduceCall.refused(refusal.error(), refusal.message()));
             return;
         }
         path.metrics().produced(batch.remaining());
         Consumer<ProduceResponse> charged = charge(context, batch.remaining(), answer);
-        if (!submit(topic, key, request, batch, new ProduceCall(key, topics, path.metrics(), lease, charged))) {
+        if (!submit(
+                context, topic, key, request, batch, new ProduceCall(key, topics, path.metrics(), lease, charged))) {
             lease.release();
             overloaded(charged, DataPath.SHARD_FULL);
         }
@@ -196,22 +203,31 @@ public final class ProduceRequests {
     }
 
     private boolean submit(
-            TopicImage topic, PartitionKey key, ProduceRequest request, ByteBuffer batch, ProduceCall call) {
+            RequestContext context,
+            TopicImage topic,
+            PartitionKey key,
+            ProduceRequest request,
+            ByteBuffer batch,
+            ProduceCall call) {
         int timeoutMs = request.getTimeoutMs() == 0 ? DEFAULT_TIMEOUT_MS : request.getTimeoutMs();
         int acks = acksOf(request.getAcks());
         OptionalInt leaderEpoch =
                 request.hasLeaderEpoch() ? OptionalInt.of(request.getLeaderEpoch()) : OptionalInt.empty();
         PartitionShard shard = path.directory().shardFor(key);
         boolean stamps = settings.usesLogAppendTime(topic);
+        String user = path.authorizer().shareOf(context);
         HostInput input = (host, nowMs) -> {
-            if (shard.producerQuota().admits(host, batch, path.memory().limits(), nowMs)) {
+            if (shard.producerQuota().admits(user, host, batch, path.memory().limits(), nowMs)) {
                 if (stamps) {
                     call.stamp(batch, clock.wallMs());
                 }
                 host.produce(
                         call, token -> new ProduceInput(token, batch, acks, leaderEpoch, nowMs + timeoutMs), nowMs);
+            } else if (user.equals(FairShare.EXEMPT)) {
+                call.tooManyProducers("the memory for producer ids is used up");
             } else {
-                call.tooManyProducers();
+                path.authorizer().refusals().add(PRODUCER_MEMORY, user);
+                call.tooManyProducers(ShareRefusals.message(user, PRODUCER_MEMORY));
             }
         };
         return shard.submit(key, call, input);

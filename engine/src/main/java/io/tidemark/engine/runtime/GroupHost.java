@@ -9,6 +9,7 @@ import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupSettings;
 import io.tidemark.engine.group.GroupTopics;
 import io.tidemark.engine.group.Groups;
+import io.tidemark.engine.memory.FairShare;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.metadata.client.ImageListener;
 import io.tidemark.metadata.client.MetadataClient;
@@ -74,7 +75,7 @@ public final class GroupHost implements ImageListener {
             ScheduledExecutorService thread,
             Clock clock) {
         this.settings = settings;
-        this.budget = new GroupBudget(limitBytes, settings.partitionCount());
+        this.budget = new GroupBudget(limitBytes, settings.partitionCount(), FairShare::allows);
         this.metadata = metadata;
         this.thread = thread;
         this.growth = new OffsetsTopicGrowth(metadata, brokerId, settings.replicationFactor());
@@ -167,6 +168,11 @@ public final class GroupHost implements ImageListener {
 
     /** Hands a request to the group's coordinator, if that is here; the answer comes once, on the group thread. */
     public void request(GroupRequest request, Consumer<GroupReply> reply) {
+        request(FairShare.EXEMPT, request, reply);
+    }
+
+    /** The same, within this user's share of the memory for groups. */
+    public void request(String user, GroupRequest request, Consumer<GroupReply> reply) {
         PartitionKey key = partitionOf(request.groupId());
         submit(request, reply, counted -> {
             HostedGroups groups = key == null ? null : hosted.get(key);
@@ -177,7 +183,7 @@ public final class GroupHost implements ImageListener {
                     // Offsets must reflect a fork that was recorded since the last tick.
                     refreshTopics();
                 }
-                groups.onRequest(request, counted);
+                budget.onBehalfOf(user, () -> groups.onRequest(request, counted));
             }
         });
     }

@@ -10,10 +10,17 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.tidemark.engine.memory.FairShare;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
+import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.ShareRefusals;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the open calls, and the unsent unary responses that no operation has a budget for. Nodes, clients, health checks and
@@ -27,12 +34,15 @@ final class CallLimits implements ServerInterceptor {
     private static final int HEALTH_CALLS_GUARANTEED = 2;
 
     private final NodeMemory memory;
+    private final Authorizer authorizer;
+    private final Map<String, Integer> userCalls = new ConcurrentHashMap<>();
     private final OpenCalls health;
     private final OpenCalls reflection;
     private final AtomicInteger clientCalls = new AtomicInteger();
     private final AtomicInteger nodeCalls = new AtomicInteger();
 
-    CallLimits(NodeMemory memory) {
+    CallLimits(NodeMemory memory, Authorizer authorizer) {
+        this.authorizer = authorizer;
         this.memory = memory;
         this.health =
                 new OpenCalls("health", HEALTH_CALLS_GUARANTEED, memory.limits().calls() / 8);
@@ -52,34 +62,50 @@ final class CallLimits implements ServerInterceptor {
         Permission permission = RpcPermissions.of(method.getFullMethodName());
         boolean ofNode = permission == Permission.CLUSTER_ACTION;
         AtomicInteger open = ofNode ? nodeCalls : clientCalls;
-        int limit = ofNode ? memory.limits().calls() / 4 : memory.limits().calls();
-        if (open.get() >= limit) {
-            call.close(exhausted("the node has " + limit + " open calls, which is its limit"), new Metadata());
+        RequestContext caller = CallContext.current();
+        String user = ofNode ? FairShare.EXEMPT : authorizer.shareOf(caller);
+        String refusal = refusal(user, open.get(), memory.limits().calls() / (ofNode ? 4 : 1));
+        if (refusal != null) {
+            call.close(exhausted(refusal), new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        MemoryPool.Lease response =
-                memory.responses().lease(CallContext.current().peer());
         boolean charged = !ofNode
                 && permission != Permission.TOPIC_READ
                 && method.getType().serverSendsOneMessage();
-        Charged<Q, R> limited = new Charged<>(call, response);
+        Charged<Q, R> limited = new Charged<>(call, memory.responses().lease(caller.peer(), user));
         ServerCall.Listener<Q> listener = next.startCall(charged ? limited : announced(call), headers);
-        open.incrementAndGet();
+        count(open, user, 1);
         return new SimpleForwardingServerCallListener<>(listener) {
             @Override
             public void onComplete() {
-                open.decrementAndGet();
+                count(open, user, -1);
                 limited.end();
                 super.onComplete();
             }
 
             @Override
             public void onCancel() {
-                open.decrementAndGet();
+                count(open, user, -1);
                 limited.end();
                 super.onCancel();
             }
         };
+    }
+
+    private @Nullable String refusal(String user, int open, int limit) {
+        if (!user.equals(FairShare.EXEMPT)
+                && !FairShare.allows(userCalls.getOrDefault(user, 0) + 1L, open + 1L, limit)) {
+            authorizer.refusals().add("open calls", user);
+            return ShareRefusals.message(user, "open calls");
+        }
+        return open < limit ? null : "the node has " + limit + " open calls, which is its limit";
+    }
+
+    private void count(AtomicInteger open, String user, int change) {
+        open.addAndGet(change);
+        if (!user.equals(FairShare.EXEMPT)) {
+            userCalls.merge(user, change, (held, more) -> held + more == 0 ? null : held + more);
+        }
     }
 
     /** Sends the headers of a call with streamed requests now; the connection's guard treats a call without them as unary. */

@@ -102,6 +102,11 @@ public final class EventLoops implements Helpers, AutoCloseable {
         connections.silenceClients(silent);
     }
 
+    /** The limits on connections. */
+    public ConnectionLimits clients() {
+        return connections;
+    }
+
     /** The node's budgets. */
     public NodeMemory memory() {
         return memory;

@@ -109,7 +109,7 @@ public final class GrpcServer implements AutoCloseable {
         }
         // The interceptor that is added last runs first.
         NodeTls tls = loops.tls();
-        builder.intercept(new FaultInterceptor()).intercept(new CallLimits(loops.memory()));
+        builder.intercept(new FaultInterceptor()).intercept(new CallLimits(loops.memory(), authorizer));
         if (tls != null) {
             builder.intercept(new NodeCalls(tls.mode()));
         }

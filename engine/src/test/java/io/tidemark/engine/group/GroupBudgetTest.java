@@ -4,7 +4,9 @@ package io.tidemark.engine.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.engine.memory.FairShare;
 import io.tidemark.metadata.image.PartitionKey;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.SortedMap;
@@ -75,6 +77,49 @@ class GroupBudgetTest {
         assertThat(replies.get(29)).isCompletedWithValue(Membership.failed(GroupError.COORDINATOR_NOT_AVAILABLE));
         rig.commitAll();
         assertThat(rig.error(commit("g", 0, 50))).isEqualTo(GroupError.NONE);
+    }
+
+    /** The number of groups of 10 offsets that the user can create. */
+    private static long createGroups(CoordinatorRig coordinator, String user, String prefix) {
+        List<GroupError> errors = new ArrayList<>();
+        coordinator.budget.onBehalfOf(user, () -> IntStream.range(0, 120)
+                .forEach(i -> errors.add(coordinator.error(commit(prefix + i, 0, 10)))));
+        assertThat(errors).endsWith(GroupError.STATE_LIMIT_REACHED);
+        return errors.stream().filter(GroupError.NONE::equals).count();
+    }
+
+    @Test
+    void oneUserLeavesRoomForOthersAlsoAfterAFailover() {
+        CoordinatorRig shared = new CoordinatorRig(new GroupBudget(200_000, 2, FairShare::allows), 0);
+        long greedy = createGroups(shared, "greedy", "a");
+        assertThat(shared.budget.offsetBytes()).isBetween(165_000L, 175_000L);
+
+        shared.failOver(false);
+        assertThat(createGroups(shared, "greedy", "b")).isLessThanOrEqualTo(1);
+        assertThat(createGroups(shared, "tenant", "c")).isPositive().isLessThan(greedy);
+        assertThat(createGroups(shared, "", "d")).isPositive();
+    }
+
+    @Test
+    void deletingItsGroupsReturnsAUsersShare() {
+        CoordinatorRig shared = new CoordinatorRig(new GroupBudget(200_000, 2, FairShare::allows), 0);
+        long first = createGroups(shared, "greedy", "a");
+        IntStream.range(0, 120).forEach(i -> shared.call(new GroupRequest.Delete("a" + i)));
+
+        assertThat(createGroups(shared, "greedy", "b")).isEqualTo(first);
+    }
+
+    @Test
+    void oneUsersMembersLeaveRoomForAnothers() {
+        CoordinatorRig shared = new CoordinatorRig(new GroupBudget(200_000, 2, FairShare::allows), 0);
+        CoordinatorRig other = new CoordinatorRig(shared.budget, 0);
+        shared.budget.onBehalfOf("greedy", () -> assertThat(IntStream.range(0, 45)
+                        .mapToObj(i -> shared.error(join("m" + i, "none", 1_000)))
+                        .toList())
+                .endsWith(GroupError.STATE_LIMIT_REACHED));
+
+        shared.budget.onBehalfOf(
+                "tenant", () -> assertThat(other.error(join("m", "a", 1_000))).isEqualTo(GroupError.NONE));
     }
 
     private void fillWithOffsets() {

@@ -20,6 +20,30 @@ class MemoryPoolTest {
     }
 
     @Test
+    void aUserWithManyConnectionsYieldsToAnotherUntilBothHoldTheSame() {
+        MemoryPool shared = new MemoryPool("produce", 10_000, 2);
+        List<MemoryPool.Lease> greedy = fill(shared, "greedy");
+        assertThat(greedy).hasSize(86);
+
+        int second = 0;
+        for (MemoryPool.Lease finished : greedy) {
+            finished.release();
+            fill(shared, "greedy");
+            second += fill(shared, "second").size();
+        }
+
+        assertThat(second).isBetween(40, 50);
+        assertThat(shared.lease("another", FairShare.EXEMPT).tryHold(300)).isTrue();
+    }
+
+    private static List<MemoryPool.Lease> fill(MemoryPool shared, String user) {
+        return IntStream.range(0, 200)
+                .mapToObj(connection -> shared.lease(user + connection, user))
+                .filter(lease -> lease.tryHold(100))
+                .toList();
+    }
+
+    @Test
     void anOwnerAtItsShareDelaysNobodyElse() {
         await("greedy", 50);
         await("greedy", 1);

@@ -4,6 +4,7 @@ package io.tidemark.engine.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Attributes;
+import io.grpc.Context;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -14,6 +15,8 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
+import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.Principal;
 import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.v1.FetchServiceGrpc;
@@ -32,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class CallLimitsTest {
     private final NodeMemory memory = NodeMemory.of(new MemoryLimits(1 << 20, 1 << 20));
-    private final CallLimits limits = new CallLimits(memory);
+    private final CallLimits limits = new CallLimits(memory, Authorizer.ALLOW_ALL);
 
     /** The transport's end of a call, which stays open until the test notifies its listener. */
     private final class Call<Q, R> extends ServerCall<Q, R> {
@@ -154,6 +157,23 @@ class CallLimitsTest {
                 .hasSize(memory.limits().calls());
         Call<?, ?> probe = new Call<>(HealthGrpc.getCheckMethod(), 2);
         assertThat(probe.status).isNull();
+    }
+
+    @Test
+    void oneUserLeavesCallsForAnotherAndAllLeaveSomeForTheExempt() throws Exception {
+        var fetch = FetchServiceGrpc.getFetchMethod();
+        var greedy = as("greedy").call(() -> fill(fetch));
+        assertThat(greedy)
+                .hasSizeBetween(memory.limits().calls() * 3 / 4, memory.limits().calls() * 7 / 8);
+        assertThat(as("second").call(() -> fill(fetch))).isNotEmpty();
+        for (int user = 0; user < 20; user++) {
+            as("user" + user).call(() -> fill(fetch));
+        }
+        assertThat(fill(fetch)).isNotEmpty();
+    }
+
+    private static Context as(String user) {
+        return Context.current().withValue(CallContext.PRINCIPAL, Principal.user(user));
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.tidemark.engine.security.login.Peer;
 import io.tidemark.engine.security.login.SaslExchange;
 import io.tidemark.engine.security.login.SaslStep;
 import io.tidemark.engine.security.login.Session;
+import io.tidemark.engine.transport.connection.ConnectionShares;
 import io.tidemark.engine.transport.login.WaitingConnections;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaCall;
@@ -63,12 +64,23 @@ final class KafkaLogin implements KafkaCall.ConnectionState {
         this.channel = channel;
         this.peer = peer;
         try {
-            authenticator.identify(peer);
-            identified = true;
-            unauthenticated.remove(channel);
+            // Without room for this identity, the peer may still log in as another user.
+            if (claim(authenticator.identify(peer)) != null) {
+                unauthenticated.add(channel);
+            }
         } catch (LoginException needsSasl) {
             unauthenticated.add(channel);
         }
+    }
+
+    /** Counts the connection for the session's user. Returns the reason if that user may not have another. */
+    private @Nullable String claim(Session proved) {
+        String refusal = ConnectionShares.claim(channel, proved.principal());
+        if (refusal == null) {
+            identified = true;
+            unauthenticated.remove(channel);
+        }
+        return refusal;
     }
 
     static List<KafkaApi> apis() {
@@ -129,6 +141,10 @@ final class KafkaLogin implements KafkaCall.ConnectionState {
             }
             if (session == null) {
                 session = authenticator.identify(peer);
+                String noRoom = claim(session);
+                if (noRoom != null) {
+                    throw LoginException.busy(noRoom);
+                }
             }
         } catch (LoginException refused) {
             authenticator.events().onFailure(peer, "", refused);
@@ -188,11 +204,12 @@ final class KafkaLogin implements KafkaCall.ConnectionState {
         }
         return exchange.respond(message)
                 .handleAsync(
-                        (step, failure) -> failure == null ? onStep(step) : onFailure(call, LoginException.of(failure)),
+                        (step, failure) ->
+                                failure == null ? onStep(call, step) : onFailure(call, LoginException.of(failure)),
                         call.responseExecutor());
     }
 
-    private SaslAuthenticateResponseData onStep(SaslStep step) {
+    private SaslAuthenticateResponseData onStep(KafkaCall call, SaslStep step) {
         byte[] token = step.response().getBytes(UTF_8);
         SaslAuthenticateResponseData response = new SaslAuthenticateResponseData().setAuthBytes(token);
         Session next = step.session();
@@ -202,10 +219,12 @@ final class KafkaLogin implements KafkaCall.ConnectionState {
                         Errors.SASL_AUTHENTICATION_FAILED,
                         refuse("re-authentication cannot change the user " + session.principal()));
             }
+            String noRoom = claim(next);
+            if (noRoom != null) {
+                return onFailure(call, LoginException.busy(noRoom));
+            }
             session = next;
-            identified = true;
             exchange = null;
-            unauthenticated.remove(channel);
             if (next.expiresAtMs() != Session.NEVER) {
                 // Clients convert the lifetime to nanoseconds, which must not overflow.
                 response.setSessionLifetimeMs(

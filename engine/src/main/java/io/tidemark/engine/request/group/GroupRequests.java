@@ -86,7 +86,7 @@ public final class GroupRequests {
         admit(context, Permission.GROUP_READ, request.getGroupId());
         GroupValidation.check(request);
         request.getTopicsList().forEach(topic -> authorizer.require(context, Permission.TOPIC_DESCRIBE, topic));
-        return submit(GroupWire.heartbeat(request)).thenApply(reply -> {
+        return submit(context, GroupWire.heartbeat(request)).thenApply(reply -> {
             ConsumerHeartbeatResponse.Builder response = ConsumerHeartbeatResponse.newBuilder()
                     .setHeartbeatIntervalMs(settings.heartbeatIntervalMs())
                     .setSessionTimeoutMs(settings.sessionTimeoutMs());
@@ -108,7 +108,9 @@ public final class GroupRequests {
     public CompletionStage<LeaveGroupResponse> leaveGroup(RequestContext context, LeaveGroupRequest request) {
         admit(context, Permission.GROUP_READ, request.getGroupId());
         GroupValidation.checkId("member_id", request.getMemberId());
-        return submit(new GroupRequest.Leave(request.getGroupId(), request.getMemberId(), request.getKeepPlace()))
+        return submit(
+                        context,
+                        new GroupRequest.Leave(request.getGroupId(), request.getMemberId(), request.getKeepPlace()))
                 .thenApply(GroupWire::outcome)
                 .thenApply(answer -> LeaveGroupResponse.newBuilder()
                         .setError(answer.error())
@@ -123,7 +125,7 @@ public final class GroupRequests {
         GroupValidation.check(request);
         OffsetCommitCall call =
                 new OffsetCommitCall(request, ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
-        return submit(call.toRequest(clock.wallMs()))
+        return submit(context, call.toRequest(clock.wallMs()))
                 .thenApply(reply -> call.answer(reply, coordinatorOf(request.getGroupId())));
     }
 
@@ -131,7 +133,7 @@ public final class GroupRequests {
     public CompletionStage<FetchOffsetsResponse> fetchOffsets(RequestContext context, FetchOffsetsRequest request) {
         admit(context, Permission.GROUP_DESCRIBE, request.getGroupId());
         GroupValidation.check(request.getTopicsList());
-        return submit(new GroupRequest.Describe(request.getGroupId())).thenApply(reply -> wire(context)
+        return submit(context, new GroupRequest.Describe(request.getGroupId())).thenApply(reply -> wire(context)
                 .offsets(request, reply)
                 .setCoordinator(coordinatorOf(request.getGroupId()))
                 .build());
@@ -147,7 +149,7 @@ public final class GroupRequests {
     /** Describes members and offsets, without the topics that the caller may not describe. */
     public CompletionStage<DescribeGroupResponse> describeGroup(RequestContext context, DescribeGroupRequest request) {
         admit(context, Permission.GROUP_DESCRIBE, request.getGroupId());
-        return submit(new GroupRequest.Describe(request.getGroupId())).thenApply(reply -> wire(context)
+        return submit(context, new GroupRequest.Describe(request.getGroupId())).thenApply(reply -> wire(context)
                 .description(reply)
                 .setCoordinator(coordinatorOf(request.getGroupId()))
                 .build());
@@ -156,7 +158,7 @@ public final class GroupRequests {
     /** Deletes an empty group and its offsets. */
     public CompletionStage<DeleteGroupResponse> deleteGroup(RequestContext context, DeleteGroupRequest request) {
         admit(context, Permission.GROUP_DELETE, request.getGroupId());
-        return audited(context, request, submit(new GroupRequest.Delete(request.getGroupId())))
+        return audited(context, request, submit(context, new GroupRequest.Delete(request.getGroupId())))
                 .thenApply(GroupWire::outcome)
                 .thenApply(answer -> DeleteGroupResponse.newBuilder()
                         .setError(answer.error())
@@ -171,7 +173,7 @@ public final class GroupRequests {
         GroupValidation.check(request.getTopicsList());
         OffsetDeleteCall call =
                 new OffsetDeleteCall(request, ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
-        return audited(context, request, submit(call.toRequest()))
+        return audited(context, request, submit(context, call.toRequest()))
                 .thenApply(reply -> call.answer(reply, coordinatorOf(request.getGroupId())));
     }
 
@@ -180,10 +182,8 @@ public final class GroupRequests {
         authorizer.require(context, permission, groupId);
     }
 
-    private CompletionStage<GroupReply> submit(GroupRequest request) {
-        CompletableFuture<GroupReply> reply = new CompletableFuture<>();
-        host.request(request, reply::complete);
-        return reply;
+    private CompletionStage<GroupReply> submit(RequestContext context, GroupRequest request) {
+        return new GroupCalls(host, authorizer).submit(context, request);
     }
 
     private CompletionStage<GroupReply> audited(

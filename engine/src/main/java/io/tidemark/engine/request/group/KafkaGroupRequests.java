@@ -116,8 +116,6 @@ public final class KafkaGroupRequests {
     private CompletionStage<GroupReply> send(RequestContext context, Permission permission, GroupRequest request) {
         GroupValidation.checkId("group_id", request.groupId());
         authorizer.require(context, permission, request.groupId());
-        CompletableFuture<GroupReply> reply = new CompletableFuture<>();
-        host.request(request, reply::complete);
-        return reply;
+        return new GroupCalls(host, authorizer).submit(context, request);
     }
 }

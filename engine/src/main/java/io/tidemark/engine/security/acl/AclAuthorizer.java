@@ -7,6 +7,7 @@ import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.ShareRefusals;
 import io.tidemark.metadata.client.ImageListener;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
@@ -29,6 +30,7 @@ public final class AclAuthorizer implements Authorizer, ImageListener {
     private final AuthorizationMode mode;
     private final Set<Principal> superUsers;
     private final AuditLog audit;
+    private final ShareRefusals refusals;
     private Map<SecurityTables.AclKey, Acl> indexed = Collections.emptyMap();
     private volatile AclIndex index = new AclIndex(List.of());
     private volatile long imageIndex = -1;
@@ -36,6 +38,12 @@ public final class AclAuthorizer implements Authorizer, ImageListener {
 
     /** Grants users nothing until {@link #readyAt} has been called and that image has arrived. */
     public AclAuthorizer(AuthorizationMode mode, Set<Principal> superUsers, AuditLog audit) {
+        this(mode, superUsers, audit, ShareRefusals.NONE);
+    }
+
+    /** With a record of the refusals at shared limits. */
+    public AclAuthorizer(AuthorizationMode mode, Set<Principal> superUsers, AuditLog audit, ShareRefusals refusals) {
+        this.refusals = refusals;
         this.mode = mode;
         this.superUsers = superUsers;
         this.audit = audit;
@@ -109,6 +117,11 @@ public final class AclAuthorizer implements Authorizer, ImageListener {
     @Override
     public AuthorizationMode mode() {
         return mode;
+    }
+
+    @Override
+    public ShareRefusals refusals() {
+        return refusals;
     }
 
     @Override

@@ -253,11 +253,7 @@ final class ConnectionGuard extends ChannelDuplexHandler {
 
     /** Drops the streams whose response is complete, and passes on the frames that fit. */
     private void settleWithin(LoginAllowance limit) {
-        for (StreamMeter meter : List.copyOf(streams.values())) {
-            if (meter.stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
-                reset(meter, Http2Error.NO_ERROR, "its response is complete");
-            }
-        }
+        dropAnswered();
         ChannelHandlerContext ctx = Objects.requireNonNull(context);
         boolean passed = false;
         for (ByteBuf next = nextFrame(limit); next != null; next = nextFrame(limit)) {
@@ -269,6 +265,15 @@ final class ConnectionGuard extends ChannelDuplexHandler {
         }
         if (passed) {
             ctx.fireChannelReadComplete();
+        }
+    }
+
+    /** No limit on calls counts a stream whose response is complete, although its peer may never end it. */
+    private void dropAnswered() {
+        for (StreamMeter meter : List.copyOf(streams.values())) {
+            if (meter.stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
+                reset(meter, Http2Error.NO_ERROR, "its response is complete");
+            }
         }
     }
 
@@ -308,6 +313,7 @@ final class ConnectionGuard extends ChannelDuplexHandler {
             settle();
             return;
         }
+        dropAnswered();
         turnExpired = !budget.isPaused() && !receiving.isEmpty();
         int receivePatience = budget.isContended() ? CONTENDED_CHECKS : PATIENT_CHECKS;
         int sendPatience = sendPool != null && sendPool.isExhausted() ? CONTENDED_CHECKS : PATIENT_CHECKS;

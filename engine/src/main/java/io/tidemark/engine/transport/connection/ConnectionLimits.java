@@ -3,11 +3,17 @@ package io.tidemark.engine.transport.connection;
 
 import io.netty.channel.Channel;
 import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.request.Authorizer;
 import io.tidemark.wire.ConnectionKind;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,10 +22,16 @@ public final class ConnectionLimits {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimits.class);
     private static final int CLIENTS_PER_NODE_CONNECTION = 8;
 
+    private static final int CLIENTS_PER_PENDING_LOGIN = 8;
+
     private final boolean encrypted;
     private final MemoryLimits memory;
     private final Map<ConnectionKind, Integer> open = new EnumMap<>(ConnectionKind.class);
     private final ClientBlackout blackout = new ClientBlackout();
+    private final Map<InetAddress, Integer> byAddress = new HashMap<>();
+    private ToIntFunction<InetAddress> addressLimits = address -> Integer.MAX_VALUE;
+    private @Nullable ConnectionShares shares;
+    private long refusedByAddress;
     private BooleanSupplier evict = () -> false;
     private long refused;
 
@@ -34,10 +46,34 @@ public final class ConnectionLimits {
         this.evict = evict;
     }
 
-    /** Counts the connection until it closes. Returns false if its kind is at the limit. */
+    /** Limits the client connections of each address. */
+    public synchronized void limitAddresses(ToIntFunction<InetAddress> limits) {
+        addressLimits = limits;
+    }
+
+    /**
+     * Applies the limit for clients when they {@linkplain ConnectionShares#claim log in}. An eighth more may connect, since a user
+     * has to be known to get its share.
+     */
+    public synchronized void shareAmongUsers(Authorizer authorizer) {
+        shares = new ConnectionShares(clientLimit(), authorizer);
+    }
+
+    private int clientLimit() {
+        return memory.connections() / (encrypted ? 2 : 1);
+    }
+
+    /** Counts the connection until it closes. Returns false if its kind or its address is at the limit. */
     public synchronized boolean admit(Channel connection, ConnectionKind kind) {
-        int clientWeight = encrypted ? 2 : 1;
-        int limit = memory.connections() / (kind == ConnectionKind.CLIENT ? clientWeight : CLIENTS_PER_NODE_CONNECTION);
+        int limit = memory.connections() / CLIENTS_PER_NODE_CONNECTION;
+        InetAddress address = null;
+        if (kind == ConnectionKind.CLIENT) {
+            limit = clientLimit() + (shares == null ? 0 : 1 + clientLimit() / CLIENTS_PER_PENDING_LOGIN);
+            address = connection.remoteAddress() instanceof InetSocketAddress remote ? remote.getAddress() : null;
+        }
+        if (address != null && !hasRoom(address)) {
+            return false;
+        }
         if (open.getOrDefault(kind, 0) >= limit && !(kind == ConnectionKind.CLIENT && evict.getAsBoolean())) {
             if (Long.bitCount(++refused) == 1) {
                 LOG.warn(
@@ -50,12 +86,29 @@ public final class ConnectionLimits {
             }
             return false;
         }
-        count(kind, 1);
+        InetAddress counted = address;
+        count(kind, counted, 1);
         if (kind == ConnectionKind.CLIENT) {
             blackout.add(connection);
+            if (shares != null) {
+                shares.watch(connection);
+            }
         }
-        Future<?> unused = connection.closeFuture().addListener(closed -> count(kind, -1));
+        Future<?> unused = connection.closeFuture().addListener(closed -> count(kind, counted, -1));
         return true;
+    }
+
+    private boolean hasRoom(InetAddress address) {
+        int limit = addressLimits.applyAsInt(address);
+        boolean room = byAddress.getOrDefault(address, 0) < limit;
+        if (!room && Long.bitCount(++refusedByAddress) == 1) {
+            LOG.warn(
+                    "Refused a connection from {} ({} so far): max.connections.per.ip allows {}",
+                    address.getHostAddress(),
+                    refusedByAddress,
+                    limit);
+        }
+        return room;
     }
 
     /** Starts or stops dropping all traffic of clients. */
@@ -63,7 +116,11 @@ public final class ConnectionLimits {
         blackout.set(silent);
     }
 
-    private synchronized void count(ConnectionKind kind, int change) {
+    private synchronized void count(ConnectionKind kind, @Nullable InetAddress address, int change) {
+        if (address != null) {
+            byAddress.merge(address, change, Integer::sum);
+            byAddress.remove(address, 0);
+        }
         open.merge(kind, change, Integer::sum);
     }
 }

@@ -4,9 +4,11 @@ package io.tidemark.engine.transport.login;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.channel.Channel;
+import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.security.login.LoginException;
 import io.tidemark.engine.security.login.Peer;
 import io.tidemark.engine.security.login.Session;
+import io.tidemark.engine.transport.connection.ConnectionShares;
 import io.tidemark.engine.transport.connection.LoginAllowance;
 import io.tidemark.security.ScramVerifiers;
 import io.tidemark.v1.ScramMechanism;
@@ -19,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +45,9 @@ final class ConnectionSessions {
     private boolean closing;
     private volatile boolean loggedIn;
 
+    /** The last user that was admitted to its share of the connections. */
+    private volatile @Nullable Principal admitted;
+
     ConnectionSessions(Logins logins, Channel channel, Peer peer) {
         this.logins = logins;
         this.channel = channel;
@@ -63,6 +69,19 @@ final class ConnectionSessions {
     /** Whether any login has ever succeeded. */
     boolean hasLoggedIn() {
         return loggedIn;
+    }
+
+    /** Counts the connection for the session's user. Returns the reason if that user may not have another. */
+    @Nullable
+    String claim(Session session) {
+        if (session.principal().equals(admitted)) {
+            return null;
+        }
+        String refusal = ConnectionShares.claim(channel, session.principal());
+        if (refusal == null) {
+            admitted = session.principal();
+        }
+        return refusal;
     }
 
     Executor executor() {
@@ -112,7 +131,8 @@ final class ConnectionSessions {
 
     private void check() {
         calls.forEach(SessionCall::checkSession);
-        if (isAuthenticated()) {
+        Session session = validSession();
+        if (session != null && (loggedIn || claim(session) == null)) {
             logins.unauthenticated().remove(channel);
             if (!loggedIn) {
                 loggedIn = true;
@@ -128,8 +148,12 @@ final class ConnectionSessions {
         }
     }
 
-    private synchronized boolean isAuthenticated() {
-        return isValid(withoutHeader) || byCredential.values().stream().anyMatch(ConnectionSessions::isValid);
+    private synchronized @Nullable Session validSession() {
+        return Stream.concat(byCredential.values().stream(), Stream.of(withoutHeader))
+                .filter(ConnectionSessions::isValid)
+                .findFirst()
+                .map(CompletableFuture::join)
+                .orElse(null);
     }
 
     private static boolean isValid(CompletableFuture<Session> login) {

@@ -104,6 +104,10 @@ public final class LoginInterceptor extends ServerTransportFilter implements Ser
         if (!session.isValid()) {
             return refuse(call, LoginException.busy(SessionCall.ENDED));
         }
+        String noRoom = connection.claim(session);
+        if (noRoom != null) {
+            return refuse(call, LoginException.busy(noRoom));
+        }
         logins.authenticator().events().onRequest(connection.peer(), session);
         Context context = Context.current().withValue(principal, session.principal());
         if (session.isAnonymous() && !call.getMethodDescriptor().getType().clientSendsOneMessage()) {

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.group;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/** Which user each group of one coordinator counts for in the {@link GroupBudget}. It is not stored in the log. */
+final class GroupOwners {
+    private record Charge(String user, GroupUsage usage) {}
+
+    private final GroupBudget budget;
+    private final Map<String, Charge> byGroup = new HashMap<>();
+
+    GroupOwners(GroupBudget budget) {
+        this.budget = budget;
+    }
+
+    /** Whether the draft keeps the group's user within its share. Changes that no user asked for are exempt. */
+    boolean allows(GroupDraft draft) {
+        Charge charge = byGroup.get(draft.group().groupId());
+        return budget.caller().isEmpty()
+                || budget.allows(charge == null ? budget.caller() : charge.user(), draft.growth());
+    }
+
+    void onDecided(GroupDraft draft) {
+        String groupId = draft.group().groupId();
+        Charge charge = byGroup.get(groupId);
+        if (charge != null) {
+            set(groupId, charge.user(), charge.usage().plus(draft.growth()));
+        } else if (!budget.caller().isEmpty() && !draft.records().isEmpty()) {
+            set(groupId, budget.caller(), GroupSizes.of(draft.group()));
+        }
+    }
+
+    /** Forgets all users; the state is about to be replaced. */
+    void clear() {
+        byGroup.values().forEach(charge -> budget.attribute(charge.user(), GroupUsage.NONE.minus(charge.usage())));
+        byGroup.clear();
+    }
+
+    private void set(String groupId, String user, GroupUsage usage) {
+        Charge before =
+                usage.equals(GroupUsage.NONE) ? byGroup.remove(groupId) : byGroup.put(groupId, new Charge(user, usage));
+        budget.attribute(user, before == null ? usage : usage.minus(before.usage()));
+    }
+}

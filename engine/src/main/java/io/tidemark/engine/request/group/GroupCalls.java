@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.request.group;
+
+import io.tidemark.engine.group.GroupError;
+import io.tidemark.engine.group.GroupReply;
+import io.tidemark.engine.group.GroupRequest;
+import io.tidemark.engine.memory.FairShare;
+import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.ShareRefusals;
+import io.tidemark.engine.runtime.GroupHost;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Passes requests to the coordinators on behalf of their users. */
+record GroupCalls(GroupHost host, Authorizer authorizer) {
+    private static final String LIMIT = "memory for groups";
+
+    CompletionStage<GroupReply> submit(RequestContext context, GroupRequest request) {
+        String user = authorizer.shareOf(context);
+        CompletableFuture<GroupReply> reply = new CompletableFuture<>();
+        host.request(user, request, answer -> reply.complete(naming(user, answer)));
+        return reply;
+    }
+
+    private GroupReply naming(String user, GroupReply reply) {
+        if (user.equals(FairShare.EXEMPT)
+                || !(reply instanceof GroupReply.Failed failed && failed.error() == GroupError.STATE_LIMIT_REACHED)) {
+            return reply;
+        }
+        authorizer.refusals().add(LIMIT, user);
+        return new GroupReply.Failed(
+                GroupError.STATE_LIMIT_REACHED,
+                ShareRefusals.message(user, LIMIT) + "; delete unused groups or raise the broker's heap");
+    }
+}

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.transport.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.Channel;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.request.AuditLog;
+import io.tidemark.engine.request.Principal;
+import io.tidemark.engine.security.acl.AclAuthorizer;
+import io.tidemark.v1.AuthorizationMode;
+import io.tidemark.wire.ConnectionKind;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ConnectionSharesTest {
+    private static final int LIMIT = 20;
+
+    private final ConnectionLimits limits =
+            new ConnectionLimits(new MemoryLimits(2 * LIMIT * (80 << 10), 1 << 30), true);
+    private final List<String> refused = new ArrayList<>();
+
+    @BeforeEach
+    void secure() {
+        limits.shareAmongUsers(new AclAuthorizer(
+                AuthorizationMode.AUTHORIZATION_MODE_ENFORCE,
+                Set.of(Principal.user("root")),
+                AuditLog.NONE,
+                (limit, user) -> refused.add(user)));
+    }
+
+    private static Channel from(int host) {
+        return new EmbeddedChannel() {
+            @Override
+            protected SocketAddress remoteAddress0() {
+                return new InetSocketAddress("127.0.0." + host, 1);
+            }
+        };
+    }
+
+    /** The connections that the user gets of so many attempts. */
+    private List<Channel> connect(String user, int attempts) {
+        List<Channel> admitted = new ArrayList<>();
+        for (int i = 0; i < attempts; i++) {
+            Channel connection = from(1);
+            assertThat(limits.admit(connection, ConnectionKind.CLIENT)).isTrue();
+            String refusal = ConnectionShares.claim(connection, Principal.user(user));
+            if (refusal == null) {
+                admitted.add(connection);
+            } else {
+                assertThat(refusal).contains("User:" + user);
+                var unused = connection.close();
+            }
+        }
+        return admitted;
+    }
+
+    @Test
+    void oneUserHasAllConnectionsUntilAnotherCompetes() {
+        List<Channel> greedy = connect("greedy", 50);
+        assertThat(greedy).hasSize(LIMIT);
+        assertThat(refused).containsOnly("greedy");
+
+        assertThat(connect("second", 50)).hasSize(LIMIT / 2);
+
+        assertThat(greedy).filteredOn(Channel::isOpen).isEqualTo(greedy.subList(0, LIMIT / 2));
+        assertThat(connect("greedy", 5)).isEmpty();
+    }
+
+    @Test
+    void aSuperUserConnectsAlthoughManyUsersHaveOneConnectionEach() {
+        for (int user = 0; user < LIMIT; user++) {
+            assertThat(connect("user" + user, 1)).hasSize(1);
+        }
+        assertThat(connect("late", 1)).isEmpty();
+
+        List<Channel> root = connect("root", 15);
+
+        assertThat(connect("late", 1)).isEmpty();
+        assertThat(root).hasSize(15).allMatch(Channel::isOpen);
+    }
+
+    @Test
+    void anAnonymousConnectionMovesToTheUserThatLogsIn() {
+        List<Channel> connections = connect(Principal.ANONYMOUS.name(), LIMIT);
+        assertThat(connections).allMatch(each -> ConnectionShares.claim(each, Principal.user("alice")) == null);
+
+        assertThat(connect("bob", 1)).hasSize(1);
+        assertThat(refused).containsExactly("alice");
+    }
+
+    @Test
+    void anAddressHasItsOwnLimitWhichDoesNotApplyToNodes() {
+        limits.limitAddresses(address -> 2);
+        List<Channel> three = Stream.of(1, 1, 1).map(ConnectionSharesTest::from).toList();
+
+        assertThat(three).map(each -> limits.admit(each, ConnectionKind.CLIENT)).containsExactly(true, true, false);
+        assertThat(limits.admit(from(2), ConnectionKind.CLIENT)).isTrue();
+        assertThat(limits.admit(from(1), ConnectionKind.CONTROL)).isTrue();
+        var unused = three.get(0).close();
+        assertThat(limits.admit(from(1), ConnectionKind.CLIENT)).isTrue();
+    }
+}
