@@ -38,6 +38,9 @@ public final class FeatureLevel {
     /** Aborted switchovers, exclude filters, and the pause and split of a mirror's topics. */
     public static final int MIRROR_OPERATIONS = 8;
 
+    /** A user's password verifiers are stored with the most recently set first. */
+    public static final int NEWEST_PASSWORD = 8;
+
     /** A backup can lower or withdraw the restorable point that it reported. */
     public static final int BACKUP_LOCATIONS = 8;
 
