@@ -71,7 +71,8 @@ final class ClassicRebalance {
         draft.emit(new ClassicRecord.Joined(groupId, memberId, request.member()));
         draft.emit(new ClassicRecord.Assignment(groupId, memberId, before.assignment(holder)));
         boolean staysStable = before.phase() == Phase.STABLE
-                && draft.group().classic().selectProtocol().equals(group().assignor());
+                && draft.group().classic().selectProtocol().equals(group().assignor())
+                && !changesTopics(before, holder, request.member());
         setState(
                 draft, new ClassicState(staysStable ? Phase.STABLE : Phase.PREPARING, before.protocolType(), leaderId));
         if (!tryWrite(token, draft)) {
@@ -85,6 +86,14 @@ final class ClassicRebalance {
         } else {
             hold(round.joins, memberId, token);
         }
+    }
+
+    /** Only the topics count: the rest of a consumer's metadata, such as its owned partitions, changes with every restart. */
+    private static boolean changesTopics(ClassicGroup group, String holder, ClassicMember successor) {
+        ClassicMember before = Objects.requireNonNull(group.members().get(holder));
+        return group.protocolType().equals(ConsumerProtocol.TYPE)
+                && !ConsumerProtocol.topics(before, any -> true)
+                        .equals(ConsumerProtocol.topics(successor, any -> true));
     }
 
     void sync(long token, KafkaGroupRequest.Sync request) {

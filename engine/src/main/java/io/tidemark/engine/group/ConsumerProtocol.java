@@ -11,7 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Reads the subscriptions and assignments of classic consumers, for descriptions and offset deletion. Rebalances never do. */
+/** Reads the subscriptions and assignments of classic consumers, which the coordinator otherwise passes on unparsed. */
 public final class ConsumerProtocol {
     /** The protocol type of consumers and Kafka Streams. */
     public static final String TYPE = "consumer";

@@ -4,15 +4,19 @@ package io.tidemark.engine.group;
 import static io.tidemark.engine.group.CoordinatorRig.commit;
 import static io.tidemark.engine.group.CoordinatorRig.identity;
 import static io.tidemark.engine.group.CoordinatorRig.sync;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.engine.group.GroupReply.Joined;
 import io.tidemark.engine.group.KafkaGroupRequest.ClassicHeartbeat;
 import io.tidemark.engine.group.KafkaGroupRequest.Identity;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ClassicProtocolTest {
@@ -87,6 +91,29 @@ class ClassicProtocolTest {
         assertThat(rig.call(sync(next))).isEqualTo(assignment);
         assertThat(rig.error(commit(new Identity(old.memberId(), "pod", old.generation()), 1)))
                 .isEqualTo(GroupError.FENCED_INSTANCE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a b, b a, false", "a, a b, true", "a b, a, true", "a, b, true"})
+    void aStaticConsumerThatRestartsWithOtherTopicsStartsARebalance(String before, String after, boolean rebalances) {
+        Joined old = (Joined) rig.call(staticConsumer("old", before));
+        rig.call(sync(old));
+        Joined next = (Joined) rig.call(staticConsumer("new", after));
+        assertThat(next.generation()).isEqualTo(old.generation() + (rebalances ? 1 : 0));
+        assertThat(next.skipAssignment()).isEqualTo(!rebalances);
+    }
+
+    /** The member id also serves as the subscription's user data, which must not count as a change. */
+    private static KafkaGroupRequest.Join staticConsumer(String memberId, String topics) {
+        String[] names = topics.split(" ", -1);
+        ByteBuffer subscription = ByteBuffer.allocate(64).putShort((short) 0).putInt(names.length);
+        for (String name : names) {
+            subscription.putShort((short) name.length()).put(name.getBytes(UTF_8));
+        }
+        subscription.putInt(memberId.length()).put(memberId.getBytes(UTF_8));
+        var protocol = new ClassicMember.Protocol("range", ByteString.copyFrom(subscription.flip()));
+        var member = new ClassicMember("pod", "client", "/host", 3_000, 5_000, List.of(protocol));
+        return new KafkaGroupRequest.Join("g", "", memberId, ConsumerProtocol.TYPE, member, true, true);
     }
 
     @Test
