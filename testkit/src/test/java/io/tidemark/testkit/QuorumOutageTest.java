@@ -3,6 +3,7 @@ package io.tidemark.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.GroupConsumer;
 import io.tidemark.client.consumer.RebalanceListener;
 import io.tidemark.client.producer.Producer;
@@ -43,6 +44,10 @@ class QuorumOutageTest {
                     assertThat(member.poll(Duration.ofSeconds(1))).isEmpty();
                 }
                 cluster.assertHolds(200);
+                try (GroupAdmin groups = GroupAdmin.create(cluster.clientConfig())) {
+                    assertThat(groups.describeGroup("readers").getOffsets(0).getOffset())
+                            .isEqualTo(200);
+                }
 
                 cluster.start(SplitCluster.VOTER);
                 cluster.awaitReady(1);

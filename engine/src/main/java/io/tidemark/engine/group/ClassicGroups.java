@@ -64,7 +64,8 @@ final class ClassicGroups {
         } else if (request instanceof KafkaGroupRequest.Sync sync) {
             rebalance.sync(token, sync);
         } else if (request instanceof KafkaGroupRequest.ClassicHeartbeat heartbeat) {
-            rebalance.answer(token, outcome(rebalance.heartbeat(heartbeat.caller())));
+            GroupReply reply = outcome(rebalance.heartbeat(heartbeat.caller()));
+            writes.answerHeartbeat(request.groupId(), new GroupEffect.Answer(token, reply), out);
         } else if (request instanceof KafkaGroupRequest.CommitOffsets commit) {
             GroupError error = rebalance.checkCommit(commit.caller());
             rebalance.answer(token, outcome(error == GroupError.NONE ? commit(commit) : error));

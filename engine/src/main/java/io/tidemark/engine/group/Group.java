@@ -61,6 +61,16 @@ public record Group(
                 && classic.isNothing();
     }
 
+    /** Whether only offset records lie between the two states. Compares references, so it takes constant time. */
+    @SuppressWarnings("ReferenceEquality")
+    boolean sharesMembersWith(Group other) {
+        return epoch == other.epoch
+                && members == other.members
+                && targets == other.targets
+                && currents == other.currents
+                && classic == other.classic;
+    }
+
     /** The number of members of any protocol. */
     public int memberCount() {
         return members.size() + classic.members().size();

@@ -19,15 +19,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coordinates the groups of one partition of the offsets topic in one leader epoch. A request is decided on the newest
- * state, its records are appended, and it is answered once they are committed; nothing that is only decided is ever told.
- * Questions are answered from what is committed, after the partition has confirmed that this broker leads it still (guard
- * G47). Begins by loading, and again whenever an append fails: what it had decided since is forgotten.
+ * Coordinates the groups of one partition of the offsets topic for as long as this broker leads it without interruption. A
+ * request is decided on the newest state, and answered once its records are committed. Reads are answered from the committed
+ * state, after the partition has confirmed the leadership (guard G47). While the partition accepts no writes, the coordinator
+ * is read-only: it serves reads and the heartbeats that change nothing.
  */
 public final class GroupCoordinator {
     private static final long EXPIRY_CHECK_MS = 60_000;
 
-    private final int leaderEpoch;
+    private final int firstLeaderEpoch;
     private final GroupSettings settings;
     private final Membership membership;
     private final GroupWrites writes;
@@ -42,7 +42,12 @@ public final class GroupCoordinator {
     private final WaitingHeartbeats waiting = new WaitingHeartbeats();
     private final SortedMap<Long, GroupRequest> questions = new TreeMap<>();
     private GroupTopics topics;
+    private int leaderEpoch;
     private boolean isLoaded;
+    private boolean isWritable;
+    /** The groups whose members a failed append may still change. */
+    private Set<String> inDoubt = Set.of();
+
     private boolean hasDeferredAssignments;
     private long nextExpiryMs = Long.MIN_VALUE;
 
@@ -53,6 +58,7 @@ public final class GroupCoordinator {
 
     /** A coordinator that shares a budget with the others on its thread. It must be loaded first. */
     public GroupCoordinator(int leaderEpoch, GroupSettings settings, GroupTopics topics, GroupBudget budget) {
+        this.firstLeaderEpoch = leaderEpoch;
         this.leaderEpoch = leaderEpoch;
         this.settings = settings;
         this.topics = topics;
@@ -67,12 +73,25 @@ public final class GroupCoordinator {
 
     /** The state was read: all of it committed, and nothing else. */
     public void onLoaded(Groups read, GroupTime time, Consumer<GroupEffect> out) {
-        writes.restart(read);
+        out.accept(new Announce(
+                isLoaded ? "accepting changes" : "loaded " + read.byId().size() + " groups"));
+        onReadable(read);
+        isWritable = true;
         sessions.restart(read, time.nowMs());
         classic.restart(read, time.nowMs());
-        isLoaded = true;
-        out.accept(new Announce("loaded " + read.byId().size() + " groups"));
         onTopics(topics, time, out);
+    }
+
+    /** The committed state was read, but the partition accepts no writes. The coordinator is read-only until it is loaded. */
+    public void onReadable(Groups read) {
+        writes.restart(read);
+        inDoubt = Set.of();
+        isLoaded = true;
+    }
+
+    /** The leader epoch rose, and no other broker led in between. */
+    public void onLeaderEpoch(int next) {
+        leaderEpoch = next;
     }
 
     /** There is something else to read. */
@@ -80,7 +99,7 @@ public final class GroupCoordinator {
         topics = changed;
         matched.clear();
         hasDeferredAssignments = false;
-        if (isLoaded) {
+        if (isWritable) {
             for (Group group : new ArrayList<>(writes.decided().byId().values())) {
                 GroupDraft draft = writes.draft(group.groupId());
                 draft.reassignIfStale(topics, time.wallMs());
@@ -113,6 +132,8 @@ public final class GroupCoordinator {
         } else if (request instanceof GroupRequest.Describe || request instanceof GroupRequest.DescribeAll) {
             questions.put(token, request);
             out.accept(new Confirm(token));
+        } else if (!isWritable && (!isHeartbeat(request) || inDoubt.contains(request.groupId()))) {
+            fail(token, GroupError.COORDINATOR_NOT_AVAILABLE, out);
         } else if (request instanceof Heartbeat heartbeat) {
             onHeartbeat(token, heartbeat, time, out);
         } else if (request instanceof KafkaGroupRequest.ConsumerHeartbeat heartbeat) {
@@ -123,6 +144,12 @@ public final class GroupCoordinator {
             onChange(token, request, time, out);
         }
         writes.flush(out);
+    }
+
+    private static boolean isHeartbeat(GroupRequest request) {
+        return request instanceof Heartbeat
+                || request instanceof KafkaGroupRequest.ConsumerHeartbeat
+                || request instanceof KafkaGroupRequest.ClassicHeartbeat;
     }
 
     private void onHeartbeat(long token, Heartbeat request, GroupTime time, Consumer<GroupEffect> out) {
@@ -142,7 +169,7 @@ public final class GroupCoordinator {
         int waitMs = Math.min(request.waitMs(), settings.heartbeatIntervalMs());
         boolean isNews = isNews(request, assigned);
         if (isNews || waitMs <= 0) {
-            writes.answer(new Answer(token, assigned), out);
+            writes.answerHeartbeat(request.groupId(), new Answer(token, assigned), out);
         } else {
             waiting.add(new Waiting(token, request, time.nowMs() + waitMs));
         }
@@ -162,7 +189,10 @@ public final class GroupCoordinator {
             sessions.heard(draft.group(), member.memberId(), time.nowMs());
             matched.add(member);
         }
-        writes.answer(new Answer(token, refusal == GroupError.NONE ? reply : Membership.failed(refusal)), out);
+        writes.answerHeartbeat(
+                request.groupId(),
+                new Answer(token, refusal == GroupError.NONE ? reply : Membership.failed(refusal)),
+                out);
     }
 
     private static boolean isNews(Heartbeat request, GroupReply.Assigned assigned) {
@@ -203,7 +233,8 @@ public final class GroupCoordinator {
     }
 
     private GroupReply commit(GroupDraft draft, GroupRequest.Commit request) {
-        if (request.coordinatorEpoch().orElse(leaderEpoch) != leaderEpoch) {
+        int addressed = request.coordinatorEpoch().orElse(leaderEpoch);
+        if (addressed < firstLeaderEpoch || addressed > leaderEpoch) {
             return Membership.failed(GroupError.NOT_COORDINATOR);
         }
         return commits.isInOrder(request, draft.group())
@@ -215,6 +246,9 @@ public final class GroupCoordinator {
     private GroupError carryOut(GroupDraft draft, GroupTime time, Consumer<GroupEffect> out) {
         if (draft.records().isEmpty()) {
             return GroupError.NONE;
+        }
+        if (!isWritable) {
+            return GroupError.COORDINATOR_NOT_AVAILABLE;
         }
         List<Waiting> told = reconcileWaiting(draft);
         GroupError refusal = writes.check(draft);
@@ -277,24 +311,37 @@ public final class GroupCoordinator {
         writes.flush(out);
     }
 
-    /** What was appended last was refused, or may be committed yet: only the log knows. */
+    /** The last append failed, but may still be committed. Falls back to the committed state until the log has decided. */
     public void onAppendFailed(String reason, Consumer<GroupEffect> out) {
-        out.accept(new Announce("reloading group state: " + reason));
-        stop(GroupError.REQUEST_TIMED_OUT, GroupError.COORDINATOR_NOT_AVAILABLE, out);
+        inDoubt = writes.groupsWithMemberChangesInFlight();
+        becomeReadOnly(reason, GroupError.REQUEST_TIMED_OUT, out);
+    }
+
+    /** Like {@link #onAppendFailed}, when it is certain that nothing was written. */
+    public void onAppendRefused(String reason, Consumer<GroupEffect> out) {
+        becomeReadOnly(reason, GroupError.COORDINATOR_NOT_AVAILABLE, out);
+    }
+
+    private void becomeReadOnly(String reason, GroupError inFlight, Consumer<GroupEffect> out) {
+        out.accept(new Announce("read-only until the partition accepts writes: " + reason));
+        Groups committed = writes.committed();
+        stopWriting(inFlight, GroupError.COORDINATOR_NOT_AVAILABLE, out);
+        writes.restart(committed);
         out.accept(new Load());
     }
 
     /** The broker does not lead the partition in this epoch any more. Nothing may follow. */
     public void onResigned(Consumer<GroupEffect> out) {
-        stop(GroupError.NOT_COORDINATOR, GroupError.NOT_COORDINATOR, out);
+        isLoaded = false;
+        stopWriting(GroupError.NOT_COORDINATOR, GroupError.NOT_COORDINATOR, out);
+        questions.keySet().forEach(token -> fail(token, GroupError.NOT_COORDINATOR, out));
+        questions.clear();
     }
 
-    private void stop(GroupError underWay, GroupError others, Consumer<GroupEffect> out) {
-        isLoaded = false;
+    private void stopWriting(GroupError underWay, GroupError others, Consumer<GroupEffect> out) {
+        isWritable = false;
         writes.failAll(underWay, others, out);
         waiting.takeAll().forEach(each -> fail(each.token(), others, out));
-        questions.keySet().forEach(token -> fail(token, others, out));
-        questions.clear();
         classic.stop().forEach(token -> fail(token, others, out));
         sessions.clear();
     }
@@ -324,16 +371,16 @@ public final class GroupCoordinator {
 
     /** Time has passed. */
     public void onTick(GroupTime time, Consumer<GroupEffect> out) {
-        if (!isLoaded) {
-            return;
-        }
         for (Waiting due : waiting.due(time.nowMs())) {
             Waiting removed =
                     waiting.remove(due.request().groupId(), due.request().memberId());
             if (removed != null) {
                 Group group = writes.decided().group(due.request().groupId());
-                writes.answer(new Answer(due.token(), answerTo(due, group)), out);
+                writes.answerHeartbeat(group.groupId(), new Answer(due.token(), answerTo(due, group)), out);
             }
+        }
+        if (!isWritable) {
+            return;
         }
         for (Sessions.MemberKey gone : sessions.expired(time.nowMs())) {
             GroupDraft draft = writes.draft(gone.groupId());

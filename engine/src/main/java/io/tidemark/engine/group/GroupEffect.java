@@ -6,8 +6,8 @@ import java.util.List;
 /** What a coordinator wants done, in order. */
 public sealed interface GroupEffect {
     /**
-     * Append these in one batch with acks=all, in this leader epoch only; answered by {@link GroupCoordinator#onAppended} or
-     * {@link GroupCoordinator#onAppendFailed}.
+     * Append these in one batch with acks=all, in this leader epoch only; answered by {@link GroupCoordinator#onAppended},
+     * {@link GroupCoordinator#onAppendRefused} or {@link GroupCoordinator#onAppendFailed}.
      */
     record Append(List<GroupRecord> records) implements GroupEffect {}
 
@@ -17,7 +17,7 @@ public sealed interface GroupEffect {
     /** Give the answer. */
     record Answer(long token, GroupReply reply) implements GroupEffect {}
 
-    /** Read the state anew; answered by {@link GroupCoordinator#onLoaded}. */
+    /** Commit a record, then read the state up to it; answered by {@link GroupCoordinator#onLoaded}. */
     record Load() implements GroupEffect {}
 
     /** Say it in the node's log. */

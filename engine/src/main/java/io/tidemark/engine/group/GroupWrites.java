@@ -8,7 +8,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -132,6 +135,15 @@ final class GroupWrites {
         }
     }
 
+    /** A heartbeat waits only for changes to its group's members, so that a stalled commit does not end their sessions. */
+    void answerHeartbeat(String groupId, Answer answer, Consumer<GroupEffect> out) {
+        if (decided.group(groupId).sharesMembersWith(committed.group(groupId))) {
+            out.accept(answer);
+        } else {
+            answer(answer, out);
+        }
+    }
+
     /** Sends what waits, if nothing is on its way. */
     void flush(Consumer<GroupEffect> out) {
         if (underWay != null || waiting.isEmpty()) {
@@ -153,6 +165,16 @@ final class GroupWrites {
         }
         underWay = new Step(records, sizeBytes, heapBytes, after, answers);
         out.accept(new Append(records));
+    }
+
+    /** The groups of which the batch in flight changes more than offsets. */
+    Set<String> groupsWithMemberChangesInFlight() {
+        return underWay == null
+                ? Set.of()
+                : underWay.records.stream()
+                        .filter(record -> !(record instanceof GroupRecord.Offset))
+                        .map(GroupRecord::groupId)
+                        .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** What was on its way is committed. */

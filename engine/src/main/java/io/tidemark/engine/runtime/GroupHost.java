@@ -128,7 +128,7 @@ public final class GroupHost implements ImageListener {
         for (PartitionKey key : List.copyOf(hosted.keySet())) {
             HostedGroups groups = hosted.get(key);
             Integer leaderEpoch = led.get(key);
-            if (groups != null && (leaderEpoch == null || leaderEpoch != groups.leaderEpoch())) {
+            if (groups != null && (leaderEpoch == null || !groups.continueIn(leaderEpoch))) {
                 groups.resign();
                 hosted.remove(key);
             }

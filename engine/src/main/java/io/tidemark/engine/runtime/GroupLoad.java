@@ -58,6 +58,12 @@ final class GroupLoad {
         this.result = result;
     }
 
+    /** Applies the records from an offset to the state before that offset. */
+    void readFrom(long offset, Groups before) {
+        groups = before;
+        readFrom(offset);
+    }
+
     void readFrom(long offset) {
         if (offset >= endOffset) {
             result.loaded(groups);

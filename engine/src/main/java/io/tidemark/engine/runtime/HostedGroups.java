@@ -4,51 +4,41 @@ package io.tidemark.engine.runtime;
 import io.tidemark.engine.group.GroupCoordinator;
 import io.tidemark.engine.group.GroupEffect;
 import io.tidemark.engine.group.GroupError;
-import io.tidemark.engine.group.GroupRecord;
 import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupTime;
 import io.tidemark.engine.group.GroupTopics;
 import io.tidemark.engine.group.Groups;
-import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.OffsetInput;
-import io.tidemark.engine.replication.ProduceInput;
 import io.tidemark.metadata.image.PartitionKey;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The groups of one partition of the offsets topic while this broker leads it in one leader epoch: carries out what the
- * coordinator wants done. Everything it writes and reads names that epoch, so that a deposed coordinator is refused. Group
- * thread only.
- */
+/** Executes the effects of the coordinator of one partition of the offsets topic. Group thread only. */
 final class HostedGroups {
     private static final Logger LOG = LoggerFactory.getLogger(HostedGroups.class);
-    private static final int ALL_REPLICAS = -1;
     private static final int APPEND_TIMEOUT_MS = 30_000;
     private static final int PAUSE_MS = 200;
 
     private final Parts parts;
     private final PartitionKey key;
-    private final int leaderEpoch;
     private final GroupCoordinator coordinator;
     private final Map<Long, Consumer<GroupReply>> replies = new HashMap<>();
     private final List<GroupEffect> effects = new ArrayList<>();
     private long nextToken;
     private boolean isOver;
+    private GroupLog log;
+    /** Where the coordinator's committed state ends in the log, if it has one. */
+    private long committedEndOffset;
 
     /**
      * What it works with.
@@ -74,7 +64,7 @@ final class HostedGroups {
     HostedGroups(Parts parts, PartitionKey key, int leaderEpoch, GroupCoordinator coordinator) {
         this.parts = parts;
         this.key = key;
-        this.leaderEpoch = leaderEpoch;
+        this.log = new GroupLog(parts, key, leaderEpoch);
         this.coordinator = coordinator;
     }
 
@@ -83,53 +73,73 @@ final class HostedGroups {
         return Objects.requireNonNullElse(coordinator.committed(), Groups.NONE);
     }
 
-    int leaderEpoch() {
-        return leaderEpoch;
+    /** Follows the leader epoch of this broker. Returns false if another broker may have led in between. */
+    boolean continueIn(int leaderEpoch) {
+        if (leaderEpoch == log.leaderEpoch() + 1) {
+            log.nextLeaderEpoch();
+            coordinator.onLeaderEpoch(leaderEpoch);
+        }
+        return leaderEpoch == log.leaderEpoch();
     }
 
     /**
-     * Reads the state. First a record of this epoch is committed: then so is all that lies before it, and nothing else can
-     * come in between.
+     * Commits a record, which commits everything before it and excludes later writes of a predecessor. Then reads the records
+     * up to it that the coordinator lacks.
      */
     void load() {
-        append(
-                List.of(new GroupRecord.Began(parts.brokerId, leaderEpoch)),
-                result -> new GroupLoad(parts.directory, key, leaderEpoch, result.baseOffset() + 1, parts, loadResult())
-                        .readFrom(result.logStartOffset()),
-                this::loadLater);
+        log.mark(
+                APPEND_TIMEOUT_MS,
+                marker -> read(
+                        marker.logStartOffset(),
+                        marker.baseOffset() + 1,
+                        groups -> coordinator.onLoaded(groups, now(), effects::add)),
+                failure -> {
+                    if (coordinator.committed() == null) {
+                        loadReadOnly();
+                    } else {
+                        loadLater(failure.reason());
+                    }
+                });
     }
 
-    private GroupLoad.Result loadResult() {
-        return new GroupLoad.Result() {
+    /** A leader that reports its latest offset knows that no acknowledged record lies above it (R44). */
+    private void loadReadOnly() {
+        log.offset(
+                OffsetInput.Spec.LATEST,
+                end -> log.offset(
+                        OffsetInput.Spec.EARLIEST,
+                        start -> read(start, end, groups -> {
+                            coordinator.onReadable(groups);
+                            loadLater("the partition accepts no writes");
+                        }),
+                        failure -> loadLater(failure.reason())),
+                failure -> loadLater(failure.reason()));
+    }
+
+    private void read(long logStartOffset, long endOffset, Consumer<Groups> done) {
+        Groups known = coordinator.committed();
+        GroupLoad load = new GroupLoad(parts.directory, key, log.leaderEpoch(), endOffset, log, new GroupLoad.Result() {
             @Override
             public void loaded(Groups groups) {
-                guarded(() -> coordinator.onLoaded(groups, now(), effects::add));
+                committedEndOffset = endOffset;
+                guarded(() -> done.accept(groups));
             }
 
             @Override
             public void failed(String reason) {
                 loadLater(reason);
             }
-        };
+        });
+        if (known != null && logStartOffset <= committedEndOffset && committedEndOffset < endOffset) {
+            load.readFrom(committedEndOffset, known);
+        } else {
+            load.readFrom(logStartOffset);
+        }
     }
 
     private void loadLater(String reason) {
         LOG.debug("Failed to load the groups of {}; retrying: {}", key, reason);
-        later(this::load);
-    }
-
-    private void later(Runnable action) {
-        if (!isOver && !parts.thread.isShutdown()) {
-            // Nobody waits for it: whoever asks meanwhile is told that the state is being read.
-            var unused = parts.thread.schedule(
-                    () -> {
-                        if (!isOver) {
-                            action.run();
-                        }
-                    },
-                    PAUSE_MS,
-                    TimeUnit.MILLISECONDS);
-        }
+        log.later(PAUSE_MS, this::load);
     }
 
     void onRequest(GroupRequest request, Consumer<GroupReply> reply) {
@@ -146,10 +156,11 @@ final class HostedGroups {
         guarded(() -> coordinator.onTick(now(), effects::add));
     }
 
-    /** The broker leads no more, or not in this epoch. */
+    /** The broker is no longer the leader, or another has led in between. */
     void resign() {
         guarded(() -> coordinator.onResigned(effects::add));
         isOver = true;
+        log.close();
     }
 
     private GroupTime now() {
@@ -176,7 +187,9 @@ final class HostedGroups {
             });
             // The failed input and the discarded effects leave requests that the coordinator no longer knows.
             List.copyOf(replies.keySet()).forEach(token -> answer(new GroupEffect.Answer(token, notCoordinator())));
-            later(this::load);
+            log.close();
+            log = new GroupLog(parts, key, log.leaderEpoch());
+            log.later(PAUSE_MS, this::load);
         }
     }
 
@@ -184,16 +197,27 @@ final class HostedGroups {
         if (effect instanceof GroupEffect.Answer answer) {
             answer(answer);
         } else if (effect instanceof GroupEffect.Append append) {
-            append(
+            log.append(
                     append.records(),
-                    done -> guarded(() -> coordinator.onAppended(effects::add)),
-                    reason -> guarded(() -> coordinator.onAppendFailed(reason, effects::add)));
+                    APPEND_TIMEOUT_MS,
+                    done -> {
+                        committedEndOffset =
+                                done.baseOffset() + append.records().size();
+                        guarded(() -> coordinator.onAppended(effects::add));
+                    },
+                    failure -> guarded(() -> {
+                        if (failure.appended()) {
+                            coordinator.onAppendFailed(failure.reason(), effects::add);
+                        } else {
+                            coordinator.onAppendRefused(failure.reason(), effects::add);
+                        }
+                    }));
         } else if (effect instanceof GroupEffect.Confirm confirm) {
-            confirm(confirm.token());
+            log.confirm(isLeader -> guarded(() -> coordinator.onConfirmed(confirm.token(), isLeader, effects::add)));
         } else if (effect instanceof GroupEffect.Load) {
-            later(this::load);
+            log.later(PAUSE_MS, this::load);
         } else if (effect instanceof GroupEffect.Announce announce) {
-            LOG.info("Groups of {} in leader epoch {}: {}", key, leaderEpoch, announce.line());
+            LOG.info("Groups of {} in leader epoch {}: {}", key, log.leaderEpoch(), announce.line());
         }
     }
 
@@ -202,70 +226,6 @@ final class HostedGroups {
         if (reply != null) {
             reply.accept(answer.reply());
         }
-    }
-
-    private void append(List<GroupRecord> records, Consumer<Effect.CompleteProduce> done, Consumer<String> failed) {
-        ByteBuffer batch = GroupBatches.encode(records, parts.clock.wallMs());
-        ProduceReply reply = new ProduceReply() {
-            @Override
-            public void completed(Effect.CompleteProduce result) {
-                onThread(() -> done.accept(result));
-            }
-
-            @Override
-            public void rejected(Rejection rejection) {
-                onThread(() -> failed.accept(rejection.error().name()));
-            }
-        };
-        parts.directory
-                .shardFor(key)
-                .deliver(
-                        key,
-                        reply,
-                        (host, nowMs) -> host.produce(
-                                reply,
-                                token -> new ProduceInput(
-                                        token,
-                                        batch,
-                                        ALL_REPLICAS,
-                                        OptionalInt.of(leaderEpoch),
-                                        nowMs + APPEND_TIMEOUT_MS),
-                                nowMs));
-    }
-
-    /** The end of the log is told only by a leader whose lease is valid and who knows all that was committed before it. */
-    private void confirm(long token) {
-        LongConsumer confirmed =
-                led -> onThread(() -> guarded(() -> coordinator.onConfirmed(token, led == leaderEpoch, effects::add)));
-        OffsetReply reply = new OffsetReply() {
-            @Override
-            public void found(long offset, long timestampMs, int leaderEpoch) {
-                confirmed.accept(leaderEpoch);
-            }
-
-            @Override
-            public void rejected(Rejection rejection) {
-                confirmed.accept(-1);
-            }
-        };
-        parts.directory
-                .shardFor(key)
-                .deliver(
-                        key,
-                        reply,
-                        (host, nowMs) -> host.offsets(
-                                reply,
-                                question -> new OffsetInput(
-                                        question, OffsetInput.Spec.LATEST, -1, OptionalInt.of(leaderEpoch)),
-                                nowMs));
-    }
-
-    private void onThread(Runnable action) {
-        parts.execute(() -> {
-            if (!isOver) {
-                action.run();
-            }
-        });
     }
 
     static GroupReply notCoordinator() {

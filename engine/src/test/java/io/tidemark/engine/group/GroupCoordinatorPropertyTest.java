@@ -89,9 +89,23 @@ class GroupCoordinatorPropertyTest {
             } else {
                 pass(random.nextInt(600));
             }
-            if (isLoading && random.nextInt(3) > 0) {
+            if (isLoading && random.nextInt(3) == 0) {
                 load();
             }
+            readOffsets();
+        }
+
+        /** A read includes every acknowledged or previously read offset. {@link #check} then expects it in the log. */
+        private void readOffsets() {
+            ask(new GroupRequest.Describe("g"), reply -> {
+                if (reply instanceof GroupReply.Described described) {
+                    Map<PartitionKey, CommittedOffset> read =
+                            described.groups().get(0).offsets();
+                    acknowledged.forEach((key, offset) ->
+                            assertThat(requireNonNull(read.get(key)).offset()).isGreaterThanOrEqualTo(offset));
+                    read.forEach((key, offset) -> acknowledged.put(key, offset.offset()));
+                }
+            });
         }
 
         private void heartbeat(SimulatedMember member, int waitMs) {
@@ -172,6 +186,8 @@ class GroupCoordinatorPropertyTest {
             List<GroupEffect> out = new ArrayList<>();
             if (luck > 1) {
                 coordinator.onAppended(out::add);
+            } else if (luck == 0 && random.nextBoolean()) {
+                coordinator.onAppendRefused("bad luck", out::add);
             } else {
                 coordinator.onAppendFailed("bad luck", out::add);
             }

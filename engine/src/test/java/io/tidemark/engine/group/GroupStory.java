@@ -44,6 +44,9 @@ final class GroupStory {
                 coordinator.onAppended(this::take);
             }
             case "refused" -> coordinator.onAppendFailed("refused", this::take);
+            case "unwritten" -> coordinator.onAppendRefused("too few replicas", this::take);
+            case "landed" -> log.addAll(underWay);
+            case "epoch" -> coordinator.onLeaderEpoch(++leaderEpoch);
             case "resign" -> {
                 coordinator.onResigned(this::take);
                 coordinator = new GroupCoordinator(++leaderEpoch, SETTINGS, topics);
