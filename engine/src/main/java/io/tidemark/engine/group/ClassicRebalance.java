@@ -127,7 +127,8 @@ final class ClassicRebalance {
         boolean isConsistent = (request.protocolType() == null
                         || request.protocolType().equals(group().classic().protocolType()))
                 && (request.protocolName() == null || request.protocolName().equals(group().assignor()));
-        return error != GroupError.NONE || isConsistent ? error : GroupError.INCONSISTENT_PROTOCOL;
+        boolean isMember = error == GroupError.NONE || error == GroupError.REBALANCE_IN_PROGRESS;
+        return !isMember || isConsistent ? error : GroupError.INCONSISTENT_PROTOCOL;
     }
 
     /** The assignments count only once the final record makes the group stable, so they may span batches. */

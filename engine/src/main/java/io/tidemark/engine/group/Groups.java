@@ -20,7 +20,9 @@ public record Groups(TreePMap<String, Group> byId) {
 
     /** The groups after a record. */
     public Groups with(GroupRecord record) {
-        return record.groupId().isEmpty() ? this : with(group(record.groupId()).with(record));
+        return record instanceof GroupRecord.Began
+                ? this
+                : with(group(record.groupId()).with(record));
     }
 
     private Groups with(Group changed) {

@@ -86,6 +86,8 @@ final class KafkaConsumers {
         Identity caller = request.caller();
         if (caller.epoch() == 0 && !group.members().containsKey(caller.memberId())) {
             return GroupError.NONE;
+        } else if (!group.usesConsumerProtocol()) {
+            return GroupError.GROUP_NOT_FOUND;
         }
         GroupError error = identify(group, caller.memberId(), caller.instanceId());
         if (error != GroupError.NONE || caller.epoch() <= 0) {
@@ -143,7 +145,9 @@ final class KafkaConsumers {
     static GroupReply commit(GroupDraft draft, KafkaGroupRequest.CommitOffsets request) {
         Group group = draft.group();
         Identity caller = request.caller();
-        if (caller.epoch() >= 0 || group.hasMembers()) {
+        if (caller.epoch() >= 0 && group.isNothing()) {
+            return Membership.failed(GroupError.GROUP_NOT_FOUND);
+        } else if (caller.epoch() >= 0 || group.hasMembers()) {
             if (!group.members().containsKey(caller.memberId())) {
                 return Membership.failed(GroupError.UNKNOWN_MEMBER);
             }

@@ -73,6 +73,9 @@ final class ConsumerHeartbeatApi {
     }
 
     private static void validate(ConsumerGroupHeartbeatRequestData request, Predicate<String> isVisible) {
+        require(!request.groupId().isBlank(), "the group id must not be empty");
+        require(request.instanceId() == null || !request.instanceId().isBlank(), "the instance id must not be empty");
+        require(request.rackId() == null || !request.rackId().isBlank(), "the rack must not be empty");
         require(request.memberEpoch() >= CurrentAssignment.AWAY, "the member epoch must be at least -2");
         require(
                 request.memberEpoch() != CurrentAssignment.AWAY || request.instanceId() != null,
@@ -135,6 +138,6 @@ final class ConsumerHeartbeatApi {
         }
         return response.setMemberId(memberId)
                 .setMemberEpoch(member.memberEpoch())
-                .setHeartbeatIntervalMs(groups.heartbeatIntervalMs());
+                .setHeartbeatIntervalMs(member.memberEpoch() < 0 ? 0 : groups.heartbeatIntervalMs());
     }
 }

@@ -5,7 +5,6 @@ import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.engine.request.RejectedRequestException;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaEndpoints;
-import io.tidemark.v1.FindCoordinatorRequest;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -55,12 +54,7 @@ final class FindCoordinatorApi {
             return failed(Errors.INVALID_REQUEST, "unsupported coordinator type " + keyType);
         }
         try {
-            int brokerId = broker.groups()
-                    .findCoordinator(
-                            call.context(),
-                            FindCoordinatorRequest.newBuilder().setGroupId(key).build())
-                    .getCoordinator()
-                    .getLeaderId();
+            int brokerId = broker.groups().kafka().findCoordinator(call.context(), key);
             Node node = endpoints.node(broker.metadata().image(), brokerId);
             return node == null
                     ? failed(

@@ -3,6 +3,7 @@ package io.tidemark.kafka.group;
 
 import static io.tidemark.kafka.group.MemberFields.nullIfEmpty;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.engine.group.ConsumerProtocol;
 import io.tidemark.engine.group.Group;
 import io.tidemark.engine.group.GroupReply;
@@ -77,7 +78,7 @@ final class GroupAdminApis {
 
     private static Predicate<String> filter(List<String> names) {
         Set<String> wanted = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-        wanted.addAll(names);
+        names.forEach(name -> wanted.add(name.trim()));
         return name -> wanted.isEmpty() || wanted.contains(name);
     }
 
@@ -145,7 +146,10 @@ final class GroupAdminApis {
                         .setClientId(member.clientId())
                         .setClientHost(member.clientHost())
                         .setMemberMetadata(member.metadata(protocol).toByteArray())
-                        .setMemberAssignment(group.classic().assignment(id).toByteArray())));
+                        .setMemberAssignment(group.classic()
+                                .assignments()
+                                .getOrDefault(id, ByteString.EMPTY)
+                                .toByteArray())));
         return described
                 .setGroupState(state(group))
                 .setProtocolType(group.classic().protocolType())
@@ -166,7 +170,9 @@ final class GroupAdminApis {
     private ConsumerGroupDescribeResponseData.DescribedGroup consumer(KafkaCall call, String groupId, Outcome outcome) {
         var described = new ConsumerGroupDescribeResponseData.DescribedGroup().setGroupId(groupId);
         Group group = outcome.group();
-        if (group == null && outcome.error() != Errors.GROUP_ID_NOT_FOUND) {
+        if (groupId.isEmpty()) {
+            return described.setErrorCode(Errors.INVALID_GROUP_ID.code());
+        } else if (group == null && outcome.error() != Errors.GROUP_ID_NOT_FOUND) {
             return described.setErrorCode(outcome.code()).setErrorMessage(outcome.message());
         } else if (group == null || !group.usesConsumerProtocol()) {
             // Clients fall back to DescribeGroups.
@@ -196,7 +202,7 @@ final class GroupAdminApis {
                 .setSubscribedTopicNames(kafka.topicNames().stream()
                         .filter(topic -> isVisible(call, topic))
                         .toList())
-                .setSubscribedTopicRegex(nullIfEmpty(kafka.topicRegex()))
+                .setSubscribedTopicRegex(kafka.topicRegex())
                 .setAssignment(assignment(call, group.current(memberId).assigned()))
                 .setTargetAssignment(assignment(call, group.target(memberId)));
     }

@@ -38,6 +38,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** OffsetCommit and OffsetDelete. */
 final class OffsetChangeApis {
+    private static final int GROUP_NOT_FOUND_VERSION = 9;
+
     private final KafkaGroupRequests groups;
     private final TopicAccess topics;
     private final Clock clock;
@@ -68,7 +70,7 @@ final class OffsetChangeApis {
                 if (target.key() == null) {
                     result.setErrorCode(KafkaErrors.of(target.error()).code());
                 } else if (metadata.length() > KafkaGroupRequests.METADATA_MAX_CHARS) {
-                    result.setErrorCode(Errors.OFFSET_METADATA_TOO_LARGE.code());
+                    submitted.add(result.setErrorCode(Errors.OFFSET_METADATA_TOO_LARGE.code()));
                 } else {
                     offsets.put(
                             target.key(),
@@ -88,12 +90,20 @@ final class OffsetChangeApis {
                 offsets);
         return Outcome.of(request.groupId(), () -> groups.submit(call.context(), commit))
                 .thenApply(outcome -> {
-                    boolean isTooLarge = outcome.error() == Errors.GROUP_MAX_SIZE_REACHED
-                            || outcome.error() == Errors.INVALID_REQUEST;
-                    submitted.forEach(result -> result.setErrorCode(
-                            isTooLarge ? Errors.INVALID_COMMIT_OFFSET_SIZE.code() : outcome.code()));
+                    if (outcome.error() != Errors.NONE) {
+                        submitted.forEach(result -> result.setErrorCode(
+                                commitError(outcome.error(), call.version()).code()));
+                    }
                     return response;
                 });
+    }
+
+    private static Errors commitError(Errors error, short version) {
+        return switch (error) {
+            case GROUP_MAX_SIZE_REACHED, INVALID_REQUEST -> Errors.INVALID_COMMIT_OFFSET_SIZE;
+            case GROUP_ID_NOT_FOUND -> version < GROUP_NOT_FOUND_VERSION ? Errors.ILLEGAL_GENERATION : error;
+            default -> error;
+        };
     }
 
     CompletableFuture<OffsetDeleteResponseData> delete(KafkaCall call, OffsetDeleteRequestData request) {

@@ -96,7 +96,7 @@ final class OffsetFetchApi {
     }
 
     private static Errors checkMember(Group group, OffsetFetchRequestGroup wanted) {
-        if (!group.usesConsumerProtocol() || wanted.memberEpoch() < 0) {
+        if (!group.usesConsumerProtocol() || (wanted.memberId() == null && wanted.memberEpoch() < 0)) {
             return Errors.NONE;
         } else if (wanted.memberId() == null || !group.members().containsKey(wanted.memberId())) {
             return Errors.UNKNOWN_MEMBER_ID;

@@ -56,9 +56,9 @@ record Outcome(
     }
 
     static Errors error(String groupId, RejectedRequestException rejected) {
-        return groupId.isEmpty() || groupId.length() > ControlLimits.NAME_MAX_CHARS
-                ? Errors.INVALID_GROUP_ID
-                : KafkaErrors.of(rejected.refusal().error(), Permission.Resource.GROUP);
+        Errors error = KafkaErrors.of(rejected.refusal().error(), Permission.Resource.GROUP);
+        boolean isBadId = groupId.isEmpty() || groupId.length() > ControlLimits.NAME_MAX_CHARS;
+        return isBadId && error != Errors.GROUP_AUTHORIZATION_FAILED ? Errors.INVALID_GROUP_ID : error;
     }
 
     static Errors error(GroupError error) {

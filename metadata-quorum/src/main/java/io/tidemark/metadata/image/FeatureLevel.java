@@ -35,6 +35,9 @@ public final class FeatureLevel {
     /** The ids of recent drills are kept, so that a retried request cannot create a canary topic twice. */
     public static final int USED_DRILL_IDS = 7;
 
+    /** Kafka clients can commit offsets with an empty group id, whose records older brokers skip. */
+    public static final int EMPTY_GROUP_ID = 8;
+
     /** Producer ids that are unique across clusters, and producer state that expires across restarts. */
     public static final int PRODUCER_STATE = 8;
 

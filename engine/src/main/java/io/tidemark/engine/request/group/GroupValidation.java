@@ -78,7 +78,7 @@ final class GroupValidation {
         }
     }
 
-    private static void checkLength(String field, String text) {
+    static void checkLength(String field, String text) {
         if (text.length() > ControlLimits.NAME_MAX_CHARS) {
             throw invalid("INVALID_ID", field + " must have at most " + ControlLimits.NAME_MAX_CHARS + " characters");
         }

@@ -14,6 +14,7 @@ import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.runtime.GroupHost;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.DeleteGroupRequest;
 import io.tidemark.v1.DeleteOffsetsRequest;
@@ -27,7 +28,7 @@ import java.util.function.Supplier;
 /**
  * Group operations for Kafka's protocols, which have no {@code tidemark.v1} messages. Thread-safe and non-blocking. A
  * request that is malformed or not permitted on its group throws {@code RejectedRequestException}. The adapter resolves
- * and authorizes topics with {@code TopicAccess}.
+ * and authorizes topics with {@code TopicAccess}. The empty group id, the default of older clients, can only hold offsets.
  */
 public final class KafkaGroupRequests {
     /** Most characters of the metadata of a committed offset. */
@@ -55,9 +56,25 @@ public final class KafkaGroupRequests {
         return GroupWire.outcome(reply).message();
     }
 
+    /** The broker id of a group's coordinator, or -1 if it has none yet. */
+    public int findCoordinator(RequestContext context, String groupId) {
+        GroupValidation.checkLength("group_id", groupId);
+        authorizer.require(context, Permission.GROUP_DESCRIBE, groupId);
+        PartitionKey key = host.partitionOf(groupId);
+        PartitionImage partition = key == null ? null : image.get().partition(key);
+        if (partition == null) {
+            host.createTopic();
+        }
+        return partition == null ? -1 : partition.leader();
+    }
+
     /** Passes a request to the group's coordinator. The reply arrives on the group thread. */
     public CompletionStage<GroupReply> submit(RequestContext context, KafkaGroupRequest request) {
         GroupValidation.check(request);
+        if (!(request instanceof KafkaGroupRequest.CommitOffsets)
+                || image.get().featureLevel() < FeatureLevel.EMPTY_GROUP_ID) {
+            GroupValidation.checkId("group_id", request.groupId());
+        }
         // An older broker would skip the members' records, and hand out their partitions again as coordinator.
         if (image.get().featureLevel() < FeatureLevel.KAFKA_PROTOCOL) {
             return CompletableFuture.completedFuture(new GroupReply.Failed(
@@ -86,6 +103,7 @@ public final class KafkaGroupRequests {
 
     /** Deletes the offsets of partitions that no member subscribes to. */
     public CompletionStage<GroupReply> deleteOffsets(RequestContext context, String groupId, List<PartitionKey> keys) {
+        GroupValidation.checkId("group_id", groupId);
         ControlLimits.check(keys.size(), ControlLimits.ENTRIES_MAX, "partitions");
         CompletionStage<GroupReply> deleted =
                 send(context, Permission.GROUP_DELETE, new GroupRequest.DeleteOffsets(groupId, keys));
@@ -114,7 +132,7 @@ public final class KafkaGroupRequests {
     }
 
     private CompletionStage<GroupReply> send(RequestContext context, Permission permission, GroupRequest request) {
-        GroupValidation.checkId("group_id", request.groupId());
+        GroupValidation.checkLength("group_id", request.groupId());
         authorizer.require(context, permission, request.groupId());
         CompletableFuture<GroupReply> reply = new CompletableFuture<>();
         host.request(request, reply::complete);
