@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.admin.EndpointType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
@@ -55,7 +56,10 @@ final class ClusterApis {
 
     CompletableFuture<DescribeClusterResponseData> describe(KafkaCall call, DescribeClusterRequestData request) {
         if (request.endpointType() != BROKER_ENDPOINTS) {
-            throw Errors.MISMATCHED_ENDPOINT_TYPE.exception("this is a broker's listener; use bootstrap.servers");
+            Errors error = request.endpointType() == EndpointType.CONTROLLER.id()
+                    ? Errors.MISMATCHED_ENDPOINT_TYPE
+                    : Errors.UNSUPPORTED_ENDPOINT_TYPE;
+            throw error.exception("this is a broker's listener; use bootstrap.servers");
         }
         ClusterImage image = calls.image();
         DescribeClusterResponseData response = new DescribeClusterResponseData()

@@ -125,16 +125,14 @@ final class ReplicaApis {
                         .setPartitionIndex(partition.partitionIndex())
                         .setErrorMessage(null);
                 results.partitions().add(result);
-                // Kafka cancels with null, and the engine with an empty list.
-                if (partition.replicas() != null && partition.replicas().isEmpty()) {
-                    result.setErrorCode(Errors.INVALID_REPLICA_ASSIGNMENT.code());
-                } else {
-                    changes.addReassignmentsBuilder()
-                            .setTopic(topic.name())
-                            .setPartition(partition.partitionIndex())
-                            .addAllReplicas(Objects.requireNonNullElse(partition.replicas(), List.of()));
-                    submitted.add(result);
-                }
+                // Kafka cancels with null, and the engine with an empty list. So an empty list becomes another invalid
+                // one.
+                List<Integer> replicas = partition.replicas();
+                changes.addReassignmentsBuilder()
+                        .setTopic(topic.name())
+                        .setPartition(partition.partitionIndex())
+                        .addAllReplicas(replicas == null ? List.of() : replicas.isEmpty() ? List.of(-1) : replicas);
+                submitted.add(result);
             }
         }
         return calls.run(call, () -> cluster.alterReassignments(call.context(), changes.build()))

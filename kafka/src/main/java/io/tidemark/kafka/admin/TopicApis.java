@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.kafka.admin;
 
+import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.admin.TopicRequests;
 import io.tidemark.kafka.api.Entries;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaIds;
 import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.metadata.control.TopicName;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.CreatePartitionsRequest;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.DeleteTopicRequest;
@@ -72,11 +76,23 @@ final class TopicApis {
     }
 
     private CompletionStage<Result> create(KafkaCall call, CreatableTopic topic, boolean validateOnly) {
+        // As in Kafka, these come before any other fault: applications ignore the first when they declare their topics.
+        String name = Entries.boundedName(topic.name());
+        if (calls.image().topic(name) != null && mayCreate(call, name)) {
+            throw Errors.TOPIC_ALREADY_EXISTS.exception("topic " + name + " already exists");
+        } else if (TopicName.problem(name) != null && mayCreate(call, name)) {
+            throw Errors.INVALID_TOPIC_EXCEPTION.exception(TopicName.problem(name));
+        }
         return topics.createTopic(
                         call.context(),
                         creation(topic).setValidateOnly(validateOnly).build())
                 .thenApply(done -> Result.of(done.getError(), done.getErrorMessage())
                         .ofAssignment(!topic.assignments().isEmpty()));
+    }
+
+    private boolean mayCreate(KafkaCall call, String name) {
+        return calls.authorizer().allows(call.context(), Permission.TOPIC_CREATE, name)
+                || calls.authorizer().allows(call.context(), Permission.CLUSTER_CREATE, Authorizer.CLUSTER);
     }
 
     private static CreateTopicRequest.Builder creation(CreatableTopic topic) {
@@ -137,17 +153,26 @@ final class TopicApis {
     CompletableFuture<DeleteTopicsResponseData> delete(KafkaCall call, DeleteTopicsRequestData request) {
         List<DeleteTopicState> wanted = new ArrayList<>(request.topics());
         request.topicNames().forEach(name -> wanted.add(new DeleteTopicState().setName(name)));
+        ClusterImage before = calls.image();
         return calls.changeEach(call, wanted, topic -> topic, topic -> delete(call, topic))
                 .thenApply(results -> {
                     DeleteTopicsResponseData response = new DeleteTopicsResponseData();
                     results.forEach((topic, result) -> response.responses()
-                            .add(new DeletableTopicResult()
-                                    .setName(topic.name())
-                                    .setTopicId(topic.topicId())
+                            .add(identify(topic, result.error() == Errors.NONE ? before : ClusterImage.EMPTY)
                                     .setErrorCode(result.code())
                                     .setErrorMessage(result.message())));
                     return response;
                 });
+    }
+
+    /** The request gives a name or an id. The result has both if the image has the topic. */
+    private static DeletableTopicResult identify(DeleteTopicState wanted, ClusterImage image) {
+        TopicImage topic = wanted.name() == null
+                ? image.topics().get(KafkaIds.fromKafka(wanted.topicId()))
+                : image.topic(wanted.name());
+        return topic == null
+                ? new DeletableTopicResult().setName(wanted.name()).setTopicId(wanted.topicId())
+                : new DeletableTopicResult().setName(topic.name()).setTopicId(KafkaIds.toKafka(topic.topicId()));
     }
 
     private CompletionStage<Result> delete(KafkaCall call, DeleteTopicState topic) {
@@ -190,8 +215,17 @@ final class TopicApis {
                     .forEach(replicas ->
                             request.addAssignment(ReplicaList.newBuilder().addAllReplicas(replicas.brokerIds())));
         }
+        TopicImage before = calls.image().topic(topic.name());
+        boolean isAssignedGrowth = request.getAssignmentCount() > 0
+                && before != null
+                && topic.count() > before.partitions().size();
         return topics.createPartitions(call.context(), request.build(), validateOnly)
-                .thenApply(done -> Result.of(done.getError(), done.getErrorMessage())
-                        .ofAssignment(request.getAssignmentCount() > 0));
+                .thenApply(done -> {
+                    Result result = Result.of(done.getError(), done.getErrorMessage())
+                            .ofAssignment(request.getAssignmentCount() > 0);
+                    return isAssignedGrowth
+                            ? result.replacing(Errors.INVALID_PARTITIONS, Errors.INVALID_REPLICA_ASSIGNMENT)
+                            : result;
+                });
     }
 }

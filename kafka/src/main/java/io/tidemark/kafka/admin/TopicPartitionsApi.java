@@ -43,11 +43,20 @@ final class TopicPartitionsApi {
         if (cursor.partitionIndex() < 0) {
             throw Errors.INVALID_REQUEST.exception("the cursor's partition must not be negative");
         }
+        if (request.cursor() != null
+                && !request.topics().isEmpty()
+                && request.topics().stream().noneMatch(topic -> topic.name().equals(cursor.topicName()))) {
+            throw Errors.INVALID_REQUEST.exception("the cursor must name one of the requested topics");
+        }
         ClusterImage image = calls.image();
         Set<Integer> live = endpoints.live(image).stream().map(Node::id).collect(Collectors.toSet());
         DescribeTopicPartitionsResponseData response = new DescribeTopicPartitionsResponseData();
         int room = Math.max(1, Math.min(PAGE_MAX_PARTITIONS, request.responsePartitionLimit()));
         for (String name : names(call, request, image).tailSet(cursor.topicName(), true)) {
+            if (room == 0) {
+                response.setNextCursor(new DescribeTopicPartitionsResponseData.Cursor().setTopicName(name));
+                break;
+            }
             TopicImage topic = image.topic(name);
             boolean denied = !request.topics().isEmpty()
                     && calls.authorizer().check(call.context(), Permission.TOPIC_DESCRIBE, name) != null;
@@ -59,15 +68,13 @@ final class TopicPartitionsApi {
                 continue;
             }
             int next = name.equals(cursor.topicName()) ? cursor.partitionIndex() : 0;
-            if (room > 0) {
-                DescribeTopicPartitionsResponseTopic described = topic(call, topic);
-                for (; next < topic.partitions().size() && room > 0; next++, room--) {
-                    described
-                            .partitions()
-                            .add(partition(topic.partitions().get(next), live).setPartitionIndex(next));
-                }
-                response.topics().add(described);
+            DescribeTopicPartitionsResponseTopic described = topic(call, topic);
+            for (; next < topic.partitions().size() && room > 0; next++, room--) {
+                described
+                        .partitions()
+                        .add(partition(topic.partitions().get(next), live).setPartitionIndex(next));
             }
+            response.topics().add(described);
             if (next < topic.partitions().size()) {
                 response.setNextCursor(new DescribeTopicPartitionsResponseData.Cursor()
                         .setTopicName(name)

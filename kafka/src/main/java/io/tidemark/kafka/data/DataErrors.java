@@ -12,7 +12,7 @@ final class DataErrors {
 
     static Errors produce(ErrorCode code, short version, String topic) {
         return switch (code) {
-            // Clients retry CORRUPT_MESSAGE, which cannot help a malformed batch.
+            // Clients retry CORRUPT_MESSAGE, which helps only with a wrong checksum; see BatchErrors.
             case ERROR_CODE_CORRUPT_BATCH -> Errors.INVALID_RECORD;
             case ERROR_CODE_INVALID_REQUEST ->
                 TopicAccess.isInternal(topic) ? Errors.INVALID_TOPIC_EXCEPTION : Errors.INVALID_RECORD;

@@ -31,6 +31,7 @@ import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceRespo
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.ApiError;
 import org.jspecify.annotations.Nullable;
 
 /** Produce and InitProducerId. Thread-safe. */
@@ -76,6 +77,9 @@ final class ProduceApi {
     CompletableFuture<InitProducerIdResponseData> initProducerId(KafkaCall call, InitProducerIdRequestData request) {
         if (request.transactionalId() != null) {
             throw Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception("transactions are not supported");
+        }
+        if ((request.producerId() == -1) != (request.producerEpoch() == -1)) {
+            throw Errors.INVALID_REQUEST.exception("give both a producer id and its epoch, or neither");
         }
         CompletableFuture<InitProducerIdResponse> allocated = new CompletableFuture<>();
         writes.initProducerId(call.context(), allocated::complete);
@@ -176,13 +180,16 @@ final class ProduceApi {
             TopicPartition partition = write.partition();
             PartitionProduceResponse result = write.result();
             RefusedSequences.Sequence sequence = RefusedSequences.Sequence.of(write.batch());
+            // In place of a refused batch the engine gets none, so that it still reports a denied or missing partition
+            // first.
+            ApiError refusal = BatchErrors.refusal(write.batch(), call.version());
             CompletableFuture<ProduceResponse> outcome = new CompletableFuture<>();
             ProduceRequest request = ProduceRequest.newBuilder()
                     .setTopic(partition.topic())
                     .setPartition(partition.partition())
                     .setAcks(acks)
                     .setTimeoutMs((int) Math.max(1, leftMs))
-                    .setBatch(detach(write.batch()))
+                    .setBatch(refusal == null ? detach(write.batch()) : ByteString.EMPTY)
                     .build();
             if (leftMs <= Math.max(0, timeoutMs - OPENING_WAIT_MS)) {
                 writes.produceUnpaced(call.context(), request, outcome::complete);
@@ -192,7 +199,13 @@ final class ProduceApi {
             if (leftMs > 0 && outcome.isDone() && outcome.join().getError() == ErrorCode.ERROR_CODE_OVERLOADED) {
                 return false;
             }
-            watch(outcome.thenAccept(answer -> onOutcome(partition, sequence, answer, result)));
+            ApiError malformed = outcome.isDone()
+                    ? BatchErrors.of(
+                            DataErrors.produce(outcome.join().getError(), call.version(), partition.topic()),
+                            write.batch(),
+                            refusal)
+                    : null;
+            watch(outcome.thenAccept(answer -> onOutcome(partition, sequence, answer, result, malformed)));
             return true;
         }
 
@@ -200,8 +213,11 @@ final class ProduceApi {
                 TopicPartition partition,
                 RefusedSequences.@Nullable Sequence sequence,
                 ProduceResponse answer,
-                PartitionProduceResponse result) {
-            Errors error = DataErrors.produce(answer.getError(), call.version(), partition.topic());
+                PartitionProduceResponse result,
+                @Nullable ApiError malformed) {
+            Errors error = malformed == null
+                    ? DataErrors.produce(answer.getError(), call.version(), partition.topic())
+                    : malformed.error();
             if (sequence != null) {
                 error = refused.onOutcome(partition, sequence, error);
             }
@@ -210,7 +226,14 @@ final class ProduceApi {
                     .setLogAppendTimeMs(answer.hasLogAppendTimeMs() ? answer.getLogAppendTimeMs() : -1)
                     .setLogStartOffset(answer.getLogStartOffset());
             if (error != Errors.NONE) {
-                explain(error, answer, result);
+                explain(
+                        error,
+                        malformed == null
+                                ? answer
+                                : answer.toBuilder()
+                                        .setErrorMessage(malformed.message())
+                                        .build(),
+                        result);
             }
             countDown();
         }

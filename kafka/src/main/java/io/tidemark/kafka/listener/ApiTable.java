@@ -12,6 +12,7 @@ import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
 
 /** The APIs that the listener serves, and ApiVersions, which lists them. Immutable. */
 final class ApiTable {
@@ -25,7 +26,10 @@ final class ApiTable {
                 0,
                 4,
                 ApiVersionsRequestData.class,
-                (call, request) -> CompletableFuture.completedFuture(versions(Errors.NONE))));
+                (call, request) -> CompletableFuture.completedFuture(versions(
+                        new ApiVersionsRequest(request, call.version()).isValid()
+                                ? Errors.NONE
+                                : Errors.INVALID_REQUEST))));
         served.forEach(this::add);
     }
 
