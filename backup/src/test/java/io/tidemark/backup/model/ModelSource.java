@@ -9,6 +9,7 @@ import io.tidemark.backup.source.BackupSource;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.transfer.ReadSession;
 import io.tidemark.v1.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,7 +30,9 @@ public final class ModelSource implements BackupSource {
     private final String clusterId;
     private final Map<UUID, TopicSettings> topics = new LinkedHashMap<>();
     private final Map<UUID, List<ModelLog>> logs = new HashMap<>();
+    private final Map<String, Map<UUID, Long>> reports = new HashMap<>();
     private long nowMs = 1_700_000_000_000L;
+    private long startedMs = nowMs;
     private boolean unreachable;
 
     public ModelSource(String clusterId) {
@@ -60,6 +63,14 @@ public final class ModelSource implements BackupSource {
     public long advance(long durationMs) {
         nowMs += durationMs;
         return nowMs;
+    }
+
+    public void restart() {
+        startedMs = advance(2);
+    }
+
+    ReadSession session() {
+        return new ReadSession("", 0, startedMs);
     }
 
     public void setUnreachable(boolean down) {
@@ -103,6 +114,22 @@ public final class ModelSource implements BackupSource {
                                         .get(position.partition())
                                         .read(position)
                                 : new Unavailable("the topic does not exist")));
+    }
+
+    @Override
+    public void report(String location, Map<UUID, Long> restorableUntilMs) {
+        requireReachable();
+        Map<UUID, Long> recorded = reports.computeIfAbsent(location, unused -> new HashMap<>());
+        restorableUntilMs.forEach((id, untilMs) -> {
+            if (untilMs > 0 || recorded.containsKey(id)) {
+                recorded.put(id, untilMs);
+            }
+        });
+    }
+
+    @Override
+    public Map<UUID, Long> reported(String location) {
+        return Map.copyOf(reports.getOrDefault(location, Map.of()));
     }
 
     private Optional<UUID> find(String name) {
