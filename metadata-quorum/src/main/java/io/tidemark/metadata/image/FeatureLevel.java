@@ -41,6 +41,9 @@ public final class FeatureLevel {
     /** A user's password verifiers are stored with the most recently set first. */
     public static final int NEWEST_PASSWORD = 8;
 
+    /** Kafka clients can commit offsets with an empty group id, whose records older brokers skip. */
+    public static final int EMPTY_GROUP_ID = 8;
+
     /** A backup can lower or withdraw the restorable point that it reported. */
     public static final int BACKUP_LOCATIONS = 8;
 
