@@ -91,6 +91,8 @@ public enum FindingCode {
     NODE_SECURITY_UNKNOWN(Severity.WARNING),
     /** A broker is configured with the quorum role but is not one of the voters. */
     QUORUM_ROLE_NOT_VOTING(Severity.WARNING),
+    /** A node recently refused a user that had used up its share of a limit. */
+    USER_SHARE_EXHAUSTED(Severity.WARNING),
     /** A config that was set through Kafka's API has no effect or exceeds a limit. */
     TOPIC_CONFIG_NOT_APPLIED(Severity.WARNING);
 

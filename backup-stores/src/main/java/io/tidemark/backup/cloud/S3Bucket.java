@@ -6,7 +6,9 @@ import io.tidemark.backup.store.ObjectStore.Page;
 import io.tidemark.backup.store.StoreException.Kind;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,8 @@ import software.amazon.awssdk.services.s3.S3Client;
 final class S3Bucket implements Bucket {
     private final S3Client client;
     private final String bucket;
+    private volatile boolean unconditional;
+    private volatile boolean versioned;
 
     S3Bucket(StoreUri uri) {
         this.client = S3Connection.open(uri);
@@ -26,27 +30,124 @@ final class S3Bucket implements Bucket {
 
     @Override
     public boolean create(String name, byte[] content, byte[] md5) {
+        if (!unconditional) {
+            try {
+                put(name, content, md5, "*");
+                return true;
+            } catch (AwsServiceException e) {
+                if (e.statusCode() == 412) {
+                    return false;
+                }
+                if (e.statusCode() != 501) {
+                    throw failure(e);
+                }
+            }
+        }
         try {
-            client.putObject(
-                    put -> put.bucket(bucket)
-                            .key(name)
-                            .ifNoneMatch("*")
-                            .contentMD5(Base64.getEncoder().encodeToString(md5)),
-                    RequestBody.fromContentProvider(
-                            () -> new ByteArrayInputStream(content), content.length, "application/octet-stream"));
-            return true;
-        } catch (AwsServiceException e) {
-            if (e.statusCode() == 412) {
+            if (exists(name)) {
                 return false;
             }
+            put(name, content, md5, null);
+            unconditional = true;
+            return true;
+        } catch (AwsServiceException e) {
+            throw failure(e);
+        }
+    }
+
+    private void put(String name, byte[] content, byte[] md5, @Nullable String ifNoneMatch) {
+        client.putObject(
+                put -> put.bucket(bucket)
+                        .key(name)
+                        .ifNoneMatch(ifNoneMatch)
+                        .contentMD5(Base64.getEncoder().encodeToString(md5)),
+                RequestBody.fromContentProvider(
+                        () -> new ByteArrayInputStream(content), content.length, "application/octet-stream"));
+    }
+
+    private boolean exists(String name) {
+        try {
+            client.headObject(head -> head.bucket(bucket).key(name));
+            return true;
+        } catch (AwsServiceException e) {
+            if (e.statusCode() == 404) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public boolean refusesConditionalWrites() {
+        return unconditional;
+    }
+
+    @Override
+    public boolean keepsDeletedVersions() {
+        return versioned;
+    }
+
+    @Override
+    public void replace(String name, byte[] content, byte[] md5) {
+        try {
+            put(name, content, md5, null);
+        } catch (AwsServiceException e) {
             throw failure(e);
         }
     }
 
     @Override
+    public Versions listVersions(String prefix, @Nullable String token) {
+        String[] markers = token == null ? new String[2] : token.split(" ", 2);
+        try {
+            var page = client.listObjectVersions(list -> list.bucket(bucket)
+                    .prefix(prefix)
+                    .keyMarker(markers[1])
+                    .versionIdMarker("".equals(markers[0]) ? null : markers[0]));
+            if (page.isTruncated() == null || (page.isTruncated() && page.nextKeyMarker() == null)) {
+                throw new RequestFailure(Kind.UNAVAILABLE, "the response is not a complete listing of versions", null);
+            }
+            List<Version> versions = new ArrayList<>();
+            page.versions()
+                    .forEach(object -> versions.add(new Version(
+                            object.key(),
+                            object.versionId(),
+                            object.size(),
+                            object.lastModified().toEpochMilli(),
+                            Long.MAX_VALUE,
+                            false)));
+            page.deleteMarkers()
+                    .forEach(marker -> versions.add(new Version(
+                            marker.key(),
+                            marker.versionId(),
+                            0,
+                            marker.lastModified().toEpochMilli(),
+                            Long.MAX_VALUE,
+                            true)));
+            versions.sort(Comparator.comparing(Version::name));
+            return new Versions(
+                    versions,
+                    page.isTruncated()
+                            ? Objects.toString(page.nextVersionIdMarker(), "") + " " + page.nextKeyMarker()
+                            : null);
+        } catch (AwsServiceException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public byte[] read(Version version, @Nullable Range range) throws IOException {
+        return read(version.name(), version.id(), range);
+    }
+
+    @Override
     public byte[] read(String name, @Nullable Range range) throws IOException {
-        try (var body =
-                client.getObject(get -> get.bucket(bucket).key(name).range(range == null ? null : range.header()))) {
+        return read(name, null, range);
+    }
+
+    private byte[] read(String name, @Nullable String versionId, @Nullable Range range) throws IOException {
+        try (var body = client.getObject(get ->
+                get.bucket(bucket).key(name).versionId(versionId).range(range == null ? null : range.header()))) {
             ResponseBody.checkRange(range, body.response().contentRange());
             return ResponseBody.read(body, body.response().contentLength());
         } catch (AwsServiceException e) {
@@ -76,7 +177,11 @@ final class S3Bucket implements Bucket {
     @Override
     public void delete(String name) {
         try {
-            client.deleteObject(delete -> delete.bucket(bucket).key(name));
+            if (Boolean.TRUE.equals(
+                    client.deleteObject(delete -> delete.bucket(bucket).key(name))
+                            .deleteMarker())) {
+                versioned = true;
+            }
         } catch (AwsServiceException e) {
             throw failure(e);
         }
@@ -92,9 +197,11 @@ final class S3Bucket implements Bucket {
         String message = Objects.requireNonNullElse(e.awsErrorDetails().errorMessage(), "");
         Kind kind =
                 switch (code) {
-                    case "NoSuchKey" -> Kind.NOT_FOUND;
+                    case "NoSuchKey", "NoSuchVersion" -> Kind.NOT_FOUND;
                     case "RequestTimeout", "BadDigest", "IncompleteBody", "XAmzContentSHA256Mismatch" ->
                         Kind.UNAVAILABLE;
+                    // The SDK has taken the server's time from this response, and signs the next request with it.
+                    case "RequestTimeTooSkewed" -> Kind.UNAVAILABLE;
                     case "ExpiredToken", "InvalidToken" -> Kind.DENIED;
                     case "QuotaExceeded", "XMinioAdminBucketQuotaExceeded" -> Kind.FULL;
                     case "InvalidObjectState" -> Kind.MISCONFIGURED;

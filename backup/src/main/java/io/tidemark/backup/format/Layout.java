@@ -10,11 +10,13 @@ import java.util.regex.Pattern;
 /** The keys of a repository's objects. */
 public final class Layout {
     public static final String CONFIG = "config";
+    public static final String CONFIG_COPY = "config_copy";
     public static final String COMMITS = "commits/";
     public static final String CHECKPOINTS = "checkpoints/";
     public static final String PACKS = "packs/";
     public static final String INDEXES = "indexes/";
     public static final String INDEX_COPIES = "index_copies/";
+    public static final String SUMMARIES = "summaries/";
     public static final String ACLS = "acls/";
 
     private static final Pattern NUMBERED = Pattern.compile("\\w+/00(\\d{18})");
@@ -41,7 +43,7 @@ public final class Layout {
         }
     }
 
-    /** The key of an index's second copy. Every restore needs every index, so one bad object must not lose it. */
+    /** The key of an index's second copy. One bad object must not lose many packs. */
     public static String copyOf(String indexKey) {
         return INDEX_COPIES + indexKey.substring(INDEXES.length());
     }

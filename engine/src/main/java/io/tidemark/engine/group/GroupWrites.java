@@ -8,7 +8,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupWrites {
     private final int maxBatchBytes;
     private final GroupBudget budget;
+    private final GroupOwners owners;
     private final Deque<Step> waiting = new ArrayDeque<>();
     private @Nullable Step underWay;
     private Groups committed = Groups.NONE;
@@ -33,6 +37,7 @@ final class GroupWrites {
 
     GroupWrites(int maxBatchBytes, GroupBudget budget) {
         this.budget = budget;
+        this.owners = new GroupOwners(budget);
         this.maxBatchBytes = maxBatchBytes;
     }
 
@@ -46,6 +51,7 @@ final class GroupWrites {
 
     /** Begins with what was read. */
     void restart(Groups read) {
+        owners.clear();
         waiting.clear();
         underWay = null;
         committed = read;
@@ -77,7 +83,7 @@ final class GroupWrites {
     private GroupError checkSize(GroupDraft draft) {
         LongStream sizes = draft.records().stream().mapToLong(GroupRecordCodec::sizeBytes);
         boolean fitsBatch = (draft.maySplit() ? sizes.max().orElse(0) : sizes.sum()) <= maxBatchBytes;
-        if (fitsBatch && budget.allows(draft.growth())) {
+        if (fitsBatch && budget.allows(draft.growth()) && owners.allows(draft)) {
             return GroupError.NONE;
         }
         refusals++;
@@ -94,6 +100,7 @@ final class GroupWrites {
     /** Applies a draft. Its records are committed together, unless it allows a split and exceeds a batch. */
     void decide(GroupDraft draft) {
         addUsage(draft.growth());
+        owners.onDecided(draft);
         List<GroupRecord> records = new ArrayList<>();
         int sizeBytes = 0;
         for (GroupRecord record : draft.records()) {
@@ -132,6 +139,15 @@ final class GroupWrites {
         }
     }
 
+    /** A heartbeat waits only for changes to its group's members, so that a stalled commit does not end their sessions. */
+    void answerHeartbeat(String groupId, Answer answer, Consumer<GroupEffect> out) {
+        if (decided.group(groupId).sharesMembersWith(committed.group(groupId))) {
+            out.accept(answer);
+        } else {
+            answer(answer, out);
+        }
+    }
+
     /** Sends what waits, if nothing is on its way. */
     void flush(Consumer<GroupEffect> out) {
         if (underWay != null || waiting.isEmpty()) {
@@ -153,6 +169,16 @@ final class GroupWrites {
         }
         underWay = new Step(records, sizeBytes, heapBytes, after, answers);
         out.accept(new Append(records));
+    }
+
+    /** The groups of which the batch in flight changes more than offsets. */
+    Set<String> groupsWithMemberChangesInFlight() {
+        return underWay == null
+                ? Set.of()
+                : underWay.records.stream()
+                        .filter(record -> !(record instanceof GroupRecord.Offset))
+                        .map(GroupRecord::groupId)
+                        .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** What was on its way is committed. */

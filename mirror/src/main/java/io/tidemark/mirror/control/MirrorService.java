@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.control;
 
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_ABORT;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
 
 import com.google.protobuf.Message;
@@ -10,6 +11,7 @@ import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.transport.UnaryCalls;
 import io.tidemark.metadata.remote.CommandParts;
+import io.tidemark.mirror.sync.LinkEdit;
 import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.CreateMirrorRequest;
 import io.tidemark.v1.DeleteMirrorRequest;
@@ -87,7 +89,7 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
         SwitchMirrorResponse.Builder response = SwitchMirrorResponse.newBuilder();
         serve(request, observer, Permission.CLUSTER_ALTER, () -> control.get()
                 .execute(
-                        request.getKind() != MIRROR_SWITCH_FAILOVER,
+                        request.getKind() != MIRROR_SWITCH_FAILOVER && request.getKind() != MIRROR_SWITCH_ABORT,
                         links -> response.setPlan(links.startSwitch(request)).build(),
                         (error, message) -> response.setError(error)
                                 .setErrorMessage(message)
@@ -96,7 +98,11 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
 
     @Override
     public void reverseMirror(ReverseMirrorRequest request, StreamObserver<MirrorResponse> observer) {
-        serve(request, observer, Permission.CLUSTER_ALTER, () -> link(false, links -> links.reverse(request)));
+        serve(
+                request,
+                observer,
+                Permission.CLUSTER_ALTER,
+                () -> link(request.getCheckSource(), links -> links.reverse(request)));
     }
 
     /** Uses no pool: brokers that describe a link at the same time wait for each other's local part. */
@@ -138,11 +144,12 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
         });
     }
 
-    /** A link that copies ACLs would take them from its new source. */
+    /** A link that copies ACLs would take them from its new source, or for other topics and groups. */
     private static boolean mayCopyAcls(Message request) {
         return (request instanceof CreateMirrorRequest create
                         && create.getSpec().getSyncAcls())
-                || (request instanceof AlterMirrorRequest alter && alter.hasSource())
+                || (request instanceof AlterMirrorRequest alter
+                        && (alter.hasSource() || LinkEdit.changesFilters(alter)))
                 || (request instanceof ReverseMirrorRequest reverse
                         && reverse.getLink().getSpec().getSyncAcls());
     }

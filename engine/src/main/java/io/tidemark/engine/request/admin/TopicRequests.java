@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request.admin;
 
+import com.google.protobuf.Message;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.PartitionRef;
@@ -63,6 +64,7 @@ public final class TopicRequests {
         return createTopic(
                 context,
                 request,
+                request,
                 TopicConfigs::problems,
                 () -> creation.toCommand(request),
                 CompletableFuture::completedFuture);
@@ -73,6 +75,7 @@ public final class TopicRequests {
         return createTopic(
                 context,
                 request,
+                request,
                 backend::kafkaConfigProblems,
                 () -> creation.toKafkaCommand(request, UUID.randomUUID()),
                 CompletableFuture::completedFuture);
@@ -80,6 +83,7 @@ public final class TopicRequests {
 
     CompletionStage<CreateTopicResponse> createTopic(
             RequestContext context,
+            Message audited,
             CreateTopicRequest request,
             Function<Map<String, String>, List<String>> configProblems,
             Supplier<ClusterCommand> command,
@@ -88,7 +92,7 @@ public final class TopicRequests {
         ControlLimits.check(request.getConfigsCount(), ControlLimits.CONFIGS_MAX, "configs");
         return backend.audited(
                         context,
-                        request,
+                        audited,
                         create(request, configProblems.apply(request.getConfigsMap()), command)
                                 .thenCompose(revise),
                         request.getValidateOnly())
