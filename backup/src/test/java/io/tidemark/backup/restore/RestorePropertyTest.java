@@ -3,11 +3,17 @@ package io.tidemark.backup.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.backup.format.Layout;
+import io.tidemark.backup.model.Stored;
+import io.tidemark.backup.repository.Prune;
+import io.tidemark.backup.repository.Repair;
 import io.tidemark.backup.repository.Repository;
+import io.tidemark.backup.repository.Verification;
 import io.tidemark.backup.restore.SourceModel.Log;
 import io.tidemark.backup.restore.SourceModel.Topic;
 import io.tidemark.backup.restore.SourceModel.View;
 import io.tidemark.backup.restore.plan.RestoreOptions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,11 +32,58 @@ class RestorePropertyTest {
         return IntStream.range(0, Boolean.getBoolean("tidemark.full") ? 150 : 4);
     }
 
+    static IntStream repairSeeds() {
+        return IntStream.range(0, Boolean.getBoolean("tidemark.full") ? 30 : 2);
+    }
+
     @ParameterizedTest
     @MethodSource("seeds")
     void aRestoreToARandomTimeEqualsTheModelAtThatTime(int seed) {
         Random random = new Random(seed * 7919L);
         SourceModel source = new SourceModel(seed);
+        SortedMap<Long, Map<String, View>> states = history(source, random);
+
+        List<Long> times = new ArrayList<>(states.keySet());
+        Collections.shuffle(times, random);
+        for (long timeMs : times.subList(0, 12)) {
+            TargetModel target = new TargetModel();
+            Restore.prepare(
+                            source.repository(),
+                            target,
+                            RestoreOptions.defaults().withTime(timeMs))
+                    .run();
+            assertThat(target.views()).as("seed %d at %d", seed, timeMs).isEqualTo(states.get(timeMs));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("repairSeeds")
+    void afterALostPackIsRepairedARestoreIsRefusedOrEqualsTheModel(int seed) {
+        Random random = new Random(seed * 7919L);
+        SourceModel source = new SourceModel(seed);
+        SortedMap<Long, Map<String, View>> states = history(source, random);
+        List<String> packs = Stored.keys(source.store, Layout.PACKS);
+        source.store.delete(packs.get(random.nextInt(packs.size())));
+
+        assertThat(Repair.run(source.store, null).problems()).isEmpty();
+        states.put(source.backUp(), source.views());
+        Prune.run(source.repository(), 0, Duration.ZERO);
+
+        assertThat(Stored.verify(source.store)).matches(Verification::isIntact);
+        Repository repository = source.repository();
+        states.forEach((timeMs, views) -> {
+            TargetModel target = new TargetModel();
+            Restore restore = Restore.prepare(
+                    repository, target, RestoreOptions.defaults().withTime(timeMs));
+            if (restore.plan().problems().isEmpty() || timeMs.equals(states.lastKey())) {
+                restore.run();
+                assertThat(target.views()).as("seed %d at %d", seed, timeMs).isEqualTo(views);
+            }
+        });
+    }
+
+    /** Makes random changes and backups, and returns the state after each change. */
+    private static SortedMap<Long, Map<String, View>> history(SourceModel source, Random random) {
         List<Topic> topics = new ArrayList<>(List.of(source.create("a", 2), source.create("b", 1)));
         SortedMap<Long, Map<String, View>> states = new TreeMap<>();
         states.put(source.backUp(), source.views());
@@ -56,16 +109,7 @@ class RestorePropertyTest {
             states.put(timeMs, source.views());
         }
         source.backUp();
-
-        Repository repository = source.repository();
-        List<Long> times = new ArrayList<>(states.keySet());
-        Collections.shuffle(times, random);
-        for (long timeMs : times.subList(0, 12)) {
-            TargetModel target = new TargetModel();
-            Restore.prepare(repository, target, RestoreOptions.defaults().withTime(timeMs))
-                    .run();
-            assertThat(target.views()).as("seed %d at %d", seed, timeMs).isEqualTo(states.get(timeMs));
-        }
+        return states;
     }
 
     private static void restructure(SourceModel source, List<Topic> topics, Topic topic, Random random) {
