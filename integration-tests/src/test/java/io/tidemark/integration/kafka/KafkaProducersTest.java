@@ -23,12 +23,15 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -104,6 +107,25 @@ class KafkaProducersTest {
             assertThat(pipeline(leader, 40, 41, 42)).doesNotContain(Errors.NONE);
 
             assertThat(pipeline(leader, 40, 41, 42)).containsOnly(Errors.NONE);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aBrokerThatServedNoProducerHasIdsForAQuorumOutage() throws Exception {
+        try (EmbeddedCluster three = EmbeddedCluster.of(3);
+                KafkaSocket broker = new KafkaSocket(three.kafkaBootstrap().split(",", -1)[0])) {
+            three.kill(2);
+            three.kill(3);
+            var request = new InitProducerIdRequestData().setTransactionalId(null);
+
+            for (int i = 0; i < 1_000; i++) {
+                assertThat(broker.call(4, request, new InitProducerIdResponseData())
+                                .errorCode())
+                        .isZero();
+            }
+            assertThat(broker.call(4, request, new InitProducerIdResponseData()).errorCode())
+                    .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
         }
     }
 
