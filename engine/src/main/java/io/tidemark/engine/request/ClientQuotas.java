@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
-/** The byte-rate quotas of one broker. Replication and imports never pass through them. */
+/** The byte-rate quotas of one broker. Replication and a mirror's imports are exempt. */
 public record ClientQuotas(ByteRateQuota produce, ByteRateQuota fetch) {
     private static final long TICK_MS = 10;
 
