@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A byte budget that owners, usually connections, share fairly. An owner's leases together stay within its share. Waiting
- * owners are served in turn, and nobody overtakes one that waits for capacity.
+ * owners are served in turn, starting with the user that holds the least, and nobody overtakes one that waits for capacity.
  *
  * <p>Any legal batch has to pass, however small the pool. So an owner's only lease may exceed the share, and it needs no more
  * than half the capacity to be free. Usage therefore never exceeds the capacity, or half of it plus the largest lease.
@@ -27,6 +27,7 @@ public final class MemoryPool {
     private final Map<String, Map<Lease, Wait>> waiting = new LinkedHashMap<>();
 
     private long usedBytes;
+    private boolean hasUsers;
     private volatile boolean exhausted;
 
     private record Wait(long bytes, Runnable granted) {}
@@ -112,14 +113,23 @@ public final class MemoryPool {
         return granted;
     }
 
+    /** The first owner in turn, among those of the user that holds the least. */
     private Map.@Nullable Entry<Lease, Wait> nextInTurn() {
+        Map.Entry<Lease, Wait> next = null;
+        long leastBytes = Long.MAX_VALUE;
         for (Map<Lease, Wait> queue : waiting.values()) {
             Map.Entry<Lease, Wait> first = queue.entrySet().iterator().next();
-            if (first.getKey().fitsShare(first.getValue().bytes())) {
-                return first;
+            long heldBytes = heldByUser.getOrDefault(first.getKey().user, 0L);
+            if (heldBytes < leastBytes
+                    && first.getKey().fitsShare(first.getValue().bytes())) {
+                if (!hasUsers) {
+                    return first;
+                }
+                next = first;
+                leastBytes = heldBytes;
             }
         }
-        return null;
+        return next;
     }
 
     /** A resizable claim on the pool. It can be used again after a release. */
@@ -226,9 +236,8 @@ public final class MemoryPool {
                 bytes = totalBytes;
                 usedBytes += change;
                 heldByOwner.merge(owner, change, (held, more) -> held + more == 0 ? null : held + more);
-                if (!user.equals(FairShare.EXEMPT)) {
-                    heldByUser.merge(user, change, (held, more) -> held + more == 0 ? null : held + more);
-                }
+                hasUsers |= !user.equals(FairShare.EXEMPT);
+                heldByUser.merge(user, change, (held, more) -> held + more == 0 ? null : held + more);
             }
         }
     }

@@ -86,7 +86,7 @@ final class FetchCall {
         this.request = request;
         this.path = path;
         this.out = out;
-        this.lease = path.memory().fetch().lease(context.peer());
+        this.lease = path.lease(path.memory().fetch(), context);
         TopicAccess topics = path.topics();
         List<Integer> near = topics.brokersIn(request.getRack());
         request.getPartitionsList()

@@ -36,6 +36,23 @@ class MemoryPoolTest {
         assertThat(shared.lease("another", FairShare.EXEMPT).tryHold(300)).isTrue();
     }
 
+    @Test
+    void theUserThatHoldsTheLeastIsServedFirstHoweverManyConnectionsOthersHave() {
+        MemoryPool shared = new MemoryPool("fetch", 1_000, 2);
+        List<String> granted = new ArrayList<>();
+        List<MemoryPool.Lease> greedy = IntStream.range(0, 50)
+                .mapToObj(connection -> shared.lease("greedy" + connection, "greedy"))
+                .toList();
+        greedy.forEach(lease -> lease.await(100, () -> granted.add("greedy")));
+        shared.lease("second", "second").await(100, () -> granted.add("second"));
+        granted.clear();
+
+        greedy.get(0).release();
+        greedy.get(1).release();
+
+        assertThat(granted).containsExactly("second", "greedy");
+    }
+
     private static List<MemoryPool.Lease> fill(MemoryPool shared, String user) {
         return IntStream.range(0, 200)
                 .mapToObj(connection -> shared.lease(user + connection, user))
