@@ -58,6 +58,25 @@ public interface ObjectStore extends AutoCloseable {
     /** Deletes an object. Succeeds if there is none. */
     void delete(String key);
 
+    /** Overwrites or creates an object. The built-in stores do so atomically; this default deletes it first. */
+    default void replace(String key, byte[] content) {
+        delete(key);
+        if (!createIfAbsent(key, content)) {
+            throw StoreException.cannot(
+                    "replace " + key, StoreException.Kind.LOCKED, "it still has other content", null);
+        }
+    }
+
+    /**
+     * The objects as a versioned bucket had them at a time, read-only. Close the result instead of this store.
+     *
+     * @throws IllegalArgumentException if this kind of store has no versions
+     */
+    default ObjectStore asOf(long timeMs) {
+        throw new IllegalArgumentException(
+                "Only a versioned bucket can be read as of a time. For a directory, give the path of a file system snapshot.");
+    }
+
     /** Reads a whole object, if it exists. */
     default Optional<byte[]> find(String key) {
         try {
@@ -78,6 +97,22 @@ public interface ObjectStore extends AutoCloseable {
             page.entries().forEach(action);
             token = page.nextToken();
         } while (token != null);
+    }
+
+    /**
+     * Sets the receiver of a message, every so often, while an operation keeps failing and is retried. It is called on
+     * the operation's thread, and ends the operation by throwing.
+     */
+    default void onRetry(Consumer<String> listener) {}
+
+    /** Whether the server has rejected create-if-absent, so that {@link #createIfAbsent} checks and writes in two steps. */
+    default boolean refusesConditionalWrites() {
+        return false;
+    }
+
+    /** Whether a {@link #delete} has left the object's data in the store as an earlier version. */
+    default boolean keepsDeletedVersions() {
+        return false;
     }
 
     @Override

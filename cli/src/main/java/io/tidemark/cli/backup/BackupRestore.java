@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
         name = "restore",
         description =
                 "Restore topics at their original offsets, with their groups' offsets, and verify them. Prints only the"
-                        + " plan unless --yes is given. Repeat an interrupted command to resume it.",
+                        + " plan unless --yes is given. Repeat an interrupted command to resume it. Exits with 3 if it left anything out.",
         footer = {
             "",
             "Examples:",
@@ -120,7 +120,7 @@ final class BackupRestore implements Callable<Integer> {
         RestoreOptions options = options();
         ClientConfig config = cluster.clientConfig(RestoreSelection.CLIENT_DEFAULTS);
         RestoreOutput printer = new RestoreOutput(session.terminal(), output);
-        try (ObjectStore store = snapshot.openStore();
+        try (ObjectStore store = snapshot.openStore(session.terminal());
                 RestoreTarget target = RestoreTarget.connect(config)) {
             Repository repository = snapshot.open(store);
             Restore restore = Restore.prepare(repository, target, options);
@@ -136,7 +136,7 @@ final class BackupRestore implements Callable<Integer> {
             long startMs = MonotonicClock.nowMs();
             RestoreResult result = run(restore);
             printer.result(result, MonotonicClock.nowMs() - startMs, !releasesHold);
-            return ExitCode.OK;
+            return plan.omissions().isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
     }
 
@@ -193,10 +193,14 @@ final class BackupRestore implements Callable<Integer> {
 
     static long parseTime(String text) {
         try {
-            return EPOCH_MILLIS.matcher(text).matches() ? Long.parseLong(text) : Times.parseEpochMillis(text);
+            return parseEpochMillis(text);
         } catch (IllegalArgumentException e) {
             throw CommandException.usage("--to-time: " + e.getMessage());
         }
+    }
+
+    static long parseEpochMillis(String text) {
+        return EPOCH_MILLIS.matcher(text).matches() ? Long.parseLong(text) : Times.parseEpochMillis(text);
     }
 
     private static Matcher match(Pattern form, String text, String expectation) {

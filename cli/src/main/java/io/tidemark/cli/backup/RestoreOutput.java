@@ -25,6 +25,7 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
             List<GroupOffset> groupOffsets,
             List<String> problems,
             List<String> warnings,
+            List<String> omissions,
             @Nullable Totals result) {}
 
     record Topic(
@@ -34,7 +35,8 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
             @Nullable String existingRenamedTo,
             int replicationFactor,
             Map<String, String> configs,
-            List<Range> partitions) {}
+            List<Range> partitions,
+            boolean readOnly) {}
 
     record Range(int partition, long startOffset, long endOffset) {}
 
@@ -120,6 +122,7 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
                 BackupText.size(result.bytes()),
                 BackupText.count(result.plan().groups().size(), "group"),
                 durationMs / 1e3));
+        result.plan().omissions().forEach(text -> terminal.line("Incomplete: " + text));
         if (held) {
             terminal.line(
                     "Retention and compaction are on hold. Check the retention settings, then run 'tidemark topic release "
@@ -136,6 +139,7 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
                 groupOffsets(plan),
                 plan.problems(),
                 plan.warnings(),
+                plan.omissions(),
                 totals);
     }
 
@@ -152,7 +156,8 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
                 replaced == null ? null : replaced.newName(),
                 topic.replicationFactor(),
                 topic.configs(),
-                ranges);
+                ranges,
+                topic.readOnly());
     }
 
     private static List<GroupOffset> groupOffsets(RestorePlan plan) {

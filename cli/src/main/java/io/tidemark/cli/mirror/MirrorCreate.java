@@ -2,6 +2,7 @@
 package io.tidemark.cli.mirror;
 
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.Printable;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Units;
 import io.tidemark.client.admin.MirrorAdmin;
@@ -44,6 +45,12 @@ final class MirrorCreate extends LinkCommand {
             paramLabel = "REGEX",
             description = "Groups whose offsets to copy; may be repeated. Default: all.")
     private List<String> groups = new ArrayList<>();
+
+    @Option(names = "--exclude-topic", paramLabel = "REGEX", description = "Topics to leave out; may be repeated.")
+    private List<String> excludeTopics = new ArrayList<>();
+
+    @Option(names = "--exclude-group", paramLabel = "REGEX", description = "Groups to leave out; may be repeated.")
+    private List<String> excludeGroups = new ArrayList<>();
 
     @Option(names = "--no-groups", description = "Copy no group offsets.")
     private boolean skipGroups;
@@ -97,6 +104,9 @@ final class MirrorCreate extends LinkCommand {
         if (skipGroups && !groups.isEmpty()) {
             throw CommandException.usage("--no-groups cannot be combined with --group");
         }
+        if (skipGroups && !excludeGroups.isEmpty()) {
+            throw CommandException.usage("--no-groups cannot be combined with --exclude-group");
+        }
         if (syncIntervalMs != (int) syncIntervalMs) {
             throw CommandException.usage("--sync-interval must be 50ms to 1h");
         }
@@ -105,6 +115,8 @@ final class MirrorCreate extends LinkCommand {
                 .setSource(source)
                 .addAllTopics(topics)
                 .addAllGroups(groups)
+                .addAllExcludeTopics(excludeTopics)
+                .addAllExcludeGroups(excludeGroups)
                 .setSkipGroups(skipGroups)
                 .setSyncAcls(syncAcls)
                 .setPrefix(prefix)
@@ -113,6 +125,10 @@ final class MirrorCreate extends LinkCommand {
                 .setSyncIntervalMs((int) syncIntervalMs)
                 .putAllClientConfigs(sourceConfigs)
                 .build());
+        mirror.getReport()
+                .getProblemsList()
+                .forEach(
+                        problem -> terminal.warn(Printable.inline(problem.getSubject() + ": " + problem.getMessage())));
         return confirm(
                 mirror,
                 "Created mirror " + name + " of cluster " + mirror.getLink().getSourceClusterId()

@@ -21,6 +21,7 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -31,6 +32,7 @@ import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceRespo
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.ApiError;
 import org.jspecify.annotations.Nullable;
 
 /** Produce and InitProducerId. Thread-safe. */
@@ -43,6 +45,13 @@ final class ProduceApi {
 
     /** Further errors of a response have only a code, so that a response cannot be much larger than its request. */
     private static final int MESSAGES_MAX = 64;
+
+    /** A broker without ids soon returns a retriable error, since another broker may have some. */
+    private static final long ID_WAIT_MS = 500;
+
+    private static final InitProducerIdResponse NO_ID = InitProducerIdResponse.newBuilder()
+            .setError(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE)
+            .build();
 
     private final int brokerId;
     private final DataPath path;
@@ -77,8 +86,14 @@ final class ProduceApi {
         if (request.transactionalId() != null) {
             throw Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception("transactions are not supported");
         }
+        if ((request.producerId() == -1) != (request.producerEpoch() == -1)) {
+            throw Errors.INVALID_REQUEST.exception("give both a producer id and its epoch, or neither");
+        }
         CompletableFuture<InitProducerIdResponse> allocated = new CompletableFuture<>();
         writes.initProducerId(call.context(), allocated::complete);
+        if (!allocated.isDone()) {
+            Future<?> unused = Calls.after(call, ID_WAIT_MS).thenRun(() -> allocated.complete(NO_ID));
+        }
         return allocated.thenApply(id -> switch (id.getError()) {
             case ERROR_CODE_UNSPECIFIED ->
                 new InitProducerIdResponseData()
@@ -123,7 +138,7 @@ final class ProduceApi {
             this.refused = call.connectionState(
                     RefusedSequences.class,
                     () -> new RefusedSequences(
-                            path.memory().open().lease(call.context().peer())));
+                            path.memory().open().lease(call.context().peer()), clock::monotonicMs));
         }
 
         CompletableFuture<ProduceResponseData> start(ProduceRequestData request) {
@@ -176,23 +191,37 @@ final class ProduceApi {
             TopicPartition partition = write.partition();
             PartitionProduceResponse result = write.result();
             RefusedSequences.Sequence sequence = RefusedSequences.Sequence.of(write.batch());
+            // In place of a refused batch the engine gets none, so that it still reports a denied or missing partition
+            // first.
+            ApiError refusal = BatchErrors.refusal(write.batch(), call.version());
             CompletableFuture<ProduceResponse> outcome = new CompletableFuture<>();
             ProduceRequest request = ProduceRequest.newBuilder()
                     .setTopic(partition.topic())
                     .setPartition(partition.partition())
                     .setAcks(acks)
                     .setTimeoutMs((int) Math.max(1, leftMs))
-                    .setBatch(detach(write.batch()))
+                    .setBatch(refusal == null ? detach(write.batch()) : ByteString.EMPTY)
                     .build();
+            IntPredicate mayResume = leaderEpoch -> sequence != null
+                    && refused.mayResume(
+                            partition,
+                            sequence,
+                            leaderEpoch > 0 && path.image().get().brokers().size() > 1);
             if (leftMs <= Math.max(0, timeoutMs - OPENING_WAIT_MS)) {
-                writes.produceUnpaced(call.context(), request, outcome::complete);
-            } else if (!writes.produceUnlessOpening(call.context(), request, brokerId, outcome::complete)) {
+                writes.produceUnpaced(call.context(), request, mayResume, outcome::complete);
+            } else if (!writes.produceUnlessOpening(call.context(), request, brokerId, mayResume, outcome::complete)) {
                 return false;
             }
             if (leftMs > 0 && outcome.isDone() && outcome.join().getError() == ErrorCode.ERROR_CODE_OVERLOADED) {
                 return false;
             }
-            watch(outcome.thenAccept(answer -> onOutcome(partition, sequence, answer, result)));
+            ApiError malformed = outcome.isDone()
+                    ? BatchErrors.of(
+                            DataErrors.produce(outcome.join().getError(), call.version(), partition.topic()),
+                            write.batch(),
+                            refusal)
+                    : null;
+            watch(outcome.thenAccept(answer -> onOutcome(partition, sequence, answer, result, malformed)));
             return true;
         }
 
@@ -200,8 +229,11 @@ final class ProduceApi {
                 TopicPartition partition,
                 RefusedSequences.@Nullable Sequence sequence,
                 ProduceResponse answer,
-                PartitionProduceResponse result) {
-            Errors error = DataErrors.produce(answer.getError(), call.version(), partition.topic());
+                PartitionProduceResponse result,
+                @Nullable ApiError malformed) {
+            Errors error = malformed == null
+                    ? DataErrors.produce(answer.getError(), call.version(), partition.topic())
+                    : malformed.error();
             if (sequence != null) {
                 error = refused.onOutcome(partition, sequence, error);
             }
@@ -210,7 +242,14 @@ final class ProduceApi {
                     .setLogAppendTimeMs(answer.hasLogAppendTimeMs() ? answer.getLogAppendTimeMs() : -1)
                     .setLogStartOffset(answer.getLogStartOffset());
             if (error != Errors.NONE) {
-                explain(error, answer, result);
+                explain(
+                        error,
+                        malformed == null
+                                ? answer
+                                : answer.toBuilder()
+                                        .setErrorMessage(malformed.message())
+                                        .build(),
+                        result);
             }
             countDown();
         }

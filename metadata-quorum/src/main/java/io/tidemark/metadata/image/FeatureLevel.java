@@ -35,8 +35,14 @@ public final class FeatureLevel {
     /** The ids of recent drills are kept, so that a retried request cannot create a canary topic twice. */
     public static final int USED_DRILL_IDS = 7;
 
+    /** Aborted switchovers, exclude filters, and the pause and split of a mirror's topics. */
+    public static final int MIRROR_OPERATIONS = 8;
+
     /** A user's password verifiers are stored with the most recently set first. */
     public static final int NEWEST_PASSWORD = 8;
+
+    /** Kafka clients can commit offsets with an empty group id, whose records older brokers skip. */
+    public static final int EMPTY_GROUP_ID = 8;
 
     /** A backup can lower or withdraw the restorable point that it reported. */
     public static final int BACKUP_LOCATIONS = 8;
