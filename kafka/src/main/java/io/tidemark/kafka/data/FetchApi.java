@@ -16,6 +16,7 @@ import io.tidemark.kafka.api.KafkaEndpoints;
 import io.tidemark.kafka.api.KafkaIds;
 import io.tidemark.kafka.api.StoredBatches;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchRequest;
@@ -27,6 +28,7 @@ import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
@@ -71,9 +73,7 @@ final class FetchApi {
             return CompletableFuture.completedFuture(
                     new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code()));
         }
-        return new Reads(call)
-                .start(toEngine(request))
-                .thenApply(response -> toKafka(call.version(), request, response));
+        return new Reads(call).start(toEngine(request)).thenApply(response -> toKafka(call, request, response));
     }
 
     /** The engine fetches behind one request, usually one. Each replaces the one before, on the connection's thread. */
@@ -211,7 +211,8 @@ final class FetchApi {
         return fetch.build();
     }
 
-    private FetchResponseData toKafka(short version, FetchRequestData request, FetchResponse fetched) {
+    private FetchResponseData toKafka(KafkaCall call, FetchRequestData request, FetchResponse fetched) {
+        short version = call.version();
         FetchResponseData response = new FetchResponseData().setThrottleTimeMs(fetched.getThrottleTimeMs());
         Iterator<FetchedPartition> results = fetched.getPartitionsList().iterator();
         for (var topic : request.topics()) {
@@ -221,6 +222,9 @@ final class FetchApi {
             for (var wanted : topic.partitions()) {
                 FetchedPartition result = results.next();
                 Errors error = DataErrors.fetch(result.getError(), version);
+                if (error == Errors.UNKNOWN_TOPIC_ID && isVisible(call, topic.topicId())) {
+                    error = Errors.UNKNOWN_TOPIC_OR_PARTITION;
+                }
                 boolean epochError = error == Errors.FENCED_LEADER_EPOCH || error == Errors.UNKNOWN_LEADER_EPOCH;
                 if (epochError && wanted.currentLeaderEpoch() < 0) {
                     error = Errors.NOT_LEADER_OR_FOLLOWER;
@@ -238,6 +242,13 @@ final class FetchApi {
             }
         }
         return response;
+    }
+
+    private boolean isVisible(KafkaCall call, Uuid topicId) {
+        TopicImage topic = path.image().get().topics().get(KafkaIds.fromKafka(topicId));
+        return topic != null
+                && !topic.isDeleted()
+                && path.authorizer().allows(call.context(), Permission.TOPIC_DESCRIBE, topic.name());
     }
 
     private static PartitionData partition(FetchedPartition result, Errors error) {
