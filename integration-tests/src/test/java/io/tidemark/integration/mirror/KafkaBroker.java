@@ -13,7 +13,7 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /** One Apache Kafka process from the installation of {@code build/install-kafka}. */
-final class KafkaBroker implements AutoCloseable {
+public final class KafkaBroker implements AutoCloseable {
     private static final Path HOME = Path.of(
             System.getenv().getOrDefault("TEST_KAFKA_DIR", System.getProperty("user.home") + "/.cache/tidemark/kafka"));
 
@@ -25,7 +25,8 @@ final class KafkaBroker implements AutoCloseable {
         this(directory, "PLAINTEXT", List.of());
     }
 
-    KafkaBroker(Path directory, String protocol, List<String> settings) throws IOException, InterruptedException {
+    public KafkaBroker(Path directory, String protocol, List<String> settings)
+            throws IOException, InterruptedException {
         assumeTrue(Files.exists(HOME.resolve(".complete")), "run build/install-kafka");
         String controller = "127.0.0.1:" + ports.get(1);
         config = Files.write(
@@ -34,7 +35,6 @@ final class KafkaBroker implements AutoCloseable {
                         "process.roles=broker,controller",
                         "node.id=1",
                         "controller.quorum.voters=1@" + controller,
-                        String.join("\n", settings),
                         "listeners=" + protocol + "://" + address() + ",CONTROLLER://" + controller,
                         "controller.listener.names=CONTROLLER",
                         "log.dirs=" + directory.resolve("data"),
@@ -46,7 +46,8 @@ final class KafkaBroker implements AutoCloseable {
                         "transaction.state.log.min.isr=1",
                         "transaction.state.log.num.partitions=1",
                         "log.cleaner.dedupe.buffer.size=2000000",
-                        "log.cleaner.backoff.ms=100"));
+                        "log.cleaner.backoff.ms=100",
+                        String.join("\n", settings)));
         assertThat(java(
                                 config,
                                 "kafka.tools.StorageTool",
@@ -59,11 +60,11 @@ final class KafkaBroker implements AutoCloseable {
         process = java(config, "kafka.Kafka");
     }
 
-    String address() {
+    public String address() {
         return "127.0.0.1:" + ports.get(0);
     }
 
-    void restart() throws IOException, InterruptedException {
+    public void restart() throws IOException, InterruptedException {
         stop();
         start();
     }
