@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.cloud;
 
+import com.azure.core.http.HttpHeaderName;
 import com.azure.core.http.rest.PagedResponse;
 import com.azure.core.util.BinaryData;
 import com.azure.core.util.Context;
@@ -27,10 +28,18 @@ import org.jspecify.annotations.Nullable;
 
 /** A container of Azure Blob Storage. */
 final class AzureBucket implements Bucket {
+    private static final HttpHeaderName PERMANENT = HttpHeaderName.fromString("x-ms-delete-type-permanent");
+
     private final BlobContainerClient container;
+    private volatile boolean versioned;
+    private volatile boolean hadCredentials;
 
     AzureBucket(StoreUri uri) {
-        this.container = AzureConnection.open(uri);
+        this(AzureConnection.open(uri));
+    }
+
+    AzureBucket(BlobContainerClient container) {
+        this.container = container;
     }
 
     @Override
@@ -40,7 +49,13 @@ final class AzureBucket implements Bucket {
                 .setRequestConditions(new BlobRequestConditions().setIfNoneMatch("*"));
         return request(() -> {
             try {
-                container.getBlobClient(name).getBlockBlobClient().uploadWithResponse(upload, null, Context.NONE);
+                var created = container
+                        .getBlobClient(name)
+                        .getBlockBlobClient()
+                        .uploadWithResponse(upload, null, Context.NONE);
+                if (created.getValue().getVersionId() != null) {
+                    versioned = true;
+                }
                 return true;
             } catch (BlobStorageException e) {
                 if (e.getStatusCode() == 412 || code(e).equals("BlobAlreadyExists")) {
@@ -49,6 +64,13 @@ final class AzureBucket implements Bucket {
                 throw e;
             }
         });
+    }
+
+    @Override
+    public void replace(String name, byte[] content, byte[] md5) {
+        var upload = new BlockBlobSimpleUploadOptions(BinaryData.fromBytes(content)).setContentMd5(md5);
+        request(() ->
+                container.getBlobClient(name).getBlockBlobClient().uploadWithResponse(upload, null, Context.NONE));
     }
 
     @Override
@@ -95,7 +117,15 @@ final class AzureBucket implements Bucket {
 
     @Override
     public void delete(String name) {
-        request(() -> container.getBlobClient(name).deleteWithResponse(null, null, null, Context.NONE));
+        var response = request(() -> container.getBlobClient(name).deleteWithResponse(null, null, null, Context.NONE));
+        if ("false".equals(response.getHeaders().getValue(PERMANENT))) {
+            versioned = true;
+        }
+    }
+
+    @Override
+    public boolean keepsDeletedVersions() {
+        return versioned;
     }
 
     private static Entry entry(BlobItem blob) {
@@ -106,10 +136,13 @@ final class AzureBucket implements Bucket {
                 properties.getLastModified().toInstant().toEpochMilli());
     }
 
-    private static <T> T request(Supplier<T> request) {
+    private <T> T request(Supplier<T> request) {
         try {
-            return request.get();
+            T response = request.get();
+            hadCredentials = true;
+            return response;
         } catch (BlobStorageException e) {
+            hadCredentials = true;
             Kind kind =
                     switch (code(e)) {
                         case "BlobNotFound" -> Kind.NOT_FOUND;
@@ -127,9 +160,18 @@ final class AzureBucket implements Bucket {
                         default -> RequestFailure.kindOf(e.getStatusCode());
                     };
             throw RequestFailure.response(kind, e.getStatusCode(), code(e), e);
-        } catch (CredentialUnavailableException e) {
-            throw new RequestFailure(
-                    Kind.DENIED, "no Azure credentials were found in AZURE_STORAGE_KEY, a login or an identity", e);
+        } catch (RuntimeException e) {
+            // Some of the library's operations wrap this exception.
+            if (!(e instanceof CredentialUnavailableException
+                    || e.getCause() instanceof CredentialUnavailableException)) {
+                throw e;
+            }
+            throw hadCredentials
+                    ? new RequestFailure(Kind.UNAVAILABLE, "failed to refresh the Azure token", e)
+                    : new RequestFailure(
+                            Kind.DENIED,
+                            "no Azure credentials were found in AZURE_STORAGE_KEY, a login or an identity",
+                            e);
         }
     }
 

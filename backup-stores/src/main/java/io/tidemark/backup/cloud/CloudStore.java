@@ -10,6 +10,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The objects under one prefix of a bucket. */
@@ -19,9 +20,13 @@ final class CloudStore implements ObjectStore {
     private final Requests requests;
 
     CloudStore(StoreUri uri, Bucket bucket) {
+        this(uri, bucket, new Requests(uri.timeout(), uri.attempts()));
+    }
+
+    private CloudStore(StoreUri uri, Bucket bucket, Requests requests) {
         this.uri = uri;
         this.bucket = bucket;
-        this.requests = new Requests(uri.timeout(), uri.attempts());
+        this.requests = requests;
     }
 
     @Override
@@ -107,6 +112,35 @@ final class CloudStore implements ObjectStore {
                 throw e;
             }
         }
+    }
+
+    @Override
+    public void replace(String key, byte[] content) {
+        ObjectKeys.checkCreate(key, content);
+        call("replace", key, () -> {
+            bucket.replace(uri.prefix() + key, content, md5(content));
+            return true;
+        });
+    }
+
+    @Override
+    public ObjectStore asOf(long timeMs) {
+        return new CloudStore(uri, new PastBucket(bucket, timeMs), requests);
+    }
+
+    @Override
+    public void onRetry(Consumer<String> listener) {
+        requests.onRetry(listener);
+    }
+
+    @Override
+    public boolean refusesConditionalWrites() {
+        return bucket.refusesConditionalWrites();
+    }
+
+    @Override
+    public boolean keepsDeletedVersions() {
+        return bucket.keepsDeletedVersions();
     }
 
     @Override

@@ -30,8 +30,22 @@ public final class Prune {
      *
      * @param waitingBytes in their grace period; a later prune deletes them
      * @param refusedObjects protected by an object lock or missing permission; a later prune tries again
+     * @param versionedBytes deleted, but still stored as earlier versions until the bucket's lifecycle rule expires them
+     * @param unreadablePacks missing or corrupt, and therefore not rewritten
      */
-    public record Result(Plan plan, long deletedObjects, long deletedBytes, long waitingBytes, long refusedObjects) {}
+    public record Result(
+            Plan plan,
+            long deletedObjects,
+            long deletedBytes,
+            long waitingBytes,
+            long refusedObjects,
+            long versionedBytes,
+            long unreadablePacks) {
+        /** The result on a store without versions or unreadable packs. */
+        public Result(Plan plan, long deletedObjects, long deletedBytes, long waitingBytes, long refusedObjects) {
+            this(plan, deletedObjects, deletedBytes, waitingBytes, refusedObjects, 0, 0);
+        }
+    }
 
     /** Changes nothing. */
     public static Plan plan(Repository repository, long beforeMs) {
@@ -49,9 +63,18 @@ public final class Prune {
      * @param grace the longest time that a restore or verification may take
      */
     public static Result run(Repository repository, long beforeMs, Duration grace) {
+        return run(repository, beforeMs, grace, true);
+    }
+
+    /**
+     * Like {@link #run(Repository, long, Duration)}.
+     *
+     * @param merges whether to merge small packs, which stores them twice until the old ones can be deleted
+     */
+    public static Result run(Repository repository, long beforeMs, Duration grace, boolean merges) {
         RepositoryWriter writer = RepositoryWriter.begin(repository, Author.Role.PRUNE, 0);
         try {
-            return run(writer, beforeMs, grace);
+            return run(writer, beforeMs, grace, merges);
         } catch (BackupException e) {
             if (e.kind() == BackupException.Kind.CORRUPT) {
                 // An object may be missing because a later prune deleted it. This commit then reports the takeover.
@@ -61,11 +84,11 @@ public final class Prune {
         }
     }
 
-    private static Result run(RepositoryWriter writer, long beforeMs, Duration grace) {
+    private static Result run(RepositoryWriter writer, long beforeMs, Duration grace, boolean merges) {
         writer.seal();
         Repository snapshot = writer.snapshot();
         Retention retention = new Retention(snapshot, beforeMs);
-        IndexRewrite.Result rewritten = new IndexRewrite(snapshot, writer, retention).run();
+        IndexRewrite.Result rewritten = new IndexRewrite(snapshot, writer, retention, merges).run();
         long nowMs = System.currentTimeMillis();
         List<Change.Retired> retired = Stream.concat(
                         snapshot.state().retired().stream(), Stream.of(new Change.Retired(nowMs, rewritten.replaced())))
@@ -74,8 +97,17 @@ public final class Prune {
         writer.commit(
                 state -> retention.toChange(state, snapshot.state().indexes().size(), rewritten.indexes(), retired));
         writer.finish();
-        writer.acls().prune(retention.cutoffMs());
-        return new Sweep(writer.snapshot())
+        long refusedAcls = writer.acls().prune(retention.cutoffMs());
+        Result swept = new Sweep(writer.snapshot())
                 .run(new Plan(retention.cutoffMs(), retention.removedTopics(), rewritten.freedBytes()));
+        snapshot.storage().requireInPlace();
+        return new Result(
+                swept.plan(),
+                swept.deletedObjects(),
+                swept.deletedBytes(),
+                swept.waitingBytes(),
+                swept.refusedObjects() + refusedAcls,
+                snapshot.storage().store().keepsDeletedVersions() ? swept.deletedBytes() : 0,
+                rewritten.unreadablePacks());
     }
 }

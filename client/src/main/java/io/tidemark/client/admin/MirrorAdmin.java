@@ -3,6 +3,8 @@ package io.tidemark.client.admin;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_ABORT;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILBACK;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_RESYNC;
@@ -25,12 +27,14 @@ import io.tidemark.v1.DescribeMirrorRequest;
 import io.tidemark.v1.ListMirrorsRequest;
 import io.tidemark.v1.ListMirrorsResponse;
 import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorPlan;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.MirrorResponse;
 import io.tidemark.v1.MirrorServiceGrpc;
 import io.tidemark.v1.MirrorSpec;
+import io.tidemark.v1.MirrorSplit;
 import io.tidemark.v1.MirrorSwitch;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.SwitchMirrorRequest;
@@ -40,6 +44,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 
 /**
  * Manages the links that copy topics into a cluster; see {@link Admin#mirrors}. Thread-safe. Failures are reported with
@@ -47,20 +52,26 @@ import java.util.Optional;
  */
 public final class MirrorAdmin {
     private static final int POLL_MS = 25;
+    private static final int OPERATIONS_FEATURE_LEVEL = 8;
 
     /** A broker needs five seconds to find that the source is unreachable. */
     private static final int SOURCE_ATTEMPT_MS = 20_000;
 
     private final AnyNodeCalls calls;
     private final int timeoutMs;
+    private final IntSupplier featureLevel;
 
-    MirrorAdmin(AnyNodeCalls calls, int timeoutMs) {
+    MirrorAdmin(AnyNodeCalls calls, int timeoutMs, IntSupplier featureLevel) {
+        this.featureLevel = featureLevel;
         this.calls = calls;
         this.timeoutMs = timeoutMs;
     }
 
     /** Creates a link. Fails if the source is unreachable or is this cluster. Succeeds if an identical link exists. */
     public MirrorDescription create(MirrorSpec spec) {
+        if (spec.getExcludeTopicsCount() + spec.getExcludeGroupsCount() > 0) {
+            requireOperations("create mirror " + spec.getName());
+        }
         return call(
                 "create mirror " + spec.getName(),
                 MirrorServiceGrpc.getCreateMirrorMethod(),
@@ -94,7 +105,7 @@ public final class MirrorAdmin {
                 AlterMirrorRequest.newBuilder().setName(name).setPaused(true).build());
     }
 
-    /** Continues a paused link. */
+    /** Continues a paused link, and its paused topics. */
     public MirrorDescription resume(String name) {
         return alter(
                 AlterMirrorRequest.newBuilder().setName(name).setPaused(false).build());
@@ -110,7 +121,36 @@ public final class MirrorAdmin {
 
     /** Changes the settings that are present in the request. */
     public MirrorDescription alter(AlterMirrorRequest request) {
+        if (request.toBuilder()
+                        .clearName()
+                        .clearPaused()
+                        .clearThrottleBytesPerS()
+                        .clearSource()
+                        .build()
+                        .getSerializedSize()
+                > 0) {
+            requireOperations("alter mirror " + request.getName());
+        }
         return call("alter mirror " + request.getName(), MirrorServiceGrpc.getAlterMirrorMethod(), request);
+    }
+
+    /** Moves topics to a new link with the same settings, which can be switched by itself. Describes the new link. */
+    public MirrorDescription split(String name, String newName, List<String> topics) {
+        return alter(AlterMirrorRequest.newBuilder()
+                .setName(name)
+                .setSplit(MirrorSplit.newBuilder().setName(newName).addAllTopics(topics))
+                .build());
+    }
+
+    /** An older broker would ignore the request's new fields and report success. */
+    private void requireOperations(String what) {
+        if (featureLevel.getAsInt() < OPERATIONS_FEATURE_LEVEL) {
+            throw new TidemarkException(
+                    ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
+                    what + ": this needs feature level " + OPERATIONS_FEATURE_LEVEL
+                            + "; upgrade all nodes, then run `tidemark features upgrade`",
+                    Outcome.NOT_WRITTEN);
+        }
     }
 
     /** Deletes a link. Its mirror topics become read-only; a new link of the same name and source continues them. */
@@ -156,7 +196,7 @@ public final class MirrorAdmin {
         Pause pause = new Pause("wait for mirror " + name);
         while (true) {
             MirrorDescription mirror = find(name).orElseGet(() -> describe(name));
-            if (!isSwitching(mirror.getLink().getPhase())) {
+            if (!isSwitching(mirror.getLink())) {
                 // The responding broker may not have seen the switch begin. This empty change waits until it is up to
                 // date.
                 ask(
@@ -168,7 +208,7 @@ public final class MirrorAdmin {
                         false);
                 mirror = describe(name);
             }
-            if (!isSwitching(mirror.getLink().getPhase())) {
+            if (!isSwitching(mirror.getLink())) {
                 return mirror;
             }
             if (MonotonicClock.nowMs() >= deadlineMs) {
@@ -178,17 +218,33 @@ public final class MirrorAdmin {
                 throw new TidemarkException(
                         ERROR_CODE_REQUEST_TIMED_OUT,
                         "the switch of mirror " + name + " is not complete after " + timeout.toMillis()
-                                + " ms and continues in the background" + (cause.isEmpty() ? "" : ": " + cause),
+                                + " ms and continues in the background" + (cause.isEmpty() ? "" : ": " + cause)
+                                + (mirror.getLink().getPhase() == MirrorPhase.MIRROR_PHASE_DRAINING
+                                        ? ". To end it, run `tidemark mirror abort " + name + " --yes`"
+                                        : ""),
                         Outcome.UNKNOWN);
             }
             pause.between(POLL_MS, deadlineMs);
         }
     }
 
-    /** Like {@link #awaitSwitch(String, Duration)}, but fails if a failover has superseded the switchover or failback. */
+    /** Like {@link #awaitSwitch(String, Duration)}, but fails if the switch was aborted, or superseded by a failover. */
     public MirrorDescription awaitSwitch(String name, MirrorSwitch kind, Duration timeout) {
         MirrorDescription mirror = awaitSwitch(name, timeout);
         requireNotSuperseded(name, kind, mirror.getLink().getPhase());
+        if (kind == MIRROR_SWITCH_SWITCHOVER && mirror.getLink().getAborted()) {
+            throw new TidemarkException(
+                    ERROR_CODE_INVALID_REQUEST,
+                    "the switchover of mirror " + name + " was aborted; writes stay on the source",
+                    Outcome.NOT_WRITTEN);
+        }
+        if (kind == MIRROR_SWITCH_ABORT && mirror.getLink().getPhase() != MirrorPhase.MIRROR_PHASE_MIRRORING) {
+            throw new TidemarkException(
+                    ERROR_CODE_INVALID_REQUEST,
+                    "another switch of mirror " + name + " followed the abort; check `tidemark mirror describe " + name
+                            + "`",
+                    Outcome.UNKNOWN);
+        }
         return mirror;
     }
 
@@ -212,6 +268,11 @@ public final class MirrorAdmin {
     /** Moves writes to this cluster without loss, reverses the link, and waits for both. */
     public MirrorDescription switchover(String name) {
         return run(name, MIRROR_SWITCH_SWITCHOVER);
+    }
+
+    /** Ends a switchover that is still draining, and waits until the source is writable again. */
+    public MirrorDescription abort(String name) {
+        return run(name, MIRROR_SWITCH_ABORT);
     }
 
     /** Makes the mirror topics writable without the source, and waits for that. Unmirrored records stay on the source. */
@@ -255,8 +316,9 @@ public final class MirrorAdmin {
                 .findFirst();
     }
 
-    private static boolean isSwitching(MirrorPhase phase) {
-        return switch (phase) {
+    private static boolean isSwitching(MirrorLink link) {
+        return switch (link.getPhase()) {
+            case MIRROR_PHASE_MIRRORING -> link.getSourceFenced();
             case MIRROR_PHASE_DRAINING,
                     MIRROR_PHASE_SWITCHING_OVER,
                     MIRROR_PHASE_FAILING_OVER,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
+import io.tidemark.engine.memory.FairShare;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.replication.ProduceInput;
 import io.tidemark.engine.runtime.Clock;
@@ -20,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.OptionalInt;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 /** Writes: validates a batch on the caller's thread, charges it to the produce budget and hands it to its shard. Thread-safe. */
 public final class ProduceRequests {
@@ -29,6 +31,7 @@ public final class ProduceRequests {
     /** An estimate of the heap that a pending write needs besides its batch. */
     public static final int WRITE_OVERHEAD_BYTES = 512;
 
+    private static final String PRODUCER_MEMORY = "memory for producer ids";
     private static final long WINDOW_LIMIT_BYTES = 16L << 20;
 
     private final DataPath path;
@@ -108,7 +111,19 @@ public final class ProduceRequests {
 
     /** Writes and charges one batch without any delay, for a listener that waits out {@link ByteRateQuota#throttleMs} before it reads a request. */
     public void produceUnpaced(RequestContext context, ProduceRequest request, Consumer<ProduceResponse> answer) {
-        write(context, resolve(context, request), request, answer);
+        produceUnpaced(context, request, leaderEpoch -> false, answer);
+    }
+
+    /**
+     * As {@link #produceUnpaced(RequestContext, ProduceRequest, Consumer)}, for a listener that lets a producer without state
+     * resume at any sequence.
+     *
+     * @param mayResume given the leader epoch, whether no earlier batch of the producer can still be unwritten. It runs on
+     *     the shard, after every batch that was submitted earlier has been appended or refused, and must not block.
+     */
+    public void produceUnpaced(
+            RequestContext context, ProduceRequest request, IntPredicate mayResume, Consumer<ProduceResponse> answer) {
+        write(context, resolve(context, request), request, mayResume, answer);
     }
 
     /**
@@ -119,6 +134,16 @@ public final class ProduceRequests {
      */
     public boolean produceUnlessOpening(
             RequestContext context, ProduceRequest request, int brokerId, Consumer<ProduceResponse> answer) {
+        return produceUnlessOpening(context, request, brokerId, leaderEpoch -> false, answer);
+    }
+
+    /** As above, with the {@code mayResume} of {@link #produceUnpaced(RequestContext, ProduceRequest, IntPredicate, Consumer)}. */
+    public boolean produceUnlessOpening(
+            RequestContext context,
+            ProduceRequest request,
+            int brokerId,
+            IntPredicate mayResume,
+            Consumer<ProduceResponse> answer) {
         TopicAccess.Resolved target = resolve(context, request);
         TopicImage topic = target.topic();
         PartitionKey key = target.key();
@@ -128,7 +153,7 @@ public final class ProduceRequests {
                 && topic.partitions().get(key.partition()).leader() == brokerId) {
             return false;
         }
-        write(context, target, request, answer);
+        write(context, target, request, mayResume, answer);
         return true;
     }
 
@@ -143,6 +168,7 @@ public final class ProduceRequests {
             RequestContext context,
             TopicAccess.Resolved target,
             ProduceRequest request,
+            IntPredicate mayResume,
             Consumer<ProduceResponse> answer) {
         TopicImage topic = target.topic();
         PartitionKey key = target.key();
@@ -162,14 +188,19 @@ public final class ProduceRequests {
             answer.accept(ProduceCall.refused(decoded.error(), decoded.message()));
             return;
         }
-        MemoryPool.Lease lease = path.memory().produce().lease(context.peer());
+        MemoryPool.Lease lease = path.lease(path.memory().produce(), context);
         if (!lease.tryHold(retainedBytes(batch) + WRITE_OVERHEAD_BYTES)) {
-            overloaded(answer, "the memory for unacknowledged writes is used up; retry with back-off");
+            Refusal refusal = path.overloaded(
+                    lease,
+                    DataPath.PRODUCE_MEMORY,
+                    "the memory for unacknowledged writes is used up; retry with back-off");
+            answer.accept(ProduceCall.refused(refusal.error(), refusal.message()));
             return;
         }
         path.metrics().produced(batch.remaining());
         Consumer<ProduceResponse> charged = charge(context, batch.remaining(), answer);
-        if (!submit(topic, key, request, batch, new ProduceCall(key, batch, topics, path.metrics(), lease, charged))) {
+        ProduceCall call = new ProduceCall(key, batch, topics, path.metrics(), lease, charged);
+        if (!submit(context, topic, key, request, mayResume, call)) {
             lease.release();
             overloaded(charged, DataPath.SHARD_FULL);
         }
@@ -196,22 +227,36 @@ public final class ProduceRequests {
     }
 
     private boolean submit(
-            TopicImage topic, PartitionKey key, ProduceRequest request, ByteBuffer batch, ProduceCall call) {
+            RequestContext context,
+            TopicImage topic,
+            PartitionKey key,
+            ProduceRequest request,
+            IntPredicate mayResume,
+            ProduceCall call) {
+        ByteBuffer batch = call.batch();
         int timeoutMs = request.getTimeoutMs() == 0 ? DEFAULT_TIMEOUT_MS : request.getTimeoutMs();
         int acks = acksOf(request.getAcks());
         OptionalInt leaderEpoch =
                 request.hasLeaderEpoch() ? OptionalInt.of(request.getLeaderEpoch()) : OptionalInt.empty();
         PartitionShard shard = path.directory().shardFor(key);
         boolean stamps = settings.usesLogAppendTime(topic);
+        String user = path.authorizer().shareOf(context);
         HostInput input = (host, nowMs) -> {
-            if (shard.producerQuota().admits(host, batch, path.memory().limits(), nowMs)) {
+            if (shard.producerQuota().admits(user, host, batch, path.memory().limits(), nowMs)) {
                 if (stamps) {
                     call.stamp(clock.wallMs());
                 }
+                boolean resumes = host.replica().startsProducer(batch)
+                        && mayResume.test(host.replica().leaderEpoch());
                 host.produce(
-                        call, token -> new ProduceInput(token, batch, acks, leaderEpoch, nowMs + timeoutMs), nowMs);
+                        call,
+                        token -> new ProduceInput(token, batch, acks, leaderEpoch, nowMs + timeoutMs, resumes),
+                        nowMs);
+            } else if (user.equals(FairShare.EXEMPT)) {
+                call.tooManyProducers("the memory for producer ids is used up");
             } else {
-                call.tooManyProducers();
+                path.authorizer().refusals().add(PRODUCER_MEMORY, user);
+                call.tooManyProducers(ShareRefusals.message(user, PRODUCER_MEMORY));
             }
         };
         return shard.submit(key, call, input);
