@@ -17,6 +17,7 @@ import io.tidemark.kafka.api.KafkaEndpoints;
 import io.tidemark.kafka.api.KafkaIds;
 import io.tidemark.kafka.api.StoredBatches;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchRequest;
@@ -28,6 +29,7 @@ import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
@@ -250,6 +252,9 @@ final class FetchApi {
             for (var wanted : topic.partitions()) {
                 FetchedPartition result = results.next();
                 Errors error = DataErrors.fetch(result.getError(), version);
+                if (error == Errors.UNKNOWN_TOPIC_ID && isVisible(call, topic.topicId())) {
+                    error = Errors.UNKNOWN_TOPIC_OR_PARTITION;
+                }
                 boolean epochError = error == Errors.FENCED_LEADER_EPOCH || error == Errors.UNKNOWN_LEADER_EPOCH;
                 if (epochError && wanted.currentLeaderEpoch() < 0) {
                     error = Errors.NOT_LEADER_OR_FOLLOWER;
@@ -267,6 +272,13 @@ final class FetchApi {
             }
         }
         return response;
+    }
+
+    private boolean isVisible(KafkaCall call, Uuid topicId) {
+        TopicImage topic = path.image().get().topics().get(KafkaIds.fromKafka(topicId));
+        return topic != null
+                && !topic.isDeleted()
+                && path.authorizer().allows(call.context(), Permission.TOPIC_DESCRIBE, topic.name());
     }
 
     private static PartitionData partition(FetchedPartition result, Errors error) {
