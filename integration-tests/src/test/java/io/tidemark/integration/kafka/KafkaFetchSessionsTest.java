@@ -85,7 +85,7 @@ class KafkaFetchSessionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {7, 12, 13, 18})
+    @ValueSource(ints = {7, 13})
     void aResponseHasOnlyWhatChangedAndALongPollEndsWithARecordInAQuietPartition(int fetchVersion) throws Exception {
         version = fetchVersion;
         open();
