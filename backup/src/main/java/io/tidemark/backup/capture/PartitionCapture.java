@@ -8,6 +8,7 @@ import io.tidemark.backup.format.Index;
 import io.tidemark.backup.source.BackupSource;
 import io.tidemark.client.transfer.BatchMark;
 import io.tidemark.client.transfer.HistoryCheck;
+import io.tidemark.client.transfer.ReadSession;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.text.Durations;
@@ -77,11 +78,24 @@ public final class PartitionCapture {
             } else {
                 onDiverged(nowMs);
             }
+        } else if (hasDeletedRecordsAgain(records)) {
+            startNewHistory(
+                    " begins at offset " + records.logStartOffset() + " again instead of " + logStartOffset()
+                            + ", as after a start from older data.",
+                    nowMs);
         } else if (history.isProbing()) {
             onProbe(records, nowMs);
         } else if (records.logStartOffset() > offset() || history.admits(records.session())) {
             onRecords(records, nowMs);
         }
+    }
+
+    /** A new leader that kept running has only missed the latest retention, and applies it soon. */
+    private boolean hasDeletedRecordsAgain(BackupSource.Records records) {
+        ReadSession session = records.session();
+        return session != null
+                && records.logStartOffset() < logStartOffset()
+                && session.brokerStartedMs() > timeline.completeUntilMs();
     }
 
     private void onProbe(BackupSource.Records records, long nowMs) {
@@ -142,9 +156,14 @@ public final class PartitionCapture {
     }
 
     private void onDiverged(long nowMs) {
-        output.warn(name() + " was truncated below offset " + offset()
-                + " in the cluster, by an unclean election or a start from older data."
-                + " Copying it again; earlier points in time remain restorable.");
+        startNewHistory(
+                " was truncated below offset " + offset()
+                        + " in the cluster, by an unclean election or a start from older data.",
+                nowMs);
+    }
+
+    private void startNewHistory(String cause, long nowMs) {
+        output.warn(name() + cause + " Copying it again; earlier points in time remain restorable.");
         BatchMark last = history.last();
         long lastSeenMs =
                 last == null || last.arrivalMs() < 0 ? -1 : Math.max(last.arrivalMs(), timeline.completeUntilMs());

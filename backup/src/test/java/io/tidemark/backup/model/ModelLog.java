@@ -81,6 +81,14 @@ public final class ModelLog {
         batches.removeIf(each -> RecordBatch.endOffset(each.batch()) > offset);
     }
 
+    /** Brings deleted records back, as a copy of the disk from before their deletion does. */
+    public void replaceBy(List<ArrivedBatch> older) {
+        batches.clear();
+        batches.addAll(older);
+        startOffset = RecordBatch.baseOffset(older.get(0).batch());
+        endOffset = RecordBatch.endOffset(older.get(older.size() - 1).batch());
+    }
+
     /** Replaces runs of overwritten records, and optionally of tombstones, by placeholders. */
     public void compact(boolean expireTombstones) {
         source.advance(1);

@@ -18,6 +18,7 @@ import io.tidemark.backup.store.ObjectStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -103,6 +104,41 @@ class BackupRollbackTest {
         Stored.assertEquals(store, source);
         assertThat(Stored.catalog(store).windows().stream().anyMatch(window -> window.contains(writtenMs)))
                 .isEqualTo(!rolledBack);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4,true,10", "10,true,10", "4,false,10", "10,false,10", "10,false,5"})
+    void recordsBelowALogStartThatMovedBackAreCopied(int start, boolean copiedBeforeTrim, int kept) {
+        log.fill(10);
+        List<ArrivedBatch> disk = log.batches().subList(0, kept);
+        if (copiedBeforeTrim) {
+            backUp();
+        }
+        log.trim(start);
+        long trimmedMs = backUp();
+        List<ArrivedBatch> trimmed = log.batches();
+
+        log.replaceBy(disk);
+        source.restart();
+        log.fill(12 - kept);
+        backUp();
+
+        Stored.assertEquals(store, source);
+        assertThat(Stored.batches(store, "orders", trimmedMs)).isEqualTo(trimmed);
+        assertThat(warnings).singleElement().asString().contains("orders-0 begins at offset 0 again");
+    }
+
+    @Test
+    void aNewLeaderThatHasNotAppliedRetentionYetIsNoRollback() {
+        log.fill(10);
+        List<ArrivedBatch> follower = log.batches();
+        log.trim(4);
+        backUp();
+        log.replaceBy(follower);
+        backUp();
+
+        assertThat(warnings).isEmpty();
+        assertThat(Stored.catalog(store).timelines()).hasSize(1);
     }
 
     private long backUp() {
