@@ -143,7 +143,9 @@ final class MirroredPartition {
         }
         long recoveryPointMs =
                 status.recoveryPointMs(target.machines().get(0).clock().wallMs());
-        if (status.state() != CopyState.COPYING
+        // A failover or a power failure can move the source's log start back.
+        boolean startsEarlier = original.logStartOffset() < copy.logStartOffset();
+        if (status.state() != (startsEarlier ? CopyState.SOURCE_STARTS_EARLIER : CopyState.COPYING)
                 || recoveryPointMs < 0
                 || recoveryPointMs > 1_000
                 || status.lagRecords() != 0

@@ -2,6 +2,7 @@
 package io.tidemark.integration.mirror;
 
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING;
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_STOPPED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.backup.repository.Repository;
@@ -158,6 +159,31 @@ class RollbackTest {
                 restore(target, afterMs, "after");
                 target.awaitRecords("after", "a", "x", "y", "z");
             }
+        }
+    }
+
+    @Test
+    void recordsThatARollbackBringsBackAreNotLeftBehind(@TempDir Path directory) throws IOException {
+        try (LinkSite source = new LinkSite(1);
+                LinkSite target = new LinkSite(1)) {
+            source.create("lost-longer", "a", "b");
+            DiskCopy disk = copyDisk(source, directory);
+            source.admin.deleteRecords(Map.of(new TopicPartition("lost-longer", 0), 2L));
+            target.mirrors.create(source.spec("lost").build());
+            LinkSite.eventually(() -> assertThat(target.mirrors.describe("lost").getPartitionsList())
+                    .singleElement()
+                    .matches(partition -> partition.getEndOffset() == 2));
+            backUp(source);
+
+            putBack(source, disk);
+            write(source, "lost-longer", "c");
+
+            restore(target, backUp(source), "after");
+            target.awaitRecords("after", "a", "b", "c");
+            LinkSite.eventually(() -> assertThat(target.mirrors.describe("lost").getPartitionsList())
+                    .singleElement()
+                    .matches(partition -> partition.getState() == MIRROR_PARTITION_STATE_STOPPED)
+                    .matches(partition -> partition.getMessage().contains("has offsets 0 to 1")));
         }
     }
 

@@ -22,13 +22,20 @@ public enum CopyState {
     /** The source may have removed tombstones that were not copied. Stopped permanently. */
     TOMBSTONES_EXPIRED,
     /** The next batch is too large, corrupt or of an old format; retrying slowly. */
-    BATCH_REJECTED;
+    BATCH_REJECTED,
+    /** The source has records below the start of the copy. New records are still copied. */
+    SOURCE_STARTS_EARLIER;
 
     /** Whether copying is unlikely to continue without an operator. */
     public boolean isStopped() {
         return switch (this) {
             case STARTING, COPYING, PAUSED, SOURCE_UNAVAILABLE, TARGET_UNAVAILABLE -> false;
-            case SOURCE_DELETED, SOURCE_RECREATED, SOURCE_TRUNCATED, TOMBSTONES_EXPIRED, BATCH_REJECTED -> true;
+            case SOURCE_DELETED,
+                    SOURCE_RECREATED,
+                    SOURCE_TRUNCATED,
+                    TOMBSTONES_EXPIRED,
+                    BATCH_REJECTED,
+                    SOURCE_STARTS_EARLIER -> true;
         };
     }
 }

@@ -52,6 +52,10 @@ final class ImportQueue {
         return endOffset;
     }
 
+    long logStartOffset() {
+        return logStartOffset;
+    }
+
     boolean isPositioned() {
         return positioned;
     }

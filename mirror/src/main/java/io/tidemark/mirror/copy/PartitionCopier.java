@@ -32,6 +32,7 @@ final class PartitionCopier {
     private final RecoveryPoint recoveryPoint;
     private final HistoryCheck continuity = new HistoryCheck();
     private final LocalEnd localEnd;
+    private final EarlierRecords earlier = new EarlierRecords();
     private final Retry source = new Retry(CopyState.STARTING);
     private final Retry target = new Retry(CopyState.COPYING);
     private CopyTask task;
@@ -286,6 +287,7 @@ final class PartitionCopier {
         alone = false;
         respondedMs = clock.monotonicMs();
         sourceStartOffset = Math.max(sourceStartOffset, records.logStartOffset());
+        earlier.onSourceStart(records.logStartOffset(), sourceStartOffset, queue, task);
         sourceEndOffset = Math.max(queue.endOffset(), records.highWatermark());
         highestSourceEndOffset = Math.max(highestSourceEndOffset, sourceEndOffset);
         SourceRead.History history = records.history();
@@ -460,6 +462,8 @@ final class PartitionCopier {
             return status(link, CopyState.PAUSED, "");
         } else if (source.message().isEmpty() && flight != null && clock.monotonicMs() - flight.sentMs() > SILENT_MS) {
             return status(link, CopyState.SOURCE_UNAVAILABLE, "source broker " + flight.leader() + " does not respond");
+        } else if (earlier.exist() && source.message().isEmpty()) {
+            return status(link, CopyState.SOURCE_STARTS_EARLIER, earlier.describe(task));
         }
         Retry side = source.message().isEmpty() && !target.message().isEmpty() ? target : source;
         long unverified = checkpoint.row().getUnverifiedEndOffset();

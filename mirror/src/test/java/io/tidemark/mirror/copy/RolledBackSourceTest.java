@@ -67,6 +67,44 @@ class RolledBackSourceTest {
         assertThat(rig.status().message()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"RUNNING,4,10", "PAUSED,10,10", "RESTARTED,4,10", "RESTARTED,10,10", "RESTARTED,10,5"})
+    void aCopyIsNotHealthyWhileTheSourceHasRecordsBelowItsStart(Copier copier, int start, int kept) {
+        source.append(10, 10);
+        source.start = start;
+        rig.run(1_000);
+        rig.configure(copier == Copier.PAUSED, 0);
+        source.rollBack(kept);
+        source.start = 0;
+        source.append(15 - kept, 10);
+        if (copier == Copier.RESTARTED) {
+            rig.changeTargetLeader();
+        }
+        rig.configure(false, 0);
+        rig.run(2_000);
+
+        assertThat(rig.status().state().isStopped()).isTrue();
+        assertThat(rig.status().message()).contains("offsets 0 to " + (start - 1));
+        assertThat(target.end).isEqualTo(15);
+
+        source.start = start;
+        rig.run(1_000);
+        assertThat(rig.status().state()).isEqualTo(CopyState.COPYING);
+        rig.assertCopied();
+    }
+
+    @Test
+    void whatAFormerSourceDeletedBeforeASwitchoverIsNotMissing() {
+        source.append(10, 10);
+        target.append(10, 10);
+        target.start = 4;
+        rig.fork = new CopyTask.Fork(10, 0);
+        rig.changeTargetLeader();
+        rig.run(1_000);
+
+        assertThat(rig.status().state()).isEqualTo(CopyState.COPYING);
+    }
+
     @Test
     void aResumedPartitionIsNotCopyingBeforeTheSourceResponds() {
         source.append(1, 10);

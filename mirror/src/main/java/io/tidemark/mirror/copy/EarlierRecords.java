@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.copy;
+
+/**
+ * The offsets that a source has below the start of its copy, as when a start from older data has undone a trim. A
+ * switchover would delete them on both clusters. They are not a reason to stop for good: a new source leader can briefly
+ * have records that its predecessor's retention had deleted.
+ */
+final class EarlierRecords {
+    private long sourceStartOffset;
+    private long copyStartOffset;
+
+    /** Takes the log start of the latest response, and the highest one that the source has reported. */
+    void onSourceStart(long offset, long highestOffset, ImportQueue local, CopyTask task) {
+        // Up to the fork, this cluster's own retention may have moved the local start.
+        long imported = local.logStartOffset() > task.fork().offset() ? local.logStartOffset() : 0;
+        sourceStartOffset = offset;
+        copyStartOffset = Math.max(highestOffset, imported);
+    }
+
+    boolean exist() {
+        return sourceStartOffset >= 0 && sourceStartOffset < copyStartOffset;
+    }
+
+    String describe(CopyTask task) {
+        return task.source() + " has offsets " + sourceStartOffset + " to " + (copyStartOffset - 1)
+                + ", which the mirror lacks, as after a start from older data. New records are still copied."
+                + " Resync the topic, or trim those offsets on the source";
+    }
+}
