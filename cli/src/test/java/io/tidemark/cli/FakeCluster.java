@@ -56,6 +56,7 @@ public final class FakeCluster implements Clients {
     /** Brokers with a gray failure. */
     public final Map<Integer, DemotionState> demoted = new TreeMap<>();
 
+    public final List<TopicListing> deleted = new ArrayList<>();
     public final List<Reassignment> moves = new ArrayList<>();
     public final Map<String, String> settings = new TreeMap<>();
     public final Map<TopicPartition, Long> trims = new LinkedHashMap<>();
@@ -152,7 +153,7 @@ public final class FakeCluster implements Clients {
     private final class FakeAdmin implements Admin {
         @Override
         public List<TopicListing> listDeletedTopics() {
-            return List.of();
+            return deleted;
         }
 
         @Override

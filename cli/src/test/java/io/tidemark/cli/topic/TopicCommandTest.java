@@ -9,6 +9,7 @@ import io.tidemark.cli.CommandRun;
 import io.tidemark.cli.FakeCluster;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicListing;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -88,6 +89,19 @@ class TopicCommandTest {
         assertThat(cluster.topic("orders").getConfigsMap()).containsOnlyKeys("retention.ms");
         assertThat(CommandRun.of(cluster, "topic", "delete", "orders").out()).isEqualTo("Deleted topic orders.\n");
         assertThat(cluster.topics).isEmpty();
+    }
+
+    @Test
+    void deleteSaysWhenItFreesNoSpace() {
+        cluster.create("orders", 1, 1);
+        cluster.deleted.add(TopicListing.newBuilder()
+                .setName("orders")
+                .setTopicId(cluster.topic("orders").getTopicId())
+                .setPurgeAtMs(1_700_000_000_000L)
+                .build());
+
+        assertThat(CommandRun.of(cluster, "topic", "delete", "orders").err())
+                .contains("stays on disk until 2023-11-14T22:13:20Z", "delete.grace.ms=0");
     }
 
     @Test
