@@ -12,7 +12,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.tidemark.engine.transport.connection.PendingConnections;
+import io.tidemark.engine.transport.pending.PendingConnections;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.HashMap;

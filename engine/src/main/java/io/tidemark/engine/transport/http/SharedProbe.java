@@ -2,7 +2,7 @@
 package io.tidemark.engine.transport.http;
 
 import io.netty.channel.Channel;
-import io.tidemark.engine.transport.connection.PendingConnections;
+import io.tidemark.engine.transport.pending.PendingConnections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

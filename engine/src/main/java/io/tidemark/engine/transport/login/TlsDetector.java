@@ -10,7 +10,7 @@ import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.tidemark.engine.security.login.Peer;
-import io.tidemark.engine.transport.connection.PendingConnections;
+import io.tidemark.engine.transport.pending.PendingConnections;
 import io.tidemark.tls.NodeTls;
 import io.tidemark.tls.PendingHandshakes;
 import io.tidemark.tls.TlsPeer;

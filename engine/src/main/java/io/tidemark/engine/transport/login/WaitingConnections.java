@@ -2,7 +2,7 @@
 package io.tidemark.engine.transport.login;
 
 import io.netty.channel.Channel;
-import io.tidemark.engine.transport.connection.PendingConnections;
+import io.tidemark.engine.transport.pending.PendingConnections;
 
 /** The connections that have not logged in, bounded as {@link PendingConnections}. Add and remove one on its own thread. */
 public final class WaitingConnections {

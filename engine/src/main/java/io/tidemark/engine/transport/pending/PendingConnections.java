@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.engine.transport.connection;
+package io.tidemark.engine.transport.pending;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
