@@ -221,7 +221,7 @@ final class ConfigDescriptions {
     private static ConfigType type(TopicConfigKey<?> key) {
         Object value = key.parser().apply(key.defaultText());
         if (value instanceof Long) {
-            return ConfigType.LONG;
+            return key.equals(TopicConfigs.SEGMENT_BYTES) ? ConfigType.INT : ConfigType.LONG;
         } else if (value instanceof Integer) {
             return ConfigType.INT;
         } else if (value instanceof Double) {

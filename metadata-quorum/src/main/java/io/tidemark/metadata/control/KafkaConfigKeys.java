@@ -48,7 +48,7 @@ final class KafkaConfigKeys {
         ALL.define(
                 "compression.type",
                 "producer",
-                oneOf("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"),
+                exactly(oneOf("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd")),
                 "The codec of stored batches. The leader recompresses batches that arrive with another.");
         ALL.define("flush.messages", NEVER, number(1, MAX), "1 means durability=flushed. Other values have no effect.");
         ALL.define(
@@ -144,15 +144,29 @@ final class KafkaConfigKeys {
         return number(min, max).map(Long::intValue);
     }
 
+    /** Kafka accepts no other letter case. */
+    private static ValueType<String> exactly(ValueType<String> type) {
+        return ValueType.of(type.description(), type.parser());
+    }
+
     private static ValueType<String> policies() {
         List<String> valid = List.of("", "delete", "compact", "compact,delete", "delete,compact");
-        return new ValueType<String>("", KafkaConfigKeys::list, text -> require(valid.contains(text), text))
+        return new ValueType<String>(
+                        "", text -> join(items(text).distinct()), text -> require(valid.contains(text), text))
                 .describedAs("a list of delete and compact, which may be empty");
     }
 
-    /** A list without blanks and repeated items. */
+    /** A list without blanks. */
     static String list(String text) {
-        return Stream.of(text.split(",", -1)).map(String::strip).distinct().collect(Collectors.joining(","));
+        return join(items(text));
+    }
+
+    private static Stream<String> items(String list) {
+        return Stream.of(list.split(",", -1)).map(String::strip);
+    }
+
+    private static String join(Stream<String> items) {
+        return items.collect(Collectors.joining(","));
     }
 
     static <T> T require(boolean valid, T value) {

@@ -4,6 +4,7 @@ package io.tidemark.metadata.control;
 import io.tidemark.config.Setting;
 import io.tidemark.metadata.image.FeatureLevel;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -61,7 +62,7 @@ public final class KafkaTopicConfigs {
     public static List<String> problems(Map<String, String> input, int featureLevel) {
         List<String> problems = new ArrayList<>();
         canonical(input).forEach((name, value) -> {
-            Map<String, String> one = Map.of(name, value);
+            Map<String, String> one = Collections.singletonMap(name, value);
             List<String> invalid = KafkaConfigKeys.ALL.named(name) == null
                     ? TopicConfigs.problems(one)
                     : KafkaConfigKeys.ALL.problems(one);

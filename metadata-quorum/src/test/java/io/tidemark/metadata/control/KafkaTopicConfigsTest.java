@@ -63,6 +63,7 @@ class KafkaTopicConfigsTest {
                 "cleanup.policy=delete,",
                 "flush.messages=0",
                 "compression.type=brotli",
+                "compression.type=LZ4",
                 "compression.gzip.level=0",
                 "segment.index.bytes=3",
                 "preallocate=yes",

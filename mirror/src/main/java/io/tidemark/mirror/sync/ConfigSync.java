@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -24,7 +23,7 @@ import java.util.TreeMap;
  */
 public record ConfigSync(SortedMap<String, String> accepted, List<String> rejected) {
     /** These describe the source's brokers. */
-    private static final Set<String> NOT_COPIED = Set.of(
+    private static final List<String> NOT_COPIED = List.of(
             TopicConfigs.MIN_IN_SYNC_REPLICAS.name(),
             ReplicationThrottles.LEADER_REPLICAS,
             ReplicationThrottles.FOLLOWER_REPLICAS,
