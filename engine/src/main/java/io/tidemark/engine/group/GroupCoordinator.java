@@ -10,6 +10,7 @@ import io.tidemark.engine.group.GroupReply.Failed;
 import io.tidemark.engine.group.GroupRequest.Heartbeat;
 import io.tidemark.engine.group.WaitingHeartbeats.Waiting;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -46,7 +47,7 @@ public final class GroupCoordinator {
     private boolean isLoaded;
     private boolean isWritable;
     /** The groups whose members a failed append may still change. */
-    private Set<String> inDoubt = Set.of();
+    private Set<String> inDoubt = Collections.emptySortedSet();
 
     private boolean hasDeferredAssignments;
     private long nextExpiryMs = Long.MIN_VALUE;
@@ -85,7 +86,7 @@ public final class GroupCoordinator {
     /** The committed state was read, but the partition accepts no writes. The coordinator is read-only until it is loaded. */
     public void onReadable(Groups read) {
         writes.restart(read);
-        inDoubt = Set.of();
+        inDoubt = Collections.emptySortedSet();
         isLoaded = true;
     }
 

@@ -6,6 +6,7 @@ import io.tidemark.engine.group.GroupEffect.Append;
 import io.tidemark.engine.group.GroupReply.Failed;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
@@ -174,7 +175,7 @@ final class GroupWrites {
     /** The groups of which the batch in flight changes more than offsets. */
     Set<String> groupsWithMemberChangesInFlight() {
         return underWay == null
-                ? Set.of()
+                ? Collections.emptySortedSet()
                 : underWay.records.stream()
                         .filter(record -> !(record instanceof GroupRecord.Offset))
                         .map(GroupRecord::groupId)
