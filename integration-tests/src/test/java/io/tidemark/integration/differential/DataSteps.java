@@ -111,7 +111,15 @@ final class DataSteps {
             sequence = client.tag(
                     "sequence", dice.any(0, 0, sequence, (sequence + 1) & Integer.MAX_VALUE, Integer.MAX_VALUE));
         }
-        return Batches.generate(client, dice, new Writer(1_000_000 + producer, epoch, sequence));
+        MemoryRecords batch = Batches.generate(client, dice, new Writer(1_000_000 + producer, epoch, sequence));
+        return history.stream().map(DataSteps::sequences).anyMatch(sequences(batch)::equals)
+                ? client.tag("reused-sequences", batch)
+                : batch;
+    }
+
+    private static List<Integer> sequences(MemoryRecords records) {
+        RecordBatch batch = records.firstBatch();
+        return List.of((int) batch.producerEpoch(), batch.baseSequence(), batch.lastSequence());
     }
 
     void initProducer(Dice dice) {
@@ -235,14 +243,21 @@ final class DataSteps {
             }
             request.topics().add(new ListOffsetsTopic().setName(topic).setPartitions(partitions));
         }
-        // Which of several batches has the largest append time depends on the broker's clock.
+        // Which of several batches has the largest append time depends on the broker's clock. Kafka merges repeated
+        // errors.
         client.<ListOffsetsResponseData>call(
-                request,
-                client.version(ApiKeys.LIST_OFFSETS),
-                response -> response.topics().forEach(topic -> topic.partitions().stream()
-                        .filter(partition ->
-                                client.names.describeTime(partition.timestamp()).equals("now"))
-                        .forEach(partition -> partition.setOffset(-1))));
+                request, client.version(ApiKeys.LIST_OFFSETS), response -> response.topics()
+                        .forEach(topic ->
+                                topic
+                                        .setPartitions(topic.partitions().stream()
+                                                .distinct()
+                                                .toList())
+                                        .partitions()
+                                        .stream()
+                                        .filter(partition -> client.names
+                                                .describeTime(partition.timestamp())
+                                                .equals("now"))
+                                        .forEach(partition -> partition.setOffset(-1))));
     }
 
     /** An offset by time, or -1 after an error. It is not recorded. */
