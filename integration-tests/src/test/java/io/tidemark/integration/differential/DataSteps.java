@@ -45,6 +45,9 @@ final class DataSteps {
     /** The acknowledged batches of each producer and partition. */
     private final Map<String, List<MemoryRecords>> written = new HashMap<>();
 
+    /** The first batch that was sent under each range of sequences, acknowledged or not. */
+    private final Map<String, MemoryRecords> sent = new HashMap<>();
+
     DataSteps(Client client) {
         this.client = client;
     }
@@ -56,6 +59,12 @@ final class DataSteps {
         Map<Integer, MemoryRecords> batches = new TreeMap<>();
         for (int partition : dice.few(client::partition)) {
             MemoryRecords batch = next(dice, producer, history(topic, partition, producer));
+            MemoryRecords earlier = batch.firstBatch() == null
+                    ? null
+                    : sent.putIfAbsent(topic + "/" + partition + "/" + sequences(batch), batch);
+            if (producer != 0 && earlier != null && !earlier.equals(batch)) {
+                client.tag("reused-sequences", batch);
+            }
             batches.put(partition, dice.isOdd() ? Batches.distort(client, dice, batch) : batch);
         }
         ProduceRequestData request = produceRequest(client, topic, batches).setAcks(acks);
@@ -111,15 +120,12 @@ final class DataSteps {
             sequence = client.tag(
                     "sequence", dice.any(0, 0, sequence, (sequence + 1) & Integer.MAX_VALUE, Integer.MAX_VALUE));
         }
-        MemoryRecords batch = Batches.generate(client, dice, new Writer(1_000_000 + producer, epoch, sequence));
-        return history.stream().map(DataSteps::sequences).anyMatch(sequences(batch)::equals)
-                ? client.tag("reused-sequences", batch)
-                : batch;
+        return Batches.generate(client, dice, new Writer(1_000_000 + producer, epoch, sequence));
     }
 
-    private static List<Integer> sequences(MemoryRecords records) {
+    private static List<Number> sequences(MemoryRecords records) {
         RecordBatch batch = records.firstBatch();
-        return List.of((int) batch.producerEpoch(), batch.baseSequence(), batch.lastSequence());
+        return List.of(batch.producerId(), batch.producerEpoch(), batch.baseSequence(), batch.lastSequence());
     }
 
     void initProducer(Dice dice) {
