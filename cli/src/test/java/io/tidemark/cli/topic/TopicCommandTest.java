@@ -17,6 +17,17 @@ class TopicCommandTest {
     private final FakeCluster cluster = new FakeCluster();
 
     @Test
+    void namesTheConfigsThatAreNotApplied() {
+        TopicDescription topic = TopicDescription.newBuilder()
+                .setName("orders")
+                .addConfigNotes("flush.ms=5 has no effect")
+                .build();
+
+        assertThat(TopicText.configNotes(topic)).containsExactly("Topic: orders  Config: flush.ms=5 has no effect");
+        assertThat(TopicJson.of(topic, null).configNotes()).containsExactly("flush.ms=5 has no effect");
+    }
+
+    @Test
     void describesAPartitionALineInTheWordsOfKafka() {
         TopicDescription topic = TopicDescription.newBuilder()
                 .setName("orders")
