@@ -100,7 +100,8 @@ final class Housekeeping {
                     host.retain(policy, wallMs, nowMs);
                     host.tend(layout, nowMs);
                     if (compaction != null) {
-                        host.compact(compaction.keepingTombstonesFrom(slowestFollower(host.state())), wallMs, cleaner);
+                        host.compact(
+                                compaction.keepingTombstonesFrom(firstKeptTombstone(host.state())), wallMs, cleaner);
                     }
                 });
             }
@@ -117,9 +118,13 @@ final class Housekeeping {
         return !isHeld(topic) && state != TopicState.TOPIC_STATE_MIRROR && state != TopicState.TOPIC_STATE_PROMOTING;
     }
 
-    /** The lowest log end among the followers that have fetched from this leader; no bound if there is none. */
-    private static long slowestFollower(ReplicaState state) {
-        return state.followerEndOffsets().stream().filter(offset -> offset >= 0).reduce(Long.MAX_VALUE, Math::min);
+    /**
+     * Tombstones stay for the followers that have fetched from this leader, and in the last committed batch. Some Kafka clients
+     * reach the end of a log only by reading a record there.
+     */
+    private static long firstKeptTombstone(ReplicaState state) {
+        long lastOffset = Math.max(0, state.highWatermark() - 1);
+        return state.followerEndOffsets().stream().filter(offset -> offset >= 0).reduce(lastOffset, Math::min);
     }
 
     void writeHints() {

@@ -137,6 +137,20 @@ class CompactedTopicTest {
         awaitKey("accounts", "b");
     }
 
+    /** Some Kafka clients reach and commit the end of a log only by reading a record there. */
+    @Test
+    void keepsATombstoneAtTheEndOfTheLogUntilTheNextWrite() {
+        create("accounts", "delete");
+        put("accounts", "a", "");
+        put("accounts", "b", "");
+        alter("accounts", "cleanup.policy", "compact");
+        ClusterClient.await(
+                "the first tombstone has expired", () -> !records("accounts").contains("a=deleted@0"));
+
+        assertThat(records("accounts")).containsExactly("b=deleted@1");
+        awaitKey("accounts", "b");
+    }
+
     @Test
     void refusesARecordWithoutAKey() {
         create("accounts", "compact,delete");
