@@ -5,9 +5,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.List;
-import java.util.function.IntPredicate;
 
 /**
  * Makes batches that lost records to compaction: the same offsets, producer and leader epoch, fewer records. As in Kafka
@@ -43,34 +41,57 @@ public final class BatchSubset {
 
     /**
      * Whether each record of {@code subset} has the key, value and headers of the record at the same place in {@code batch}.
-     * Timestamps, codecs and base offsets may differ. At most one of the two is decompressed at a time.
+     * Timestamps, codecs and base offsets may differ, and further headers may follow in {@code batch}. At most one of the two is
+     * decompressed at a time.
      */
     public static boolean isSubset(ByteBuffer subset, ByteBuffer batch) {
         if (RecordBatch.codecId(subset) == RecordBatch.codecId(batch)
                 && BatchRecords.encodedRecords(subset).equals(BatchRecords.encodedRecords(batch))) {
             return true;
         }
-        BitSet places = new BitSet();
-        byte[] expected = digest(subset, place -> {
-            places.set(place);
-            return true;
-        });
-        return Arrays.equals(expected, digest(batch, places::get));
+        // By place, the size of the headers to compare; -1 where the subset has no record.
+        int[] headerBytes = new int[RecordBatch.lastOffsetDelta(batch) + 1];
+        Arrays.fill(headerBytes, -1);
+        MessageDigest expected = sha256();
+        for (RecordView record : BatchRecords.of(subset)) {
+            int place = (int) (record.offset() - RecordBatch.baseOffset(subset));
+            if (place >= headerBytes.length) {
+                return false;
+            }
+            headerBytes[place] = record.encodedHeaders().remaining();
+            digest(expected, record, headerBytes[place]);
+        }
+        return Arrays.equals(expected.digest(), digest(batch, headerBytes));
     }
 
-    private static byte[] digest(ByteBuffer batch, IntPredicate includesPlace) {
-        MessageDigest digest;
-        try {
-            digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException required) {
-            throw new IllegalStateException("every Java platform has SHA-256", required);
-        }
+    private static byte[] digest(ByteBuffer batch, int[] headerBytes) {
+        MessageDigest digest = sha256();
         for (RecordView record : BatchRecords.of(batch)) {
-            if (includesPlace.test((int) (record.offset() - RecordBatch.baseOffset(batch)))) {
-                digest.update(record.fields());
+            int compared = headerBytes[(int) (record.offset() - RecordBatch.baseOffset(batch))];
+            if (compared >= 0) {
+                digest(digest, record, compared);
             }
         }
         return digest.digest();
+    }
+
+    private static void digest(MessageDigest digest, RecordView record, int headerBytes) {
+        ByteBuffer headers = record.encodedHeaders();
+        headers.limit(Math.min(headers.limit(), headerBytes));
+        for (ByteBuffer field : Arrays.asList(record.key(), record.value(), headers)) {
+            digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, field == null ? -1 : field.remaining()));
+            if (field != null) {
+                digest.update(field);
+            }
+        }
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException required) {
+            throw new IllegalStateException("every Java platform has SHA-256", required);
+        }
     }
 
     /** As {@link #of}, reading only the header of {@code batch} and holding one record at a time. */

@@ -43,6 +43,11 @@ public final class RecordView {
         return bytes.slice(fieldsAt, end - fieldsAt);
     }
 
+    /** The headers as encoded, without their count. */
+    ByteBuffer encodedHeaders() {
+        return bytes.slice(headersAt, end - headersAt);
+    }
+
     /** Offset in the partition, or in the batch if that has base offset 0. */
     public long offset() {
         return offset;

@@ -12,6 +12,7 @@ import io.tidemark.engine.runtime.ProducerFold;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
+import io.tidemark.record.RecordHeader;
 import io.tidemark.v1.Acks;
 import io.tidemark.v1.ProduceRequest;
 import io.tidemark.v1.ProduceResponse;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -86,6 +88,17 @@ class IdempotentWritesTest {
         assertDuplicateAt(0, send(batch(0, Compression.GZIP, 7_000, "a=1", "b=2")));
         assertThat(send(batch(0, Compression.GZIP, 1_000, "a=1", "c=2")).getError())
                 .isEqualTo(ERROR_CODE_OUT_OF_ORDER_SEQUENCE);
+    }
+
+    /** sarama runs its interceptors again for a retry, and they append their headers again. */
+    @Test
+    void aRetryMayAppendHeadersButNotChangeThem() {
+        send(batchWithHeaders("id-1", "trace-1"));
+
+        assertDuplicateAt(0, send(batchWithHeaders("id-1", "trace-1", "trace-2")));
+        for (ByteString other : List.of(batchWithHeaders("id-2", "trace-1"), batchWithHeaders("id-1"))) {
+            assertThat(send(other).getError()).isEqualTo(ERROR_CODE_OUT_OF_ORDER_SEQUENCE);
+        }
     }
 
     @Test
@@ -164,6 +177,17 @@ class IdempotentWritesTest {
             String[] parts = records[i].split("=", 2);
             batch.append(stepMs * (i + 1), parts[0].getBytes(UTF_8), parts[1].getBytes(UTF_8), List.of());
         }
+        return ByteString.copyFrom(batch.build(0, 0));
+    }
+
+    private static ByteString batchWithHeaders(String... values) {
+        List<RecordHeader> headers = Stream.of(values)
+                .map(value -> new RecordHeader("h", value.getBytes(UTF_8)))
+                .toList();
+        BatchBuilder batch = new BatchBuilder(Compression.NONE);
+        batch.producer(7, (short) 0, 0);
+        batch.append(1_000, null, new byte[1], headers);
+        batch.append(1_000, new byte[1], null, headers);
         return ByteString.copyFrom(batch.build(0, 0));
     }
 
