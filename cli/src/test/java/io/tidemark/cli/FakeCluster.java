@@ -65,6 +65,7 @@ public final class FakeCluster implements Clients {
 
     public final Map<Integer, Integer> clockAheadMs = new TreeMap<>();
     public final Map<Integer, String> racks = new TreeMap<>();
+    public long diskTotalBytes = 100_000_000_000L;
     public long diskUsableBytes = 60_000_000_000L;
     public int brokerCount = 3;
     public int featureLevel = 1;
@@ -393,7 +394,7 @@ public final class FakeCluster implements Clients {
                     .addAllReplicas(answer == null ? List.of() : answer)
                     .setWallTimeMs(System.currentTimeMillis() + clockAheadMs.getOrDefault(broker.getBrokerId(), 0))
                     .setDiskUsableBytes(diskUsableBytes)
-                    .setDiskTotalBytes(100_000_000_000L)
+                    .setDiskTotalBytes(diskTotalBytes)
                     .build();
         }
 

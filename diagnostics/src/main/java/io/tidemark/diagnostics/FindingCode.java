@@ -21,7 +21,7 @@ public enum FindingCode {
     BROKER_DEMOTED(Severity.WARNING),
     /** An unfenced broker did not respond to the check. */
     BROKER_UNREACHABLE(Severity.WARNING),
-    /** Less than 5% of a broker's disk is free. */
+    /** Less than 5% of a broker's disk is free for records. */
     BROKER_DISK_LOW(Severity.WARNING),
     /** The brokers' clocks differ by more than a second. */
     CLOCK_SKEW(Severity.WARNING),

@@ -122,6 +122,14 @@ class HealthCommandTest {
     }
 
     @Test
+    void theDoctorWarnsOfASmallVolumeThatHasOnlyItsHeadroomLeft() {
+        cluster.diskTotalBytes = 200L << 20;
+        cluster.diskUsableBytes = 32L << 20;
+
+        assertThat(CommandRun.of(cluster, "doctor").out()).contains("disk space left");
+    }
+
+    @Test
     void theDoctorWarnsOfProducersThatDoNotWaitForTheInSyncReplicas() {
         cluster.create("orders", 2, 3);
         cluster.create("events", 1, 3);

@@ -11,7 +11,7 @@ import java.util.Set;
  * The cluster to restore into.
  *
  * @param brokerCount registered brokers
- * @param usableBytes free disk space of all brokers together; empty if one did not report it
+ * @param usableBytes disk space for records on all brokers together; empty if one did not report it
  * @param defaults the cluster-wide and broker defaults that replace built-in topic configs
  * @param activeGroups the groups that have members
  */

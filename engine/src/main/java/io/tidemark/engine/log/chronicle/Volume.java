@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
+import io.tidemark.config.DiskHeadroom;
 import io.tidemark.engine.log.LogConfig;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -18,8 +19,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Volume {
     private static final Logger LOGGER = LoggerFactory.getLogger(Volume.class);
-    private static final long HEADROOM_MIN_BYTES = 32L << 20;
-    private static final long HEADROOM_MAX_BYTES = 256L << 20;
     private static final long SEGMENT_MIN_BYTES = 1 << 20;
     /** Neither one segment nor one preallocation takes more than this fraction of what there is. */
     private static final int SHARES = 64;
@@ -105,10 +104,8 @@ final class Volume {
         }
     }
 
-    /** 1% of the volume, from 32 to 256 MiB, but at most a quarter of it. */
     long headroomBytes() {
-        long size = totalBytes;
-        return Math.min(size / 4, Math.max(HEADROOM_MIN_BYTES, Math.min(size / 100, HEADROOM_MAX_BYTES)));
+        return DiskHeadroom.bytes(totalBytes);
     }
 
     /** Whether records are refused or soon will be. Also notices a volume that was resized. */
