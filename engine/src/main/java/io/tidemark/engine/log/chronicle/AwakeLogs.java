@@ -11,8 +11,9 @@ import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how many logs of a store hold files and mappings. Above the limit, the owner of the least recently used log is asked
- * to close its files. If the owners fall behind, the thread that needs a file closes them itself first. Thread-safe.
+ * Limits how many logs of a store hold files and mappings. Above the limit, the owner of the least recently used log is
+ * asked to close its files. If the owners fall behind, the thread that needs a file closes them itself first.
+ * Thread-safe.
  */
 final class AwakeLogs {
     /** Logs that wait for their owner may exceed the limit by one part in this many. */
@@ -29,17 +30,17 @@ final class AwakeLogs {
         this.most = most;
     }
 
-    /** Who passes on to a log's owner that it is to rest. */
+    /** Sets the listener that asks a log's owner to close the log's files. */
     void onRestWanted(Consumer<StoredLog> listener) {
         restWanted = listener;
     }
 
-    /** A time for uses: it moves on with each log that wakes, since only then their order matters. */
+    /** A logical clock for LRU order. It advances only when a log reopens its files, the only time order matters. */
     long now() {
         return now;
     }
 
-    /** A log takes files again. */
+    /** Registers a log that is opening its files, and evicts another if the limit is exceeded. */
     void add(ChronicleLog log) {
         ChronicleLog longestUnused = admit(log);
         if (longestUnused != null) {
@@ -79,7 +80,7 @@ final class AwakeLogs {
         return longestUnused;
     }
 
-    /** A log lets go of its files. */
+    /** Unregisters a log that is closing its files. */
     synchronized void remove(ChronicleLog log) {
         awake.remove(log);
         asked.remove(log);

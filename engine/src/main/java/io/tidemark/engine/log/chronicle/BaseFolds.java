@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the batches below a log's first segment fold to: of what was deleted nothing else is left. Each value has a file that
- * names the offset it stands for, and is written before the change that makes a segment begin there: a crash between leaves
- * the value of before in its place, beside one that nothing asks for. Thread-safe.
+ * Producer state snapshots for the batches below a log's first segment, which are all that remains of deleted segments.
+ * Each file is named after its offset and is written before a segment starts there, so a crash in between leaves the
+ * previous snapshot and an unused new one. Thread-safe.
  */
 final class BaseFolds {
     private static final int MAGIC = 0x544d4231;
@@ -20,7 +20,7 @@ final class BaseFolds {
     private static final long NONE = -1;
 
     private final LogPlace place;
-    /** The value that the log is about to need, if its owner's last restart comes about. */
+    /** Offset of the snapshot saved for the owner's latest log reset, which may still be in progress. */
     private long ahead = NONE;
 
     BaseFolds(LogPlace place) {
@@ -28,9 +28,9 @@ final class BaseFolds {
     }
 
     /**
-     * Puts on disk what all below an offset folds to. What frees a full disk waits for it, so it may take what is kept back.
+     * Persists the snapshot of everything below an offset. Deletion waits for it, so it may use the disk reserve.
      *
-     * @param saved null when it is not known; then nothing that was saved before for this offset counts either
+     * @param saved null if the state is unknown; an earlier snapshot for this offset is then deleted
      */
     synchronized void save(long offset, @Nullable SavedFold saved) throws IOException {
         Path path = place.files().base(offset);
@@ -44,9 +44,9 @@ final class BaseFolds {
     }
 
     /**
-     * As {@link #save}, for a restart at the offset, which the owner thread is about to carry out.
+     * Like {@link #save}, for a log reset to the offset that the owner thread is about to perform.
      *
-     * @throws DiskFullException if there is no space but what is kept back; what was saved before stays
+     * @throws DiskFullException if only the reserve is left; the earlier snapshot is kept
      */
     synchronized void saveAhead(long offset, @Nullable SavedFold saved) throws IOException {
         ahead = offset;
@@ -65,13 +65,13 @@ final class BaseFolds {
         }
     }
 
-    /** What all below an offset folds to; null when that was not saved. */
+    /** Loads the snapshot of everything below an offset; null if there is none. */
     @Nullable
     SavedFold load(long offset) throws IOException {
         return SavedFold.load(place.files().base(offset), whole -> head(offset, whole));
     }
 
-    /** Removes all but the one that the log needs, and the one of the owner's last restart, which may be under way. */
+    /** Deletes all snapshots except the one at the offset and the one for a log reset that may be in progress. */
     synchronized void deleteAllBut(long offset) throws IOException {
         Path needed = place.files().base(offset);
         Path wanted = place.files().base(ahead);

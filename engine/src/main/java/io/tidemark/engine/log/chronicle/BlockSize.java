@@ -4,8 +4,8 @@ package io.tidemark.engine.log.chronicle;
 import io.tidemark.engine.log.LogConfig;
 
 /**
- * Size of the blocks in which the queue maps a segment; a record may take a quarter of one, which is as far as the mapping
- * of a block reaches into the next.
+ * Size of the blocks in which the queue maps a segment; a record may take a quarter of one, which is as far as the
+ * mapping of a block reaches into the next.
  */
 final class BlockSize {
     static final int RECORDS_PER_BLOCK = 4;

@@ -13,26 +13,26 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Small files that are replaced as a whole, with a CRC-32C at the end. */
+/** Small files that are replaced atomically and end with a CRC-32C. */
 final class CheckedFile {
-    /** Of a file that is being written. */
+    /** Suffix of a file that is still being written. */
     static final String FRESH_SUFFIX = ".new";
 
     private CheckedFile() {}
 
-    /** Writes and forces a new file, then renames it over the old one and forces the name. */
+    /** Writes and fsyncs a new file, renames it over the old one, and fsyncs the directory. */
     static void save(Path path, ByteBuffer content) throws IOException {
         save(path, ByteBuffer.allocate(0), content);
     }
 
-    /** As {@link #save(Path, ByteBuffer)}, with a head that says what the content is for. */
+    /** Like {@link #save(Path, ByteBuffer)}, with a header that identifies the content. */
     static void save(Path path, ByteBuffer head, ByteBuffer content) throws IOException {
         try (Writer writer = new Writer(path)) {
             writer.put(head).put(content).commit();
         }
     }
 
-    /** The content; null when the file is not whole. */
+    /** Returns the content; null if the file is truncated or corrupt. */
     static @Nullable ByteBuffer load(Path path) throws IOException {
         ByteBuffer all = ByteBuffer.wrap(Files.readAllBytes(path));
         int contentBytes = all.capacity() - Integer.BYTES;
@@ -43,7 +43,7 @@ final class CheckedFile {
         return all.getInt(contentBytes) == checksum(content) ? content : null;
     }
 
-    /** The content behind a head; null when the head is another, the file not whole, or not there (any more). */
+    /** Returns the content after the header; null if the header differs or the file is corrupt or missing. */
     static @Nullable ByteBuffer loadBehind(Path path, ByteBuffer head) throws IOException {
         ByteBuffer all;
         try {
@@ -65,13 +65,13 @@ final class CheckedFile {
     }
 
     /**
-     * Writes one file front to back, big endian; it takes the place of the old one with {@link #commit}, and without that
-     * never. One thread, and one at a time on it.
+     * Writes one file sequentially, big endian. Only {@link #commit} replaces the old file. Single-threaded, and a
+     * thread may use only one writer at a time.
      */
     static final class Writer implements Closeable {
         private static final int CHUNK_BYTES = 32 << 10;
 
-        /** Of the thread, so that a large index is not held in memory a second time while it is saved. */
+        /** A per-thread buffer, so that saving a large index does not need a second copy of it in memory. */
         private static final ThreadLocal<ByteBuffer> CHUNK =
                 ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(CHUNK_BYTES));
 
@@ -84,7 +84,7 @@ final class CheckedFile {
         Writer(Path path) throws IOException {
             this.path = path;
             this.fresh = path.resolveSibling(path.getFileName() + FRESH_SUFFIX);
-            // Not cut short: it may have been given the blocks that it needs.
+            // Do not truncate: the file's blocks may have been preallocated.
             this.channel = FileChannel.open(fresh, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         }
 
@@ -103,7 +103,7 @@ final class CheckedFile {
             return this;
         }
 
-        /** Adds what is left of a buffer, whose position stays. */
+        /** Writes the buffer's remaining bytes without changing its position. */
         Writer put(ByteBuffer content) throws IOException {
             ByteBuffer from = content.duplicate();
             int limit = from.limit();
@@ -136,7 +136,7 @@ final class CheckedFile {
             chunk.clear();
         }
 
-        /** Ends the file, puts it on disk and in the place of the old one. */
+        /** Appends the checksum, fsyncs the file and renames it over the old one. */
         void commit() throws IOException {
             drain();
             chunk.putInt((int) crc.getValue()).flip();
@@ -151,7 +151,7 @@ final class CheckedFile {
             }
         }
 
-        /** What was not committed does not keep its blocks: on a full disk others need them. */
+        /** Deletes an uncommitted file, since a full disk needs its blocks. */
         @Override
         public void close() throws IOException {
             if (channel.isOpen()) {

@@ -128,7 +128,7 @@ final class ChronicleLog implements PartitionLog {
     @Override
     public LogSlice read(long offset, int maxBytes, long upperOffset) throws IOException {
         touch();
-        // Not as the others do: every fetch comes by here, and leaves nothing behind but its slice.
+        // Not through noting(): every fetch passes here and should allocate only its slice.
         try {
             return reader.read(offset, maxBytes, upperOffset);
         } catch (DamagedLogException found) {
@@ -251,7 +251,7 @@ final class ChronicleLog implements PartitionLog {
         }
     }
 
-    /** Anything that walks batches. */
+    /** An operation that reads batches. */
     @FunctionalInterface
     private interface Walk<T> {
         T go() throws IOException;
@@ -267,13 +267,13 @@ final class ChronicleLog implements PartitionLog {
         }
     }
 
-    /** Whoever meets damage makes it known to the next open, as the scrubber does. */
+    /** Persists the corruption flag for the next open, as the scrubber does. */
     private DamagedLogException noted(DamagedLogException found) {
         try {
             state.foundDamage();
         } catch (IOException | RuntimeException | InternalError failed) {
-            // What was found is what the caller has to know. A page that cannot be read may strike late, in
-            // whatever runs next on the thread: hence the last two.
+            // The caller needs the original exception. A fault on an unreadable page can surface late, in whatever the
+            // thread runs next, so unchecked errors are caught too.
             found.addSuppressed(failed);
         }
         return found;
@@ -291,7 +291,7 @@ final class ChronicleLog implements PartitionLog {
         place.space().setFollower(isFollower);
     }
 
-    /** Before any use that may take a file. */
+    /** Records a use. Call before anything that may open a file. */
     private void touch() {
         long now = awakeLogs.now();
         if (lastUse != now) {
@@ -370,7 +370,7 @@ final class ChronicleLog implements PartitionLog {
                 place.topic(), place.identity().topicId(), place.identity().partition());
     }
 
-    /** Reads sealed segments again; on the scrubber's thread. */
+    /** Verifies the sealed segments. Runs on the scrubber thread. */
     void scrub(Pace pace, LogScrub.FaultListener found) throws IOException {
         scrub.run(pace, found);
     }
@@ -405,7 +405,7 @@ final class ChronicleLog implements PartitionLog {
         }
     }
 
-    /** Lets go of everything and leaves the files as they are, as the end of the process does. */
+    /** Releases all resources without flushing, as a process exit would. */
     void release() throws IOException {
         writing.lock();
         try {

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The logs of one directory, which it locks against other processes. Thread-safe. Its one background thread does what
- * no partition waits for: checkpoints, manifests, deletion.
+ * The logs of one directory, which it locks against other processes. Thread-safe. Background threads write checkpoints
+ * and manifests, delete segments and preallocate disk space.
  */
 public final class ChronicleLogStore implements LogStore {
     private static final Logger LOGGER = LoggerFactory.getLogger(ChronicleLogStore.class);
@@ -87,9 +87,10 @@ public final class ChronicleLogStore implements LogStore {
     }
 
     /**
-     * As {@link #open(Path)}; values of folds are saved where segments end, for {@link PartitionLog#fold} to begin from.
+     * Like {@link #open(Path)}, and also saves a state snapshot at each segment end for {@link PartitionLog#fold} to
+     * start from.
      *
-     * @param folds makes a fold of the only kind that its logs are asked for
+     * @param folds creates the state to replay into; the store's logs must be replayed with this kind only
      */
     public static ChronicleLogStore open(Path topicsDir, Supplier<LogFold> folds) throws IOException {
         return openOnDisk(topicsDir, folds);
@@ -112,7 +113,7 @@ public final class ChronicleLogStore implements LogStore {
         return open(topicsDir, space, clockMs, folds, ProcessLimits.awakeLogs());
     }
 
-    /** @param awakeLogs how many logs may hold files at the same time; one more for as long as another takes to rest */
+    /** @param awakeLogs how many logs may hold open files; exceeded while an evicted log is still closing its files */
     static ChronicleLogStore open(
             Path topicsDir, SpaceSource space, LongSupplier clockMs, @Nullable Supplier<LogFold> folds, int awakeLogs)
             throws IOException {
@@ -192,10 +193,10 @@ public final class ChronicleLogStore implements LogStore {
     }
 
     /**
-     * Reads sealed segments again in the background from now on, slowly, and tells of damage.
+     * Starts verifying sealed segments in the background, and reports corruption to the listener.
      *
-     * @param bytesPerSecond bound on the reading
-     * @param restMs pause before each pass over everything, milliseconds
+     * @param bytesPerSecond read rate limit
+     * @param restMs pause before each pass over all logs, milliseconds
      */
     public synchronized void startScrubbing(long bytesPerSecond, long restMs, DamageListener listener) {
         if (scrubber == null) {
@@ -255,7 +256,7 @@ public final class ChronicleLogStore implements LogStore {
         }
     }
 
-    /** The directory of a log that is to go from its place; null when there is none. */
+    /** Forgets and returns the directory of a closed log that is about to be renamed; null if there is none. */
     private @Nullable Path placeOfClosed(LogIdentity identity) throws IOException {
         if (open.containsKey(identity)) {
             throw new IOException(
@@ -338,7 +339,7 @@ public final class ChronicleLogStore implements LogStore {
         }
     }
 
-    /** Lets go of everything and leaves the files as they are, as the end of the process does. */
+    /** Releases all resources without flushing, as a process exit would. */
     void abandon() throws IOException {
         stopScrubbing();
         for (ChronicleLog log : openLogs()) {

@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Writes a segment anew, in the form in which the queue writes it, but front to back and by plain writes. Until the manifest
- * lists its file nobody takes it for part of the log. One thread.
+ * Writes a compacted segment in the queue's format, with plain sequential writes. The file is not part of the log until
+ * the manifest lists it. Single-threaded.
  */
 final class CleanedWriter implements Closeable {
     private static final int BUFFER_BYTES = 256 << 10;
@@ -47,20 +47,20 @@ final class CleanedWriter implements Closeable {
         segment.addMarker(position);
     }
 
-    /** What is added from now on comes from a span; all of the one before was added. */
+    /** Starts the next source span. The previous span must have been added completely. */
     void beginSpan(SegmentSpan span, long appendMs) throws IOException {
         TailMarker marker = span.segment().marker();
         if (marker == null) {
             addEpochs(Integer.MAX_VALUE, appendMs);
             epochs = span.epochs();
         } else {
-            // It cut away the epochs that had begun where it stands, but for the one it names.
+            // The marker truncated the epochs that started at its offset, except the one it names.
             epochs = new ArrayList<>(span.epochs());
             epochs.add(0, new EpochStart(marker.lastEpoch(), marker.endOffset()));
         }
     }
 
-    /** Where no batch follows at once, nothing else tells of the leader epoch that begins here. */
+    /** Writes epoch records for the leader epochs that start here, since no batch at this offset records them. */
     private void addEpochs(int lastEpoch, long appendMs) throws IOException {
         for (EpochStart each : epochs) {
             int leaderEpoch = each.leaderEpoch();
@@ -124,7 +124,7 @@ final class CleanedWriter implements Closeable {
         });
     }
 
-    /** Writes what is left and puts all of it on disk. */
+    /** Writes the remaining data and fsyncs the file. */
     void finish(long appendMs) throws IOException {
         addEpochs(Integer.MAX_VALUE, appendMs);
         drain();

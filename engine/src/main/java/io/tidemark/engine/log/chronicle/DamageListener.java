@@ -3,13 +3,14 @@ package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.LogStore.StoredLog;
 
-/** Told of damage that the scrubber finds, on its thread. */
+/** Notified of corruption that the scrubber finds. Called on the scrubber thread. */
 @FunctionalInterface
 public interface DamageListener {
     /**
-     * A log holds less than it should. It stays open; its next open finds the damage, keeps what lies below it, and says so.
+     * Reports a corrupt log. The log stays open; its next open keeps the records below the corruption and reports it
+     * again.
      *
-     * @param detail one line about the damage
+     * @param detail a one-line description
      */
     void onDamage(StoredLog log, String detail);
 }

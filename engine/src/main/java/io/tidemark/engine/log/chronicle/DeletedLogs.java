@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes the directories of deleted logs: renamed at once, emptied in the background, one after the other, as whoever creates
- * a topic next waits for neither. Thread-safe.
+ * Removes the directories of deleted logs. Each is renamed at once and emptied in the background, one at a time, so
+ * that topic creation does not wait. Thread-safe.
  */
 final class DeletedLogs {
     private static final Logger LOGGER = LoggerFactory.getLogger(DeletedLogs.class);
@@ -20,16 +20,16 @@ final class DeletedLogs {
     private final Path directory;
     private final Executor background;
     private final AtomicLong renamed = new AtomicLong();
-    /** So many of the renames are on disk; of the background thread. */
+    /** Number of renames that have been fsynced. Background thread only. */
     private long forced;
 
-    /** @param background runs one piece of work after the other */
+    /** @param background must run tasks sequentially */
     DeletedLogs(Path directory, Executor background) {
         this.directory = directory;
         this.background = background;
     }
 
-    /** A power cut right after may bring the log back, which then belongs to no topic. */
+    /** Renames the directory and schedules its removal. A power loss may bring the log back as a stray. */
     void add(Path log) throws IOException {
         Path aside =
                 log.resolveSibling(LogDirectory.deletedName(log.getFileName().toString()));
@@ -38,7 +38,7 @@ final class DeletedLogs {
         background.execute(() -> remove(aside, number));
     }
 
-    /** A directory that was renamed in an earlier life. */
+    /** Removes a directory that was renamed before the last restart. */
     void addRenamed(Path aside) {
         background.execute(() -> remove(aside, 0));
     }
@@ -46,7 +46,7 @@ final class DeletedLogs {
     private void remove(Path aside, long number) {
         try {
             if (number > forced) {
-                // One for all that were renamed so far: a topic may have thousands of partitions.
+                // One fsync covers all renames so far: a topic may have thousands of partitions.
                 long covered = renamed.get();
                 SegmentFiles.forceDirectory(directory);
                 forced = covered;

@@ -2,8 +2,8 @@
 package io.tidemark.engine.log.chronicle;
 
 /**
- * The four bytes before each document of a segment file: a length, a bit for documents that belong to the queue itself,
- * a bit for those not yet committed. Little endian, aligned to four bytes.
+ * The four bytes before each document of a segment file: a length, a bit for the queue's own metadata, and a bit for
+ * uncommitted documents. Little endian, aligned to four bytes.
  */
 final class DocumentHeader {
     static final int BYTES = 4;

@@ -27,7 +27,7 @@ final class Envelope {
     static final byte BATCH = 1;
     static final byte TRUNCATE = 2;
     static final byte EPOCH = 3;
-    /** Of a record that its envelope says all of. */
+    /** The body of a record that consists only of its envelope. */
     static final ByteBuffer NO_BODY = ByteBuffer.allocate(0);
 
     private static final int FLAGS_AT = 2;
@@ -37,7 +37,7 @@ final class Envelope {
     private static final int LEADER_EPOCH_AT = 20;
     private static final int APPEND_MS_AT = 24;
     private static final int COVERED_BODY_BYTES = RecordBatch.CRC_COVERAGE_START;
-    /** How much of a record its checksum needs. */
+    /** The number of leading record bytes that the envelope checksum covers. */
     static final int CHECKED_BYTES = BYTES + COVERED_BODY_BYTES;
 
     private final CRC32C crc = new CRC32C();
@@ -62,7 +62,7 @@ final class Envelope {
         return bytes;
     }
 
-    /** Who only verifies needs none. */
+    /** Allocates the buffer lazily, since verification does not need it. */
     private ByteBuffer toSeal() {
         ByteBuffer bytes = sealed;
         if (bytes == null) {

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What folds saved at the ends of segments. A segment is never written twice, so a saved value that names the segment and
- * all of it stands for the log up to there, whatever was cut away since.
+ * Producer state snapshots at segment ends. Segments are append-only, so a snapshot that names a segment and its end
+ * stays valid for the log up to that point, regardless of later truncations.
  */
 final class FoldFiles {
     private static final int MAGIC = 0x544d4631;
@@ -24,15 +24,15 @@ final class FoldFiles {
     }
 
     /**
-     * Saves what the log up to the end of a segment folds to; the segment must be on disk.
+     * Saves the state at the end of a segment, which must already be fsynced.
      *
-     * @param folded the segment as it was folded: what is added meanwhile is not in the value
+     * @param folded the extent of the segment that was replayed; later appends are not in the state
      */
     void save(Segment segment, SegmentSnapshot folded, SavedFold saved) throws IOException {
         saved.save(files.fold(segment), whole -> head(segment.number(), folded, whole));
     }
 
-    /** What was saved for all of a segment as it is now; null when nothing was. */
+    /** Loads the snapshot that matches the segment's current end; null if there is none. */
     @Nullable
     SavedFold load(Segment segment) throws IOException {
         Path path = files.fold(segment);

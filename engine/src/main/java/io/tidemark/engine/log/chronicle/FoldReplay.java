@@ -10,9 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Folds a log: from the newest value that was saved, then batch by batch, whether or not a batch was trimmed. Any thread.
- */
+/** Rebuilds producer state from the newest snapshot and the batches after it, including trimmed ones. Any thread. */
 final class FoldReplay {
     private static final Logger LOGGER = LoggerFactory.getLogger(FoldReplay.class);
 
@@ -27,10 +25,10 @@ final class FoldReplay {
     }
 
     /**
-     * Folds the batches of a view that end at or below an offset, and what was below them.
+     * Rebuilds the state from the batches that end at or below an offset.
      *
      * @param upperOffset not below the view's base
-     * @return false when what was below the view's base is not known, or not all of it
+     * @return false if the state below the view's base is unknown or incomplete
      */
     boolean replay(LogView view, long upperOffset, LogFold fold) throws IOException {
         fold.clear();
@@ -61,7 +59,7 @@ final class FoldReplay {
         return saved == null ? view.baseOffset() == 0 : saved.whole();
     }
 
-    /** The value below an offset; null if the store keeps none. */
+    /** Returns the state below an offset; null if the store keeps no state. */
     @Nullable
     LogFold below(LogView view, long upperOffset) throws IOException {
         Supplier<LogFold> maker = place.parts().folds();
@@ -72,7 +70,7 @@ final class FoldReplay {
         return fold;
     }
 
-    /** What they fold to, as it is saved. */
+    /** Returns the state below an offset as a snapshot. */
     SavedFold value(LogView view, long upperOffset, Supplier<LogFold> maker) throws IOException {
         LogFold fold = maker.get();
         boolean whole = replay(view, upperOffset, fold);
@@ -80,8 +78,8 @@ final class FoldReplay {
     }
 
     /**
-     * What is left of the batches below an offset when they go; null when that is not known. Nor when it cannot be read: what
-     * is to go must go all the same.
+     * Snapshots the batches below an offset before they are deleted. Returns null if the state is unknown or
+     * unreadable, since the deletion must proceed anyway.
      */
     @Nullable
     SavedFold valueBelow(LogView view, long offset) {

@@ -4,7 +4,7 @@ package io.tidemark.engine.log.chronicle;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Passes everything on, for those that decide some of it themselves. */
+/** Delegates every call; subclasses override some. */
 class ForwardingSpace implements SpaceSource {
     private final SpaceSource disk;
 

@@ -11,11 +11,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which of the files of a log stand for its segments.
+ * Selects the current file of each segment from a log's directory.
  *
- * @param files one for each number
- * @param dropped files that others took the place of, or never did
- * @param doubtful files that nothing says the place of
+ * @param files the current file by segment number
+ * @param dropped files that were replaced, or that never became current
+ * @param doubtful older generations whose status is unknown because there is no manifest
  */
 record FoundSegments(NavigableMap<Integer, SegmentFile> files, List<Path> dropped, List<Path> doubtful) {
     static FoundSegments in(SegmentFiles directory, @Nullable Manifest manifest) throws IOException {

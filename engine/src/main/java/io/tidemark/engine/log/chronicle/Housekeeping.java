@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Slow work of one log away from its owner thread: force and checkpoint of segments, the manifest, deletion of dropped
- * segments. What a crash keeps from happening here recovery does without or finds again.
+ * A log's background work: fsyncing and checkpointing segments, writing the manifest and deleting dropped segments.
+ * Recovery tolerates or repeats whatever a crash interrupts.
  */
 final class Housekeeping {
     private static final Logger LOGGER = LoggerFactory.getLogger(Housekeeping.class);
@@ -83,7 +83,7 @@ final class Housekeeping {
         }
     }
 
-    /** Asks for what is outstanding: segments that are not wanted any more, and what failed before, which may free a full disk. */
+    /** Schedules outstanding work: trimmed segments and earlier failures. This may free a full disk. */
     void catchUp() {
         boolean isBehind =
                 !toDelete.isEmpty() || !toCheckpoint.isEmpty() || state.view().trimmedSpans() > 0;
@@ -113,7 +113,7 @@ final class Housekeeping {
         afterRun.run();
     }
 
-    /** Does what is outstanding now. */
+    /** Runs the outstanding work on the calling thread. */
     synchronized void run() throws IOException {
         if (closed) {
             return;
@@ -134,7 +134,7 @@ final class Housekeeping {
                 throw e;
             }
             try {
-                // On a full disk only this makes the deletions possible that free it: they come first.
+                // On a full disk, spend the reserve on deletions first: they free the space.
                 deleteTrimmed();
                 tidy();
             } finally {
@@ -177,7 +177,7 @@ final class Housekeeping {
         state.forceMark();
     }
 
-    /** Only for what nothing was added to since, so that what is saved stands for the whole segment. */
+    /** Saves a producer state snapshot only if the segment has not grown, so that it covers the entire segment. */
     private void saveFold(Segment segment, SegmentSnapshot snapshot) throws IOException {
         Supplier<LogFold> maker = place.parts().folds();
         LogView view = state.view();
@@ -189,7 +189,7 @@ final class Housekeeping {
             try {
                 folds.save(segment, snapshot, replay.value(view, snapshot.endOffset(), maker));
             } catch (DamagedLogException found) {
-                // It only saves work, and deletions must not wait for a log that is whole again.
+                // The snapshot is only an optimization, and deletions must not wait for the log's repair.
                 LOGGER.warn(
                         "{}: skipped the producer state snapshot of corrupt segment {}",
                         state.name(),
@@ -201,8 +201,8 @@ final class Housekeeping {
     }
 
     /**
-     * Takes the first segments out of the view when they are not wanted any more. What they fold to is put on disk before:
-     * whoever folds the log, and whenever the process ends, finds either the segments or that.
+     * Removes fully trimmed segments from the view. Their producer state is persisted first, so a replay or a recovery
+     * always finds either the segments or the snapshot.
      */
     private void dropTrimmed() throws IOException {
         LogView view = state.view();
@@ -213,13 +213,13 @@ final class Housekeeping {
         SegmentSpan next = view.spans().get(count);
         bases.save(next.baseOffset(), replay.valueBelow(view, next.baseOffset()));
         if (!state.structure().tryLock()) {
-            // Whoever changes the log may be about to wait for this work: it is not waited for.
+            // The lock holder may be about to wait for housekeeping, so retry later instead of blocking.
             request();
             return;
         }
         try {
             LogView now = state.view();
-            // Cut or compacted meanwhile: the next time, if it still matters.
+            // If the log was truncated or compacted meanwhile, leave this to the next run.
             if (now.indexOf(next.segment()) == count) {
                 state.append(now.withoutFirst(count));
                 delete(now.spans().subList(0, count).stream()
@@ -233,7 +233,7 @@ final class Housekeeping {
 
     /** The markers that replace dropped segments must be on disk before the manifest no longer lists those. */
     private void saveManifest() throws IOException {
-        // In this order: what is said to be compacted is at most what the view holds.
+        // Read in this order, so that the compacted end offset never exceeds what the view holds.
         long cleanedEndOffset = state.cleanedEndOffset();
         LogView view = state.view();
         listedBaseOffset = view.baseOffset();
@@ -272,7 +272,7 @@ final class Housekeeping {
         }
     }
 
-    /** Once no crash can bring back what they stood for, and nobody reads it any more. */
+    /** Deletes old base snapshots once no reader needs them and no crash can bring back their segments. */
     private void deleteOldBases() throws IOException {
         boolean isSettled =
                 toDelete.isEmpty() && listedBaseOffset == state.view().baseOffset();
@@ -294,7 +294,7 @@ final class Housekeeping {
         return stale;
     }
 
-    /** Later requests do nothing; waits for one that runs. */
+    /** Waits for a run in progress; later requests do nothing. */
     synchronized void close() {
         closed = true;
     }

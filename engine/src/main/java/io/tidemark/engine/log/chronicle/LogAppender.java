@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Changes the log. Owner thread only.
  *
- * <p>Order of each change: reserve space (may be refused, nothing happened), write the record, then show it. A failure
- * after the first byte latches the log; the next recovery sorts out what the file holds.
+ * <p>Each change reserves space (a refusal changes nothing), writes the record, and then publishes it. A failure after
+ * the first byte marks the log as failed; the next recovery determines what the file holds.
  */
 final class LogAppender implements Closeable {
     /** Distance between checkpoints inside the open segment. */
@@ -263,7 +263,7 @@ final class LogAppender implements Closeable {
         }
     }
 
-    /** After an unclean stop the first record begins a segment that says where the log ends. */
+    /** Opens the writer. After an unclean stop, also rolls a segment whose marker records the log end. */
     private void beginRecord() throws IOException {
         openWriter();
         if (state.rollNext()) {
@@ -326,8 +326,8 @@ final class LogAppender implements Closeable {
     }
 
     /**
-     * The queue opens its newest file, and so not at all when that file's own header is damaged, though the records in it,
-     * which it does not check and we do, may be whole. Written anew under another name they are ours alone.
+     * Hard-links the segments under names that the queue ignores. The queue cannot open if the header of its newest
+     * file is corrupt, although the records in that file, which only we verify, may be intact.
      */
     private void hideFromQueue() throws IOException {
         state.structure().lock();
@@ -410,7 +410,7 @@ final class LogAppender implements Closeable {
         }
     }
 
-    /** Makes a new segment part of the log; the one before takes no more. */
+    /** Publishes a new segment and seals the previous one. */
     private void show(Segment segment) {
         SegmentSpan last = state.view().last();
         if (last == null || last.segment() != segment) {
@@ -452,7 +452,7 @@ final class LogAppender implements Closeable {
         }
     }
 
-    /** Checkpoints the open segment, for the next open to read nothing again. */
+    /** Checkpoints the open segment, so that the next open need not scan it. */
     void checkpoint() {
         if (current != null) {
             housekeeping.checkpoint(current);
@@ -464,7 +464,7 @@ final class LogAppender implements Closeable {
         space.await();
     }
 
-    /** Holds no file until the next record. */
+    /** Closes the files until the next record. */
     void rest() throws IOException {
         close();
         preparedAfter = -1;

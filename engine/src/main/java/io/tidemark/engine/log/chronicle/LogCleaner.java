@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts one log: writes sealed segments anew, several small ones into one, and puts them in the place of the old. The old
- * files go once the manifest lists the new; a crash before leaves the log as it was. A thread of the caller's, one at a time.
+ * Compacts one log: rewrites sealed segments, merges small ones, and swaps the results in. Old files are deleted once
+ * the manifest lists the new ones; an earlier crash leaves the log unchanged. Runs on the caller's thread, one pass at
+ * a time.
  */
 final class LogCleaner {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogCleaner.class);
@@ -34,7 +35,7 @@ final class LogCleaner {
     private final FoldFiles folds;
     private final FoldReplay replay;
     private final Envelope envelope;
-    /** When the first deletion in what was compacted may go; {@link #NOT_KNOWN} until it was looked for. */
+    /** When the first tombstone in the compacted range expires; {@link #NOT_KNOWN} until computed. */
     private long nextHorizonMs = NOT_KNOWN;
     /** End of the offsets that {@link #nextHorizonMs} covers. */
     private long horizonEndOffset;
@@ -83,7 +84,7 @@ final class LogCleaner {
         nextHorizonMs = compactor.nextHorizonMs();
         horizonEndOffset = Math.min(compactor.mappedEndOffset(), policy.keepTombstonesFrom());
         state.cleaned(compactor.mappedEndOffset(), view.cuts());
-        // Here and now: a crash before would undo the work, and this thread may wait.
+        // Persist the manifest now: a crash before that would undo the pass, and this thread may block.
         housekeeping.run();
         LOGGER.info(
                 "{}: compacted up to offset {}, {} of {} bytes remain",
@@ -112,7 +113,7 @@ final class LogCleaner {
         return sealed;
     }
 
-    /** Whether enough is new to be worth the work, or something new has waited too long. */
+    /** Whether the dirty ratio is reached or an uncompacted segment is overdue. */
     private static boolean isDirty(List<SegmentSpan> sealed, long dirtyOffset, CompactionPolicy policy, long nowMs) {
         boolean isOverdue = false;
         long bytes = 0;
@@ -126,7 +127,7 @@ final class LogCleaner {
         return dirtyBytes > 0 && (isOverdue || (double) dirtyBytes / bytes >= policy.minDirtyShare());
     }
 
-    /** Deletions whose time has come are worth it too, however little is new. So are headers that no producer needs. */
+    /** When a pass is due regardless of the dirty ratio: a tombstone expires, or no producer needs an empty batch. */
     private long nextHorizonMs(LogView view, List<SegmentSpan> sealed, long endOffset, Pace pace) throws IOException {
         if (nextHorizonMs == NOT_KNOWN || endOffset != horizonEndOffset) {
             long[] first = {Long.MAX_VALUE};
@@ -167,10 +168,10 @@ final class LogCleaner {
     private record Pass(Compactor compactor, Pace pace, CompactionPolicy policy) {}
 
     /**
-     * Writes as many segments anew as fit into one.
+     * Rewrites as many segments as fit into one.
      *
-     * @param group where those are put
-     * @return bytes before and after; empty when the log changed so that they are not part of it any more
+     * @param group receives the rewritten spans
+     * @return bytes before and after; empty if the spans have left the log meanwhile
      */
     private long[] clean(List<SegmentSpan> left, List<SegmentSpan> group, long segmentBytes, Pass pass)
             throws IOException {
@@ -184,7 +185,7 @@ final class LogCleaner {
             boolean changed = write(left, group, cleaned, segmentBytes, pass);
             long bytesBefore = group.stream().mapToLong(SegmentSpan::sizeBytes).sum();
             SegmentSpan last = group.get(group.size() - 1);
-            // Cut down to a gap and nothing else: no batch can say where that ends, only what was cut away behind it.
+            // A truncation left only a gap. No batch can mark its end; only the truncated data after it does.
             boolean isAllGap = cleaned.endOffset() < last.endOffset();
             if (isAllGap || (group.size() == 1 && !changed)) {
                 return new long[] {bytesBefore, bytesBefore};
@@ -207,7 +208,7 @@ final class LogCleaner {
         }
     }
 
-    /** @return whether any batch became another */
+    /** @return whether any batch was changed or dropped */
     private boolean write(
             List<SegmentSpan> left, List<SegmentSpan> group, Segment cleaned, long segmentBytes, Pass pass)
             throws IOException {
@@ -254,7 +255,7 @@ final class LogCleaner {
         return changed[0];
     }
 
-    /** What is looked into and written anew; what its own checksum leaves out must not get a new one when it is damaged. */
+    /** Copies a batch after verifying its envelope, so that corrupt header fields never get a fresh checksum. */
     private ByteBuffer copyOf(SegmentCursor at) throws IOException {
         if (!at.isSealedBy(envelope)) {
             throw at.damaged("checksum mismatch in the batch that ends at offset " + at.batchEndOffset());
@@ -262,7 +263,7 @@ final class LogCleaner {
         return at.copyOfBatch();
     }
 
-    /** A mark older than a marker that goes would promise what that cut away. */
+    /** Rewrites the mark before truncation markers are merged away: an older mark could claim truncated offsets. */
     private void writeMarkAfterMarkersOf(List<SegmentSpan> group) throws IOException {
         boolean markersGo =
                 group.stream().skip(1).anyMatch(span -> span.segment().marker() != null);
@@ -313,7 +314,7 @@ final class LogCleaner {
         return true;
     }
 
-    /** Takes the batch at a cursor; false to see no more. */
+    /** Visits the batch at a cursor; returns false to stop. */
     @FunctionalInterface
     private interface BatchTaker {
         boolean take(SegmentCursor at) throws IOException;

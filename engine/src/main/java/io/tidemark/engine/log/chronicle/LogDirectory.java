@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Name of a log's directory: {@code topic-partition.topicId}, the topic cut to what a file name holds. */
+/** The name of a log's directory: {@code topic-partition.topicId}, with the topic shortened to fit a file name. */
 final class LogDirectory {
     private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
     private static final Pattern NAME =
@@ -18,7 +18,7 @@ final class LogDirectory {
 
     private LogDirectory() {}
 
-    /** @throws IllegalArgumentException if the topic's name is not one */
+    /** @throws IllegalArgumentException if the topic name or partition number is invalid */
     static String name(String topic, LogIdentity identity) {
         if (!TOPIC.matcher(topic).matches() || topic.equals(".") || topic.equals("..") || identity.partition() < 0) {
             throw new IllegalArgumentException(
@@ -41,7 +41,7 @@ final class LogDirectory {
         return name.endsWith(DELETED);
     }
 
-    /** The log a directory holds or held before it was set aside; null for any other directory. */
+    /** Like {@link #parse}, but also accepts a quarantined directory. */
     static @Nullable StoredLog parseAlsoAside(String name) {
         return parse(name.endsWith(STRAY) ? name.substring(0, name.length() - STRAY.length()) : name);
     }

@@ -40,7 +40,7 @@ final class LogDump {
         }
         SegmentSpan last = view.last();
         if (last != null) {
-            // A cut may have left offsets that no batch covers.
+            // A truncation may have left offsets that no batch covers.
             Segment segment = last.segment();
             showGap(segment.number(), segment.endPosition(), true, view.logEndOffset());
         }
@@ -121,7 +121,6 @@ final class LogDump {
                 "codec " + RecordBatch.codecId(batch));
     }
 
-    /** What is not a batch has an offset, and little else. */
     private static StoredRecord other(int number, long position, Kind kind, boolean live, long offset, String detail) {
         return new StoredRecord(
                 number, position, kind, live, offset, offset, -1, 0, 0, -1, -1, (short) -1, -1, -1, detail);

@@ -6,7 +6,7 @@ import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.util.concurrent.TimeUnit;
 
-/** Forces the log to disk. Any thread, also several at once. */
+/** Fsyncs the log. Any thread, also concurrently. */
 final class LogFlush {
     private static final long MARK_FORCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -39,7 +39,7 @@ final class LogFlush {
         return state.flushedEndOffset();
     }
 
-    /** The mark only says how far the data reached; written with each flush, a power cut may cost its last second. */
+    /** Fsyncs the mark at most once a second. A power loss may then lose recent flushed offsets, but no records. */
     private void forceMarkNowAndThen() throws IOException {
         long nowNanos = System.nanoTime();
         if (nowNanos - markForcedNanos >= MARK_FORCE_NANOS) {

@@ -4,7 +4,7 @@ package io.tidemark.engine.log.chronicle;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 
-/** Whose log it is; seeds every checksum, so that bytes of another partition never pass. */
+/** Identifies a log. It seeds every envelope checksum, so that another partition's bytes never verify. */
 record LogIdentity(UUID topicId, int partition) {
     static final int BYTES = 20;
 

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at the logs of a node that is stopped; changes nothing. Keeps the node from starting meanwhile. One thread. */
+/** Inspects the logs of a stopped node, read-only, and keeps the node from starting meanwhile. Single-threaded. */
 public final class LogInspector implements AutoCloseable {
     private final List<FileChannel> locks = new ArrayList<>();
     private final Map<String, Path> directories = new TreeMap<>();
@@ -115,7 +115,7 @@ public final class LogInspector implements AutoCloseable {
         }
     }
 
-    /** Reads every byte of a log and says what it holds. */
+    /** Reads and verifies an entire log. */
     public LogVerdict verify(String log) throws IOException {
         Found found = found(log);
         ScannedLog scanned = found.scan();

@@ -6,16 +6,16 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the log promised when it was last written down.
+ * The persisted state of a log, against which recovery checks its files.
  *
- * @param segmentNumber the last segment at that time; later truncations may lower what is promised
+ * @param segmentNumber the last segment at the time; later truncations may lower the offsets
  * @param flushedEndOffset the log reaches at least this far
  * @param logStartOffset where the log starts
  * @param endPosition end of the last segment; meaningful when clean
- * @param bootId the kernel's life in which it was written; 0 when unknown
- * @param clean whether the log was closed in good order and nothing was written since
+ * @param bootId the kernel boot in which it was written; 0 when unknown
+ * @param clean whether the log was closed cleanly and nothing was written since
  * @param rollNext whether the next append must begin a segment with a truncation marker
- * @param damaged whether damage was found and nothing was changed since
+ * @param damaged whether corruption was found and nothing was changed since
  */
 record LogMark(
         int segmentNumber,

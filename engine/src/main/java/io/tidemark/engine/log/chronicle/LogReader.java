@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
 final class LogReader {
     private static final long NONE = -1;
 
-    /** Used again by the reads of a thread, so that a read leaves no more behind than its slice. */
+    /** Reused per thread, so that a read allocates only its slice. */
     private static final ThreadLocal<SliceCollector> COLLECTORS = ThreadLocal.withInitial(SliceCollector::new);
 
     private final LogIdentity identity;
     private final Supplier<LogView> views;
     private final int overlapBytes;
 
-    /** @param blockBytes size of the queue's blocks; a quarter is the longest record */
+    /** @param blockBytes size of the queue's blocks; a record may take at most a quarter of one */
     LogReader(LogIdentity identity, Supplier<LogView> views, long blockBytes) {
         this.identity = identity;
         this.views = views;
@@ -48,7 +48,7 @@ final class LogReader {
         }
     }
 
-    /** Up to the first batch that is damaged. */
+    /** Like {@code read}, but stops before the first corrupt batch. */
     LogSlice readVerified(long offset, int maxBytes, long upperOffset) throws IOException {
         MappedSlice slice = read(offset, maxBytes, upperOffset);
         long wholeEndOffset = NONE;
@@ -107,7 +107,7 @@ final class LogReader {
         SegmentCursor cursor = SegmentCursor.at(span, entry, overlapBytes);
         try {
             while (cursor.next()) {
-                // Asked here too, since most batches that are passed are older, and need not be copied.
+                // Check the header first: most batches are older and need not be copied.
                 if (RecordBatch.maxTimestampMs(cursor.batch()) >= timestampMs) {
                     TimestampedOffset found =
                             BatchTimes.firstAtOrAfter(cursor.copyOfBatch(), timestampMs, view.logStartOffset());
@@ -154,8 +154,7 @@ final class LogReader {
         Folded folded;
         do {
             folded = foldOnce(fold, upperOffset, replay);
-            // Where segments were dropped meanwhile, what is saved of those below may have been gone when it was looked
-            // for.
+            // If segments were dropped meanwhile, the old base snapshot may have been deleted before it was read.
         } while (views.get().baseOffset() != folded.baseOffset);
         return folded.whole;
     }

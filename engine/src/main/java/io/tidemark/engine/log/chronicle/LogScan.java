@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rebuilds a log from its files: segments in order, truncation markers replayed, what does not fit left out and told.
- * Changes nothing on disk.
+ * Rebuilds a log from its files: scans the segments in order, replays truncation markers, and excludes and reports
+ * anything inconsistent. Changes nothing on disk.
  */
 final class LogScan {
     private static final long NOT_KNOWN = -1;
@@ -40,12 +40,12 @@ final class LogScan {
     private @Nullable SegmentScan tail;
     private int lastNumber;
 
-    /** Damage that was found while the log was open lies in what a checkpoint covers: none is trusted then, or if that is not known. */
+    /** Ignores checkpoints if the mark is missing or reports corruption, which a checkpoint could hide. */
     LogScan(SegmentFiles files, LogIdentity identity, @Nullable Manifest manifest, @Nullable LogMark mark) {
         this(files, identity, manifest, mark, mark != null && !mark.damaged());
     }
 
-    /** @param trusting whether what a checkpoint covers is not read again */
+    /** @param trusting whether to skip the ranges that checkpoints cover */
     LogScan(
             SegmentFiles files,
             LogIdentity identity,
@@ -71,7 +71,7 @@ final class LogScan {
                 span.segment().retire();
             }
             if (checkpoints != null) {
-                // What a checkpoint covers may be damaged: without them each segment is read for what it is.
+                // A checkpointed range may be corrupt, so scan again without checkpoints.
                 return new LogScan(files, identity, manifest, mark, false).run();
             }
             throw e;
@@ -136,8 +136,8 @@ final class LogScan {
     }
 
     /**
-     * What follows a segment tells whether all of it was read; only the last one that holds records has nothing that
-     * follows. A file that was made for a segment to come says nothing.
+     * Checks the end of the last segment that holds records. Earlier segments are validated by their successor's base
+     * offset; a preallocated file validates nothing.
      */
     private void checkTail() throws IOException {
         Segment segment = tail == null ? null : tail.segment();
@@ -162,7 +162,7 @@ final class LogScan {
                 && mark.endPosition() == segment.endPosition();
     }
 
-    /** A crash while a segment is begun leaves a file without records; anything else without records is damage. */
+    /** A crash during a roll can leave a file without records. Any other such file is corrupt. */
     private void takeEmpty(int number, Path path, boolean beyond) {
         boolean listed = manifest != null && manifest.entries().containsKey(number);
         if (beyond || listed) {
@@ -174,7 +174,7 @@ final class LogScan {
         }
     }
 
-    /** False for a segment that lies behind a hole. */
+    /** Adds a segment to the log. Returns false if it follows a missing range. */
     private boolean place(Segment segment, Path path) throws IOException {
         TailMarker marker = segment.marker();
         if (logEndOffset == NOT_KNOWN) {
@@ -200,8 +200,8 @@ final class LogScan {
     }
 
     /**
-     * A log that went on without its beginning would be in sync once it had fetched its end, and others would delete theirs when
-     * it leads: it is a hole like any other, and the log is what was before it, which is nothing.
+     * Whether the log's first segments are missing, which leaves the log empty. Otherwise the replica could rejoin the
+     * ISR without its oldest records and, as leader, make the others delete theirs.
      */
     private boolean isBehindALostBeginning(Segment segment, @Nullable TailMarker marker) {
         boolean startsOver = marker != null && marker.restart();
@@ -248,7 +248,7 @@ final class LogScan {
         if (logEndOffset < start) {
             spans.forEach(span -> superseded.add(span.segment()));
             spans.clear();
-            // They belong to what is gone: nothing here ends at the start.
+            // The epochs belong to the dropped segments, none of which reaches the log start.
             epochs.clear();
             logEndOffset = start;
         }
@@ -284,8 +284,8 @@ final class LogScan {
     }
 
     /**
-     * Within the kernel's life in which the log was written nothing can be missing, so every fault is damage. After a
-     * power cut what was not flushed may be gone; only a log that ends below what was promised is damaged.
+     * Within one kernel boot no write can be lost, so every fault is corruption. After a power loss unflushed data may
+     * be gone, so the log is corrupt only if it ends below the flushed offset.
      */
     private boolean isDamaged(boolean asClosed) {
         if (mark == null || manifest == null) {

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the sealed segments of one log again, byte by byte, because disks change what was whole and a checkpoint keeps
- * recovery from looking. One thread.
+ * Verifies the sealed segments of one log, since disks corrupt data at rest and recovery skips checkpointed ranges.
+ * Single-threaded.
  */
 final class LogScrub {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogScrub.class);
@@ -27,10 +27,10 @@ final class LogScrub {
     }
 
     /**
-     * One pass.
+     * Runs one pass.
      *
-     * @param found is told of each damaged segment at every pass: who could not act the last time, because the replica had not
-     *     begun yet or nobody else was in sync, may be able to now
+     * @param found notified of each corrupt segment on every pass, since it may have been unable to act before (the
+     *     replica had not started, or no other replica was in sync)
      */
     void run(Pace pace, FaultListener found) throws IOException {
         LogView view = state.view();
@@ -68,7 +68,7 @@ final class LogScrub {
         }
     }
 
-    /** What a cut left without use may be damaged. */
+    /** Whether the span's live part is intact. Corruption in a truncated tail is ignored. */
     private static boolean isWhole(SegmentSpan span, Segment read) {
         return read.endPosition() >= span.segment().endPosition()
                 || (!span.isWhole() && read.endOffset() >= span.endOffset());
@@ -85,10 +85,10 @@ final class LogScrub {
         }
     }
 
-    /** Told of damage. */
+    /** Notified of corruption. */
     @FunctionalInterface
     interface FaultListener {
-        /** One line about it. */
+        /** @param fault a one-line description */
         void onFault(String fault);
     }
 }

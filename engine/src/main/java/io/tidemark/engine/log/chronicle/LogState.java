@@ -86,7 +86,7 @@ final class LogState {
         }
     }
 
-    /** Damage may have been found meanwhile. */
+    /** Clears the corruption flag, unless new corruption was found meanwhile. */
     private synchronized void actedOnDamage() throws IOException {
         if (!damageStays) {
             damaged = false;
@@ -94,7 +94,7 @@ final class LogState {
         }
     }
 
-    /** Damage was found in what was thought whole: told at each start until one repairs it. */
+    /** Persists that corruption was found at run time. Every startup reports it until the log is repaired. */
     synchronized void foundDamage() throws IOException {
         if (!damageIsNoted) {
             damageStays = true;
@@ -109,7 +109,7 @@ final class LogState {
         view = next;
     }
 
-    /** Cuts: what was flushed above the new end is no longer. */
+    /** Installs a truncated view and lowers the flushed and compacted offsets to its end. */
     synchronized void cut(LogView next) {
         view = next;
         flushedEndOffset = Math.min(flushedEndOffset, next.logEndOffset());
@@ -117,8 +117,8 @@ final class LogState {
     }
 
     /**
-     * Held while the set of segments changes: by the owner thread for the whole of a change, by compaction only to put its
-     * segments in the place of others and by housekeeping to take trimmed ones out, by these never over a use of the disk.
+     * Held while the set of segments changes. The owner thread holds it for an entire change. Compaction and
+     * housekeeping hold it only to swap or remove segments, never during I/O.
      */
     ReentrantLock structure() {
         return structure;
@@ -129,20 +129,20 @@ final class LogState {
         return cleanedEndOffset;
     }
 
-    /** Compaction got this far, unless the log was cut meanwhile. */
+    /** Advances the compacted end offset, unless the log was truncated meanwhile. */
     synchronized void cleaned(long endOffset, long cutsBefore) {
         if (view.cuts() == cutsBefore) {
             cleanedEndOffset = Math.max(cleanedEndOffset, endOffset);
         }
     }
 
-    /** Raises the log start, written down before it shows. */
+    /** Raises the log start, writing the mark before publishing the view. */
     synchronized void raiseStart(LogView next) throws IOException {
         writeMark(next, 0, false);
         view = next;
     }
 
-    /** Everything below {@code endOffset} of the view was forced. */
+    /** Records an fsync up to {@code endOffset}, unless the log was truncated meanwhile. */
     synchronized void flushed(LogView forced, long endOffset) throws IOException {
         if (forced.cuts() == view.cuts() && endOffset > flushedEndOffset) {
             flushedEndOffset = endOffset;
@@ -195,7 +195,7 @@ final class LogState {
         return new LogFailedException(name + ": " + what, cause);
     }
 
-    /** Holds no file until the next change. */
+    /** Closes the mark file until it is next needed. */
     void rest() throws IOException {
         markFile.rest();
     }

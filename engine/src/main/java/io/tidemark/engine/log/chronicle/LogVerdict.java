@@ -5,16 +5,16 @@ import io.tidemark.engine.log.LogStore.StoredLog;
 import java.util.List;
 
 /**
- * What reading all of a log found.
+ * The result of verifying a log.
  *
- * @param clean whether it is as it was closed in good order
- * @param damaged whether it holds less than was promised
+ * @param clean whether it is unchanged since a clean close
+ * @param damaged whether it is corrupt or has lost fsynced records
  * @param logStartOffset first offset
  * @param logEndOffset offset after the last record
  * @param lastEpoch the newest leader epoch; -1 for none
  * @param segments number of segments
  * @param sizeBytes bytes of live batches
- * @param faults what does not fit, one line each
+ * @param faults inconsistencies found, one line each
  */
 public record LogVerdict(
         StoredLog log,
@@ -26,7 +26,7 @@ public record LogVerdict(
         int segments,
         long sizeBytes,
         List<String> faults) {
-    /** Whether there is nothing to complain about. */
+    /** Whether no corruption or inconsistency was found. */
     public boolean isSound() {
         return !damaged && faults.isEmpty();
     }

@@ -6,11 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the log consists of: an immutable value that changes only with the set of segments or the log start; appends
- * move the end of its last span.
+ * An immutable view of the log's segments. It is replaced when the segments or the log start change; appends only move
+ * the end of its last span.
  *
  * @param emptyEndOffset log end while there is no segment
- * @param cuts number of truncations so far: what was flushed under an older count says nothing about offsets since cut
+ * @param cuts number of truncations so far; an fsync that began under an older count is ignored
  */
 record LogView(long logStartOffset, long emptyEndOffset, List<SegmentSpan> spans, long cuts) {
     LogView {
@@ -22,7 +22,7 @@ record LogView(long logStartOffset, long emptyEndOffset, List<SegmentSpan> spans
         return spans.isEmpty() ? null : spans.get(spans.size() - 1);
     }
 
-    /** Where the first segment begins: of what was below it the files are gone. */
+    /** The first segment's base offset. The files below it have been deleted. */
     long baseOffset() {
         return spans.isEmpty() ? emptyEndOffset : spans.get(0).baseOffset();
     }
@@ -40,7 +40,7 @@ record LogView(long logStartOffset, long emptyEndOffset, List<SegmentSpan> spans
         return total;
     }
 
-    /** Place of the last span that begins at or below an offset; 0 when all begin above it. */
+    /** Index of the last span that begins at or below an offset; 0 if all begin above it. */
     int floor(long offset) {
         int low = 0;
         int high = spans.size() - 1;
@@ -55,7 +55,7 @@ record LogView(long logStartOffset, long emptyEndOffset, List<SegmentSpan> spans
         return low;
     }
 
-    /** Place of a segment's span; -1 when it is not part of the log. */
+    /** Index of a segment's span; -1 if it is not part of the log. */
     int indexOf(Segment segment) {
         for (int i = spans.size() - 1; i >= 0; i--) {
             if (spans.get(i).segment() == segment) {
@@ -79,9 +79,9 @@ record LogView(long logStartOffset, long emptyEndOffset, List<SegmentSpan> spans
     }
 
     /**
-     * How many of the first spans are not wanted any more: those that lie wholly below the log start, but not the last span,
-     * nor one that alone tells the leader epoch at the log start: when offsets are missing there, the next span's epochs
-     * begin above it.
+     * Number of leading spans that can be deleted because they end at or below the log start. The last span is kept,
+     * and so is the only span that records the leader epoch at the log start: after an offset gap, the next span's
+     * epochs start higher.
      */
     int trimmedSpans() {
         int trimmed = 0;
@@ -93,7 +93,7 @@ record LogView(long logStartOffset, long emptyEndOffset, List<SegmentSpan> spans
         return trimmed;
     }
 
-    /** The spans that are wanted; the others go as soon as what they fold to is saved. */
+    /** The spans that are not trimmed. The others are deleted once their producer state is saved. */
     List<SegmentSpan> live() {
         return spans.subList(trimmedSpans(), spans.size());
     }

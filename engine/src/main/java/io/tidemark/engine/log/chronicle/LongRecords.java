@@ -12,22 +12,22 @@ import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends long records beside the queue's own appender, by position instead of through its mapping: the first touch of a mapped
- * page costs as much as writing several, and a virtual machine may let it cost that again for pages that are there. To the queue
- * this is one more appender, which tells it where the last record is. Until then the record is none: {@link QueueHeader}.
+ * Appends large records with positioned writes instead of through the queue's mapping. The first touch of a mapped page
+ * costs as much as writing several, and a virtual machine may charge that again for resident pages. The queue sees this
+ * as another appender; a record counts only once it is in the {@link QueueHeader}.
  *
- * <p>Not every long record: those that the queue enters in its index are its own, and so is the next one after each, since
- * the queue may put another part of its index between the two. Owner thread only.
+ * <p>The queue still writes the records that it indexes, and the record after each, since it may insert an index page
+ * between the two. Owner thread only.
  */
 final class LongRecords implements Closeable {
-    /** Shorter ones cost less through the mapping, where several share a page. */
+    /** Shorter records are cheaper through the mapping, where several share a page. */
     static final int LEAST_BYTES = 8 << 10;
 
     private static final int HEAD_BYTES = DocumentHeader.BYTES + Envelope.BYTES;
-    /** Up to this size a copy costs less than a second write, and nothing where the batch is on the heap, which is copied anyway. */
+    /** Up to this size, a copy is cheaper than a second write. A heap batch is copied anyway. */
     private static final int WRITTEN_AT_ONCE_BYTES = 64 << 10;
 
-    /** One for each owner thread, since a log has no memory of its own to spare. */
+    /** One per owner thread, to avoid a buffer per log. */
     private static final ThreadLocal<ByteBuffer> RECORD = ThreadLocal.withInitial(
             () -> ByteBuffer.allocateDirect(WRITTEN_AT_ONCE_BYTES).order(ByteOrder.LITTLE_ENDIAN));
 
@@ -51,7 +51,7 @@ final class LongRecords implements Closeable {
     }
 
     /**
-     * Writes a record that is taken here. Space must be reserved.
+     * Writes a record that {@link #takes} accepted. Space must be reserved.
      *
      * @return position of the envelope in the segment's file
      */

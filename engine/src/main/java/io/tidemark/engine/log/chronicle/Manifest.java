@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which segments there must be. Segments above the last one listed may exist too; those below it that are not listed
- * were dropped on purpose. A segment that compaction wrote anew takes the place of others the moment the manifest says so.
+ * Lists the segments that must exist. Segments above the last listed one may exist too; unlisted ones below it were
+ * dropped deliberately. A compacted segment replaces its sources as soon as the manifest lists it.
  *
  * @param topic the topic's name
  * @param entries base offset and generation by segment number
@@ -25,9 +25,9 @@ record Manifest(LogIdentity identity, String topic, NavigableMap<Integer, Entry>
     private static final int ENTRY_BYTES = 2 * Integer.BYTES + Long.BYTES;
 
     /**
-     * A segment.
+     * A listed segment.
      *
-     * @param generation how often it was written anew
+     * @param generation how often it was rewritten
      */
     record Entry(long baseOffset, int generation) {}
 
@@ -44,7 +44,7 @@ record Manifest(LogIdentity identity, String topic, NavigableMap<Integer, Entry>
         return entries;
     }
 
-    /** What recovery found; what it will delete once that is safe is still there. */
+    /** The manifest after recovery. It still lists superseded segments, which cannot safely be deleted yet. */
     static Manifest of(LogIdentity identity, String topic, ScannedLog scanned) {
         Manifest manifest = of(identity, topic, scanned.view(), scanned.cleanedEndOffset());
         for (Segment segment : scanned.leftovers().superseded()) {
@@ -83,7 +83,7 @@ record Manifest(LogIdentity identity, String topic, NavigableMap<Integer, Entry>
         CheckedFile.save(path, out.flip());
     }
 
-    /** The manifest; null when there is none or it is not whole or of another log. */
+    /** Loads the manifest; null if it is missing, corrupt or belongs to another log. */
     static @Nullable Manifest load(Path path, LogIdentity identity) throws IOException {
         ByteBuffer in = Files.exists(path) ? CheckedFile.load(path) : null;
         int magic = in == null ? 0 : in.getInt();

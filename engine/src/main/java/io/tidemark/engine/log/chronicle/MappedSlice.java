@@ -13,8 +13,8 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches in place in the mapped files; the mappings are held until it is closed. It knows where they begin and end, and
- * finds each one by its header when it is asked for: an object for every small batch costs more than that.
+ * Batches in the mapped files, whose mappings it holds until closed. It stores only ranges and finds batches by their
+ * headers on demand, which is cheaper than an object per small batch.
  */
 final class MappedSlice implements LogSlice {
     private static final AtomicIntegerFieldUpdater<MappedSlice> CLOSED =
@@ -25,7 +25,7 @@ final class MappedSlice implements LogSlice {
     private final long endOffset;
     private volatile int closed;
 
-    /** @param first the chain of what was read, in order, which it takes over; null for nothing */
+    /** @param first the ranges that were read, in order, which this slice now owns; null if empty */
     MappedSlice(@Nullable Stretch first, int sizeBytes, long endOffset) {
         this.first = first;
         this.sizeBytes = sizeBytes;
@@ -58,7 +58,7 @@ final class MappedSlice implements LogSlice {
         forEachBatch((mapping, index, count) -> visitor.accept(Envelope.stamp(mapping, index - Envelope.BYTES)));
     }
 
-    /** Shows each batch where it lies, with its envelope before it. */
+    /** Visits each batch in place. Its envelope precedes it in the mapping. */
     void forEachBatch(Stretch.BatchRange visitor) {
         if (closed != 0) {
             throw new IllegalStateException("the slice is closed");

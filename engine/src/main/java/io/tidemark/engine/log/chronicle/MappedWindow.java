@@ -5,8 +5,9 @@ import java.nio.MappedByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A read-only mapping of a part of a segment file. Born with one hold, the segment's; lets go of the file with the last
- * release. The addresses stay valid until no buffer refers to them, since a reader may keep one for too long. Thread-safe.
+ * A reference-counted, read-only mapping of part of a segment file. It starts with the segment's reference, and the
+ * last release frees the file's pages. The addresses stay valid while any buffer refers to them, since a reader may
+ * keep one too long. Thread-safe.
  */
 final class MappedWindow {
     private final MappedByteBuffer bytes;

@@ -12,8 +12,8 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the newest {@link LogMark} in one of two slots, so that a torn write leaves the other. Opens its file when it is
- * needed. Thread-safe.
+ * Keeps the newest {@link LogMark} in one of two slots, so that a torn write leaves the other. Opens its file when it
+ * is needed. Thread-safe.
  */
 final class MarkFile implements Closeable {
     private static final int SLOT_BYTES = 512;
@@ -29,7 +29,7 @@ final class MarkFile implements Closeable {
         this.path = path;
     }
 
-    /** The newest mark of a file that is only looked at; null without one. */
+    /** Reads the newest mark without modifying the file; null if there is none. */
     static @Nullable LogMark read(Path path) throws IOException {
         if (Files.notExists(path)) {
             return null;
@@ -77,14 +77,14 @@ final class MarkFile implements Closeable {
         return foundClean;
     }
 
-    /** The newest mark; null when there is none that is whole. */
+    /** The newest intact mark; null if there is none. */
     synchronized @Nullable LogMark newest() {
         return newest;
     }
 
     /**
-     * Writes a mark; it survives the process from now on, a power cut only after {@link #force}. One that fails leaves the mark
-     * before it, however often it is tried again: always at the same place.
+     * Writes a mark. It survives a process crash at once, and a power loss after {@link #force}. A failed write is
+     * retried in the same slot, so the previous mark stays intact.
      */
     synchronized void write(LogMark mark) throws IOException {
         long next = sequence + 1;
@@ -106,7 +106,7 @@ final class MarkFile implements Closeable {
         try {
             target.force(true);
         } catch (ClosedChannelException e) {
-            // It was let go of meanwhile; another channel forces the same file.
+            // The channel was closed meanwhile; a new one fsyncs the same file.
             forceAgain(e);
         }
     }
@@ -118,7 +118,7 @@ final class MarkFile implements Closeable {
         channel().force(true);
     }
 
-    /** Holds no file until it is needed again. */
+    /** Closes the file until it is next needed. */
     synchronized void rest() throws IOException {
         if (channel != null) {
             channel.close();

@@ -20,9 +20,9 @@ final class Pace {
     }
 
     /**
-     * Waits until the bytes that were used are paid for.
+     * Sleeps as long as the rate limit requires for these bytes.
      *
-     * @throws InterruptedIOException if the thread is told to end
+     * @throws InterruptedIOException if the thread is interrupted
      */
     void used(long bytes) throws InterruptedIOException {
         if (bytesPerSecond == Long.MAX_VALUE) {

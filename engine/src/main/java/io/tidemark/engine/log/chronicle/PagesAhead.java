@@ -7,25 +7,26 @@ import java.util.function.LongSupplier;
 import net.openhft.chronicle.bytes.BytesStore;
 
 /**
- * Makes the pages that the next records are written to, many at once: the first touch of a page alone costs many times what it
- * costs among its neighbours, and more than what is written to it. They are made by a positioned write of zeros, for which
- * the file system takes them in one piece, and then mapped in one call. Owner thread only.
+ * Prefaults the pages for the next records in bulk, since a single page fault costs far more than the write. It writes
+ * zeros with one positioned write and then maps the pages with one call. Owner thread only.
  *
- * <p>A log that is forced all the time gains as well: the first force puts the zeros on disk, and those that follow write over
- * blocks that hold something, for which the file system has nothing to note. So each byte goes to disk twice at most.
+ * <p>This also helps a log that is fsynced constantly: the first fsync writes the zeros, and later ones overwrite
+ * initialized blocks, which needs no file system metadata update. Each byte reaches the disk at most twice.
  *
- * <p>The kernel is told to bring in nothing around a page that is touched, which may be megabytes.
+ * <p>Kernel read-ahead, which can be megabytes per fault, is disabled for the mapping.
  */
 final class PagesAhead {
     private static final int AHEAD_MAX_BYTES = 256 << 10;
-    /** Less is not worth two calls. */
+    /** A smaller range is not worth two system calls. */
     private static final int AHEAD_MIN_BYTES = 32 << 10;
     /** The queue's header and first index, and the first record. */
     private static final int HEADER_BYTES = 32 << 10;
-    /** At most a quarter of what the file holds is made ahead. */
+    /** Prefaults at most a quarter of the file's current content. */
     private static final int FILE_PARTS = 4;
 
-    /** A log that fills its prepared pages faster than this soon unmaps the whole block, and is spared the extra call. */
+    /**
+     * A log that fills its prepared pages faster than this soon unmaps the whole block, and is spared the extra call.
+     */
     private static final long BUSY_NANOS = 100_000_000;
 
     /** Prepared pages are resident, so a log gets no more than it is expected to fill in this time. */
@@ -40,11 +41,11 @@ final class PagesAhead {
     private final ByteBuffer zeros = ZEROS.duplicate();
     private BytesStore<?, ?> mapping = BytesStore.empty();
 
-    /** Pages up to here were made. */
+    /** Pages up to here have been prefaulted. */
     private long madeTo;
 
     private long madeNanos;
-    /** Start of the record for which pages were last made. */
+    /** Start of the record for which pages were last prefaulted. */
     private long madeAt;
     /** Pages up to here were released, except for the queue's header, which every append writes to. */
     private long releasedTo;
@@ -60,28 +61,28 @@ final class PagesAhead {
     }
 
     /**
-     * The queue is about to map a new file and to write its own header, before it can be told anything: what it touches is there,
-     * so that the kernel has no reason to bring in what lies around.
+     * Caches the first pages of a new file. The queue maps it and writes its header before read-ahead can be disabled,
+     * and cached pages trigger no read-ahead.
      */
     void begin(SegmentFile file) throws IOException {
         file.write(zeros.limit(HEADER_BYTES), 0);
     }
 
-    /** A record is about to be written to a mapping, or past it. */
+    /** Selects the mapping for the next record, and disables read-ahead if the mapping is new. */
     void enter(BytesStore<?, ?> current) {
         if (current != mapping) {
             mapping = current;
             madeTo = 0;
             releasedTo = Math.max(current.start(), HEADER_BYTES);
-            // It counts from the begin of the file.
+            // The capacity counts from the start of the file.
             long lengthBytes = current.realCapacity() - current.start();
             source.touchAlone(current.addressForWrite(current.start()), lengthBytes);
         }
     }
 
     /**
-     * A record is about to be written to the mapping that was entered last. From its begin on the file must hold nothing yet: what
-     * is there may be overwritten with zeros.
+     * Prefaults pages for a record in the current mapping. The file must be empty from {@code start} on, since that
+     * range may be zeroed.
      *
      * @param file the file that is mapped
      * @param start where the record begins

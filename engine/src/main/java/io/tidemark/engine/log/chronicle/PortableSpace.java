@@ -9,9 +9,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The fallback without {@code fallocate}: reserves nothing, and reports the disk as full while some space is still free.
+ * The fallback without {@code fallocate}: reserves nothing, and reports the disk as full while some space is still
+ * free.
  *
- * <p>Writing zeros instead would race with the appender, and reserves nothing on copy-on-write file systems. Thread-safe.
+ * <p>Writing zeros instead would race with the appender, and reserves nothing on copy-on-write file systems.
+ * Thread-safe.
  */
 final class PortableSpace implements SpaceSource {
     /** Covers the space that logs were granted and have not written yet. */

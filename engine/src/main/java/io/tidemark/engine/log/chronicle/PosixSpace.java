@@ -80,7 +80,7 @@ final class PosixSpace implements SpaceSource {
             throw new UnsupportedException("the file system of " + file.getParent() + " does not support fallocate");
         }
         if (error != 0 && !isWantOfSpace(error)) {
-            // A disk that fails must not pass for one that is full.
+            // A failing disk must not be reported as full.
             throw new IOException("cannot reserve space in " + file + ": errno " + error);
         }
         return error == 0;

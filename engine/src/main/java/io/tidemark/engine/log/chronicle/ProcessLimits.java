@@ -12,7 +12,7 @@ import java.nio.file.Path;
 
 /** What the operating system allows this process. */
 final class ProcessLimits {
-    /** A log in use holds four files and as many mappings, more where much of it is read; half is left to all else. */
+    /** An open log holds four files and four mappings, more if read widely. This leaves half for other uses. */
     private static final int LOG_SHARE = 8;
 
     private static final Path MAPPINGS_MAX = Path.of("/proc/sys/vm/max_map_count");
@@ -42,8 +42,7 @@ final class ProcessLimits {
         if (!Platform.usesLinuxFacilities() || !Files.isReadable(MAPPINGS_MAX)) {
             return USUAL_MAPPINGS;
         }
-        // In one read: the kernel gives a number once, and whoever begins with a byte, as for a file of no length, has
-        // one digit.
+        // Use one read: the kernel returns the number only once, so reading a byte first would yield one digit.
         try (InputStream in = Files.newInputStream(MAPPINGS_MAX)) {
             return Long.parseLong(new String(in.readNBytes(NUMBER_BYTES), StandardCharsets.US_ASCII).strip());
         } catch (IOException | NumberFormatException unknown) {

@@ -7,13 +7,13 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What the queue notes at the begin of each of its files: where the header of the last record stands that was written to its
- * end. The note is made through the mapping, before anybody is told of the record, and so outlives the process as the record does.
+ * Reads the position of the last complete record from the queue's file header. The queue writes it through the mapping
+ * before the record is published, so it survives a process crash as the record does.
  */
 final class QueueHeader {
     static final int BYTES = 80;
 
-    /** Of a file that is not the queue's own, or whose begin is damaged. */
+    /** Returned for a file that the queue did not write, or whose header is corrupt. */
     static final long NOT_KNOWN = Long.MAX_VALUE;
 
     private static final ByteBuffer NAME =
@@ -25,7 +25,7 @@ final class QueueHeader {
 
     private QueueHeader() {}
 
-    /** Position of the last record's header; {@link #NOT_KNOWN} if nothing can be said. */
+    /** Position of the last record's header; {@link #NOT_KNOWN} if the queue's header is invalid. */
     static long lastRecord(SegmentFile file) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES).order(ByteOrder.LITTLE_ENDIAN);
         file.read(bytes, 0);

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Initializes Chronicle Queue by opening a scratch queue. Otherwise the first append does that on a network thread, which on a
- * busy machine blocks the broker for so long that its peers report it as unreachable.
+ * Initializes Chronicle Queue by opening a scratch queue. Otherwise the first append does that on a network thread,
+ * which on a busy machine blocks the broker for so long that its peers report it as unreachable.
  */
 public final class QueueWarmUp {
     private static final Logger LOG = LoggerFactory.getLogger(QueueWarmUp.class);

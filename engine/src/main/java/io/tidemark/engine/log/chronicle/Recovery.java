@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the files of one log: scans them, writes down what was found before anything is changed, then sets aside what
+ * Recovers one log: scans its files, persists the result before changing anything, and then quarantines the files that
  * cannot be part of the log.
  */
 record Recovery(
@@ -24,10 +24,10 @@ record Recovery(
     private static final Logger LOGGER = LoggerFactory.getLogger(Recovery.class);
 
     /**
-     * What the opener is told.
+     * The result for the caller.
      *
-     * @param clean whether the log is as it was closed
-     * @param damaged whether it holds less than was promised
+     * @param clean whether the log is unchanged since a clean close
+     * @param damaged whether it is corrupt or has lost fsynced records
      * @param detail what was found
      */
     record Outcome(boolean clean, boolean damaged, String detail) {}

@@ -7,23 +7,22 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a log, or a part of it from its beginning on, folds to.
+ * A snapshot of the producer state up to some offset.
  *
- * @param whole whether nothing is missing in it; false when it was not known what was below the first batch
+ * @param whole whether it is complete; false if the state below the first batch was unknown
  */
 record SavedFold(ByteBuffer value, boolean whole) {
-    /** The first bytes of a file that holds a value which is whole, or is not. */
+    /** Builds the file header, which differs for complete and incomplete snapshots. */
     @FunctionalInterface
     interface Head {
         ByteBuffer of(boolean whole);
     }
 
-    /** To a file of its own. */
     void save(Path path, Head head) throws IOException {
         CheckedFile.save(path, head.of(whole), value);
     }
 
-    /** From a file behind either head; null when it is not there, not whole as a file, or for something else. */
+    /** Loads a complete or incomplete snapshot; null if the file is missing, corrupt or has another header. */
     static @Nullable SavedFold load(Path path, Head head) throws IOException {
         ByteBuffer value = CheckedFile.loadBehind(path, head.of(true));
         if (value != null) {

@@ -5,9 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/**
- * Reads a file front to back by plain reads: a damaged disk then gives an error, where a mapping would end the process.
- */
+/** Reads a file sequentially without mapping it, so that a disk fault throws instead of crashing the JVM. */
 final class ScanBuffer {
     private static final int CHUNK_BYTES = 256 << 10;
     /** Covers a segment with a few records. Each further read doubles, up to {@link #CHUNK_BYTES}. */
@@ -36,7 +34,7 @@ final class ScanBuffer {
         return position + lengthBytes <= fileBytes;
     }
 
-    /** Makes the bytes at a position available and tells where in {@link #bytes} they begin. */
+    /** Loads the bytes at a position and returns their index in {@link #bytes}. */
     int load(long position, int lengthBytes) throws IOException {
         if (position < start || position + lengthBytes > start + bytes.limit()) {
             int chunkBytes = (int) Math.min(CHUNK_BYTES, Math.max(FIRST_CHUNK_BYTES, 2L * bytes.capacity()));
@@ -49,7 +47,7 @@ final class ScanBuffer {
             pace.used(bytes.position());
             bytes.flip();
             if (bytes.limit() < lengthBytes) {
-                // What lies beyond the file's end reads as nothing written.
+                // Bytes past the end of the file read as zeros.
                 Arrays.fill(bytes.array(), bytes.limit(), lengthBytes, (byte) 0);
                 bytes.limit(lengthBytes);
             }
@@ -66,7 +64,10 @@ final class ScanBuffer {
         } while (!bytes.hasRemaining() && bytes.limit() < bytes.capacity());
     }
 
-    /** Steps from a position by whole document headers to the first that is not zero; returns at least {@code end} if none is. */
+    /**
+     * Skips zeroed document headers. Returns the position of the first other one, or at least {@code end} if there is
+     * none.
+     */
     long skipZeros(long position, long end) throws IOException {
         long next = position;
         while (next < end) {

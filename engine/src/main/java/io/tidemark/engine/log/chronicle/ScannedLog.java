@@ -7,14 +7,14 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What recovery found.
+ * The result of a recovery scan.
  *
  * @param lastNumber largest segment number seen; -1 for none
- * @param flushedEndOffset end of what is on disk for certain
+ * @param flushedEndOffset end of the fsynced records
  * @param cleanedEndOffset end of what was compacted
  * @param asClosed whether the log is exactly as it was closed
- * @param damaged whether it holds less than was promised
- * @param faults what did not fit, one line each
+ * @param damaged whether it is corrupt or has lost fsynced records
+ * @param faults inconsistencies found, one line each
  */
 record ScannedLog(
         LogView view,
@@ -27,7 +27,7 @@ record ScannedLog(
         List<String> faults,
         Leftovers leftovers) {
 
-    /** Lets go of the files. */
+    /** Closes the segment files. */
     void retire() throws IOException {
         for (SegmentSpan span : view.spans()) {
             span.segment().retire();
@@ -38,11 +38,11 @@ record ScannedLog(
     }
 
     /**
-     * Files that are not part of the log any more.
+     * Files that are no longer part of the log.
      *
-     * @param superseded segments that a truncation cut away whole; they go once its marker is on disk
-     * @param unreachable files behind a hole; kept aside for inspection
-     * @param dropped files without records and those dropped before; they go at once
+     * @param superseded fully truncated segments; deleted once the truncation marker is fsynced
+     * @param unreachable files after a missing range; quarantined for inspection
+     * @param dropped empty or previously dropped files; deleted at once
      */
     record Leftovers(List<Segment> superseded, List<Path> unreachable, List<Path> dropped) {}
 }

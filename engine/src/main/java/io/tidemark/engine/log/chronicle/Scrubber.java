@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Scrubs the open logs of a store one after the other, again and again, slowly. A thread of its own. */
+/** Verifies a store's open logs in turn, repeatedly and rate-limited, on its own thread. */
 final class Scrubber implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Scrubber.class);
     private static final long CLOSE_WAIT_SECONDS = 10;

@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file of the log: records back to back, only ever added to. Which part of it is live says {@link SegmentSpan}. The
- * owner thread adds; other threads see a batch once {@link #endOffset()}, written last, passed it.
+ * One append-only file of the log; a {@link SegmentSpan} defines its live part. The owner thread appends. Other threads
+ * see a batch once {@link #endOffset()}, which is written last, has passed it.
  */
 final class Segment {
     private final LogIdentity identity;
@@ -123,7 +123,7 @@ final class Segment {
         return number;
     }
 
-    /** How often it was written anew; 0 for a file of the queue. */
+    /** How often it was rewritten; 0 for a file written by the queue. */
     int generation() {
         return file.generation();
     }
@@ -185,7 +185,7 @@ final class Segment {
         return lastAppendMs;
     }
 
-    /** The same segment under a name that the queue does not know. */
+    /** Hard-links the segment under a name that the queue ignores. */
     Segment linked(SegmentFiles files) throws IOException {
         Path path = files.segment(number, 1);
         Files.deleteIfExists(path);
@@ -205,7 +205,7 @@ final class Segment {
         return forcedPosition >= endPosition;
     }
 
-    /** Forces what was added before the call. */
+    /** Fsyncs everything appended before the call. */
     void force() throws IOException {
         long covered = endPosition;
         file.force();
@@ -214,7 +214,7 @@ final class Segment {
         }
     }
 
-    /** Holds no file and no memory of it until it is used again. */
+    /** Releases the file and its mappings until the next use. */
     void rest() throws IOException {
         windows.rest();
         file.release();

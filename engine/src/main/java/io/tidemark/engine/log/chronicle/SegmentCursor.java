@@ -9,11 +9,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks the live batches of one segment in order, or of one after the other. Holds each mapping it passes until {@link
- * #release}, or until the caller takes the holds over. One thread.
+ * Iterates over the live batches of one or more segments. It holds each mapping that it passes until {@link #release},
+ * or until the caller takes them over. Single-threaded.
  */
 final class SegmentCursor {
-    /** Of {@link RecordBatch}; read without a view of the batch, which would be an allocation per batch passed. */
+    /** A field position in {@link RecordBatch}, read directly to avoid allocating a view per batch. */
     private static final int LAST_OFFSET_DELTA_AT = 23;
     /** No record is longer, whatever today's largest batch is. */
     private static final int LENGTH_LIMIT_BYTES = 1 << 28;
@@ -29,10 +29,10 @@ final class SegmentCursor {
     private int batchBytes;
     private boolean endsInGap;
 
-    /** Nowhere yet. */
+    /** Creates an unpositioned cursor. */
     SegmentCursor() {}
 
-    /** As {@link #begin}. */
+    /** Creates a cursor and positions it with {@link #begin}. */
     static SegmentCursor at(SegmentSpan span, int entry, int overlapBytes) throws IOException {
         SegmentCursor cursor = new SegmentCursor();
         cursor.begin(span, entry, overlapBytes);
@@ -40,7 +40,7 @@ final class SegmentCursor {
     }
 
     /**
-     * Goes to a span; what it holds of others it goes on to hold.
+     * Moves to a span, keeping the mappings held for earlier spans.
      *
      * @param entry index entry to begin at
      * @param overlapBytes how far records may reach beyond the window they begin in
@@ -139,12 +139,14 @@ final class SegmentCursor {
         return envelope.verifies(now.bytes(), now.indexOf(batchPosition - Envelope.BYTES), Envelope.BYTES + batchBytes);
     }
 
-    /** For who finds that it cannot have been written so. */
+    /** Creates a corruption exception that names the segment file. */
     DamagedLogException damaged(String what) {
         return new DamagedLogException(segment().file().path() + ": " + what);
     }
 
-    /** Whether a cut left the span's last offsets in no batch, as the place of the batch cut away behind them proves. */
+    /**
+     * Whether a truncation left the span ending in an offset gap, as the next, truncated batch's base offset proves.
+     */
     boolean endsInGap() {
         return endsInGap;
     }
@@ -171,20 +173,20 @@ final class SegmentCursor {
     }
 
     /**
-     * The batch in memory of its own: for who computes a checksum or unpacks records, which where it lies would end the process
-     * if the disk did not give the page.
+     * Copies the batch to the heap. Checksumming or decompressing it in place would crash the JVM on an unreadable
+     * page.
      */
     ByteBuffer copyOfBatch() {
         return ByteBuffer.allocate(batchBytes).put(batch()).flip();
     }
 
-    /** Marks the batch, in the mapping where it lies, as one that is wanted. */
+    /** Adds the current batch to the selected range of its mapping. */
     void include() {
         Objects.requireNonNull(held)
                 .include(batchPosition - Envelope.BYTES - DocumentHeader.BYTES, batchPosition + batchBytes);
     }
 
-    /** Hands over what it holds, in order, with what is wanted in each; null when nothing is held. */
+    /** Hands over the held mappings, in order, with their selected ranges; null if there are none. */
     @Nullable
     Stretch take() {
         Stretch taken = Stretch.inOrder(held);
@@ -192,7 +194,7 @@ final class SegmentCursor {
         return taken;
     }
 
-    /** Lets go of what it holds and forgets where it was. */
+    /** Releases the mappings and resets the cursor. */
     void release() {
         Stretch.release(held);
         held = null;

@@ -12,7 +12,7 @@ import net.openhft.chronicle.queue.rollcycles.RollCycleArithmetic;
 public final class SegmentCycle implements RollCycle {
     static final int INDEX_COUNT = 1024;
 
-    /** Nothing here looks anything up in the queue's index, and what it enters there costs several times the others. */
+    /** Sparse, since we never use the queue's index and an indexed append costs several ordinary ones. */
     private static final int INDEX_SPACING = 1024;
 
     private static final int CYCLE_MS = 1000;

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/** The file of one segment beside the queue's own use of it: positioned reads and writes, force. Thread-safe. */
+/** Direct access to a segment's file, bypassing the queue: positioned reads, writes and fsync. Thread-safe. */
 final class SegmentFile {
     private final Path path;
     private final int generation;
@@ -23,7 +23,7 @@ final class SegmentFile {
         this(path, 0);
     }
 
-    /** @param generation how often the segment was written anew */
+    /** @param generation how often the segment was rewritten */
     SegmentFile(Path path, int generation) {
         this.path = path;
         this.generation = generation;
@@ -72,7 +72,7 @@ final class SegmentFile {
         }
     }
 
-    /** Forces content, and the first time the file's name as well, to disk; nothing to do once retired. */
+    /** Fsyncs the file, and its directory the first time. Does nothing once retired. */
     void force() throws IOException {
         boolean first = !nameForced;
         while (true) {
@@ -87,7 +87,7 @@ final class SegmentFile {
                 if (e instanceof ClosedByInterruptException) {
                     throw e;
                 }
-                // The segment was sealed meanwhile; a new channel forces the same file.
+                // The segment was sealed meanwhile; a new channel fsyncs the same file.
             }
         }
         if (first) {

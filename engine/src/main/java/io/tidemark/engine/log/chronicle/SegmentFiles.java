@@ -33,7 +33,7 @@ record SegmentFiles(Path directory) {
         return segment(number, 0);
     }
 
-    /** The file of a segment that was written anew so often. */
+    /** The file of a segment that has been rewritten {@code generation} times. */
     Path segment(int number, int generation) {
         return directory.resolve(name(number, generation) + (generation == 0 ? SEGMENT_SUFFIX : CLEANED_SUFFIX));
     }
@@ -46,7 +46,7 @@ record SegmentFiles(Path directory) {
         return directory.resolve(name(number, generation) + CHECKPOINT_SUFFIX);
     }
 
-    /** Where what a fold saved at the end of a segment is kept. */
+    /** The producer state snapshot at the end of a segment. */
     Path fold(Segment segment) {
         return directory.resolve(name(segment.number(), segment.generation()) + FOLD_SUFFIX);
     }
@@ -55,12 +55,12 @@ record SegmentFiles(Path directory) {
         return directory.resolve(name(number, 0) + FOLD_SUFFIX);
     }
 
-    /** Where it is kept what all batches below an offset fold to. */
+    /** The producer state snapshot of all batches below an offset. */
     Path base(long offset) {
         return directory.resolve(offset + BASE_SUFFIX);
     }
 
-    /** All of those, and what crashes left of others. */
+    /** All base snapshots, including unfinished ones left by a crash. */
     List<Path> bases() throws IOException {
         List<Path> bases = withSuffix(BASE_SUFFIX);
         bases.addAll(withSuffix(BASE_SUFFIX + CheckedFile.FRESH_SUFFIX));
@@ -96,7 +96,7 @@ record SegmentFiles(Path directory) {
         return found;
     }
 
-    /** Files of segments that were written anew, with generations, by number. */
+    /** Rewritten segment files by number and generation. */
     NavigableMap<Integer, NavigableMap<Integer, Path>> cleaned() throws IOException {
         NavigableMap<Integer, NavigableMap<Integer, Path>> found = new TreeMap<>();
         for (Path path : withSuffix(CLEANED_SUFFIX)) {
@@ -109,7 +109,7 @@ record SegmentFiles(Path directory) {
         return found;
     }
 
-    /** Sets files aside that the queue would take for its own. */
+    /** Quarantines files that the queue would mistake for segments. */
     void setForeignAside() throws IOException {
         for (Path path : withSuffix(SEGMENT_SUFFIX)) {
             if (numberOf(path) < 0) {
@@ -118,7 +118,7 @@ record SegmentFiles(Path directory) {
         }
     }
 
-    /** Removes what was saved of segments that are not there, as a new segment may take the number, and files only begun. */
+    /** Deletes unfinished files, and the checkpoints and snapshots of missing segments, whose numbers may be reused. */
     void deleteOrphans() throws IOException {
         deleteOrphans(CHECKPOINT_SUFFIX);
         deleteOrphans(FOLD_SUFFIX);

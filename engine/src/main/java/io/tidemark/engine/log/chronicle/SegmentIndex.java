@@ -4,11 +4,10 @@ package io.tidemark.engine.log.chronicle;
 import java.util.Arrays;
 
 /**
- * Sparse index of one segment: where a batch stands, with the largest timestamp up to the next entry. The owner thread adds,
- * any thread may look up.
+ * Sparse index of one segment: batch positions, each with the largest timestamp up to the next entry. The owner thread
+ * adds; any thread may look up.
  *
- * <p>Between two entries lie at most some batches, or some bytes if those are large: few enough that walking over their
- * headers is cheap, so many that the index stays small beside the log.
+ * <p>The spacing is bounded in batches and in bytes, which keeps scans between entries cheap and the index small.
  */
 final class SegmentIndex {
     /** Nothing is gained by entries closer than this. */
@@ -85,7 +84,7 @@ final class SegmentIndex {
         return found < count ? found : -1;
     }
 
-    /** Entries in chunks, so that nothing is copied but while there are few. */
+    /** Stores entries in chunks, so that growing copies at most one chunk. */
     private static final class Entries {
         static final int OFFSET = 0;
         static final int POSITION = 1;

@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one segment file record by record and believes only what its own checksums and offsets prove. Neither the
- * queue's index nor its end-of-file mark counts.
+ * Reads one segment file record by record, trusting only our own checksums and offsets. It ignores the queue's index
+ * and does not rely on its end-of-file mark.
  */
 final class SegmentScan {
     private static final int INT_BYTES = Integer.BYTES;
@@ -41,20 +41,20 @@ final class SegmentScan {
         this.position = known == null ? 0 : DocumentHeader.align(known.endPosition());
     }
 
-    /** Sees the records that are whole. */
+    /** Receives each intact record. */
     @FunctionalInterface
     interface RecordListener {
         /** A record begins at {@code at} in the buffer, which is valid only during the call. */
         void onRecord(long position, ByteBuffer record, int at, int recordBytes);
     }
 
-    /** Shows each record that is whole from now on. */
+    /** Sets the listener for intact records. */
     SegmentScan showing(RecordListener to) {
         listener = to;
         return this;
     }
 
-    /** Reads to the end of what is whole. */
+    /** Scans up to the end of the intact records. */
     void run() throws IOException {
         int header = in.header(position);
         while (DocumentHeader.isCommitted(header) && take(header)) {
@@ -65,7 +65,7 @@ final class SegmentScan {
             fault = "the record at position " + position + " is not marked as complete";
         }
         if (!fault.isEmpty() && position > QueueHeader.lastRecord(file)) {
-            // The process died while it was written, and nobody was told of it.
+            // The process died while writing this record, so it was never acknowledged.
             fault = "";
         }
     }
@@ -169,7 +169,7 @@ final class SegmentScan {
         return current.endOffset() == previousEndOffset ? current : null;
     }
 
-    /** Whether a whole record lies anywhere above where the scan ended: then the end is damage, not an end. */
+    /** Whether an intact record exists after the scan's end, which means that the scan stopped at corruption. */
     boolean hasRecordsBeyond() throws IOException {
         long end = searchEnd();
         for (long at = in.skipZeros(position + INT_BYTES, end);
@@ -187,8 +187,8 @@ final class SegmentScan {
     }
 
     /**
-     * Most of a small segment is a hole, in which no record can start. The file system is trusted on that only if the queue's
-     * header knows of no further record either.
+     * Most of a small segment is a hole, in which no record can start. The file system is trusted on that only if the
+     * queue's header knows of no further record either.
      */
     private long searchEnd() throws IOException {
         boolean expectsNone = QueueHeader.lastRecord(file) < position;

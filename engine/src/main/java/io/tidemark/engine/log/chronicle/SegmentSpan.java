@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * The live part of a segment: from its base to {@code boundOffset}, or to its growing end while it takes appends.
  *
- * @param boundOffset end of the live part; {@link #OPEN} while nothing of it is cut away
+ * @param boundOffset end of the live part; {@link #OPEN} if unbounded
  * @param deadBytes bytes of batches above the bound
  */
 record SegmentSpan(Segment segment, long boundOffset, long deadBytes) {
@@ -26,7 +26,7 @@ record SegmentSpan(Segment segment, long boundOffset, long deadBytes) {
         return Math.min(boundOffset, segment.endOffset());
     }
 
-    /** Whether nothing of the segment is cut away. */
+    /** Whether no part of the segment is truncated. */
     boolean isWhole() {
         return boundOffset >= segment.endOffset();
     }
@@ -41,7 +41,7 @@ record SegmentSpan(Segment segment, long boundOffset, long deadBytes) {
         return end > offset && end > baseOffset() && segment.index().size() > 0;
     }
 
-    /** Whether it alone says which leader epoch holds an offset at or above its base. */
+    /** Whether this span determines the leader epoch at the offset without the earlier spans. */
     boolean tellsEpochAt(long offset) {
         if (segment.marker() != null) {
             return true;

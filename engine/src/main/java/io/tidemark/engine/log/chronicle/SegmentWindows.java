@@ -90,7 +90,7 @@ final class SegmentWindows {
         windows.clear();
     }
 
-    /** Drops the mappings for good. */
+    /** Drops the mappings permanently. */
     synchronized void retire() {
         retired = true;
         rest();

@@ -28,7 +28,7 @@ final class SegmentWriter implements Closeable {
 
     private static final long TIMEOUT_MS = 1000;
 
-    /** One for each owner thread, since a log has no memory of its own to spare. */
+    /** One per owner thread, to avoid a buffer per log. */
     private static final ThreadLocal<ByteBuffer> COPY =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(LongRecords.LEAST_BYTES));
 
@@ -90,7 +90,7 @@ final class SegmentWriter implements Closeable {
         }
     }
 
-    /** Whether the queue would append right behind the records that we found in a segment. */
+    /** Whether the queue would append directly after the records that we found in the segment. */
     boolean continues(Segment segment) {
         long lastIndex = queue.lastIndex();
         SegmentCycle cycle = new SegmentCycle();
@@ -151,8 +151,8 @@ final class SegmentWriter implements Closeable {
     }
 
     /**
-     * Chronicle reaches into the array of a heap buffer, which a read-only one hides, and forgets where in its array a
-     * slice begins. So it is handed the array itself, or a copy.
+     * Chronicle accesses a heap buffer's array directly, which fails for a read-only buffer and ignores a slice's
+     * offset. So it is given the array itself, or a copy.
      */
     private static void copy(ByteBuffer body, Bytes<?> bytes, long position) {
         if (body.hasArray()) {

@@ -6,9 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Verifies the batches of a slice by their envelopes' checksums and their own. What it sums up it copies before, piece by
- * piece: a page that a disk does not give is an error where the JVM copies, and the end of the process where it computes a
- * checksum in place. One slice.
+ * Verifies the envelope and batch checksums of one slice. It copies the data in pieces first: an unreadable page throws
+ * an error during a copy, but crashes the JVM during an in-place checksum.
  */
 final class SliceCheck implements Stretch.BatchRange {
     private static final int PIECE_BYTES = 16 << 10;
@@ -25,9 +24,9 @@ final class SliceCheck implements Stretch.BatchRange {
     }
 
     /**
-     * Offset after the last batch before the first one that is damaged: the slice's end when none is.
+     * Returns the end offset of the leading intact batches.
      *
-     * @param offset where the slice was asked to begin; the answer when already the first batch is damaged
+     * @param offset the requested start offset; returned if the first batch is corrupt
      * @throws java.io.UncheckedIOException if the log's files cannot be read
      */
     static long wholeEndOffset(MappedSlice slice, LogIdentity identity, long offset) {

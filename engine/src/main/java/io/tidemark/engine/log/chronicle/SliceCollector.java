@@ -13,8 +13,8 @@ final class SliceCollector {
 
     /**
      * @param offset where to begin, within the view
-     * @param maxBytes bound on all but the first batch
-     * @param limitOffset no batch that reaches beyond is taken
+     * @param maxBytes size limit, which the first batch may exceed
+     * @param limitOffset only batches that end at or below it are included
      * @param overlapBytes how far records may reach beyond the window they begin in
      */
     MappedSlice collect(LogView view, long offset, int maxBytes, long limitOffset, int overlapBytes)
@@ -35,7 +35,7 @@ final class SliceCollector {
                 }
             }
             if (sizeBytes == 0 && !full && !endsInGap) {
-                // Nothing at all would let a reader ask for the same offset for ever.
+                // An empty result would make the reader retry the same offset forever.
                 throw new DamagedLogException(
                         "the batch at offset " + offset + " is missing from its indexed position");
             }
@@ -45,7 +45,7 @@ final class SliceCollector {
         }
     }
 
-    /** What is whole is given; the read that begins at damage is told of it. */
+    /** Stops at corruption, so that intact batches are returned. Only a read that starts at the corruption throws. */
     private boolean isAtNext() throws IOException {
         try {
             return cursor.next();

@@ -14,17 +14,14 @@ import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Gets disk blocks for one log on another thread before its owner needs them. One request at a time; what it got is a help,
- * never needed. Thread-safe.
- */
+/** Preallocates disk blocks for one log on a background thread, one request at a time. Best effort. Thread-safe. */
 final class SpaceAhead {
     private static final Logger LOGGER = LoggerFactory.getLogger(SpaceAhead.class);
 
     private final SpaceSource source;
     private final Executor thread;
     private final Map<Path, Long> allocatedTo = new HashMap<>();
-    /** Held while blocks are got, which moves the end of the file. */
+    /** Held during an allocation, which changes the file's length. */
     private final Object fileEnd = new Object();
 
     private boolean busy;
@@ -34,7 +31,7 @@ final class SpaceAhead {
         this.thread = thread;
     }
 
-    /** Asks for blocks; does nothing while an earlier request is under way. */
+    /** Starts an allocation, unless one is in flight. */
     synchronized void request(Path file, long position, long lengthBytes) {
         if (busy) {
             return;
@@ -68,20 +65,20 @@ final class SpaceAhead {
         notifyAll();
     }
 
-    /** Makes a file at least so long; waits for blocks that are being got just now, but not for a request that waits itself. */
+    /** Extends a file to at least this length. Waits for a running allocation, but not for a queued one. */
     void lengthen(Path file, long lengthBytes) throws IOException {
         synchronized (fileEnd) {
             source.lengthen(file, lengthBytes);
         }
     }
 
-    /** How far the file has blocks by what was asked for here; 0 when nothing was. */
+    /** Returns and forgets how far the file has been preallocated; 0 if it has not. */
     synchronized long take(Path file) {
         Long reached = allocatedTo.remove(file);
         return reached == null ? 0 : reached;
     }
 
-    /** Removes a file that was made here and is not in use, so that nobody finds a segment without a beginning. */
+    /** Deletes a preallocated, unused file, so that it is not mistaken for a segment without a first record. */
     synchronized void discard(Path unused) throws IOException {
         await();
         if (allocatedTo.remove(unused) != null && isBlank(unused)) {
@@ -89,7 +86,7 @@ final class SpaceAhead {
         }
     }
 
-    /** Whatever anyone believes, a file that something was written to is not removed. */
+    /** A safety check: a file that has been written to is never deleted. */
     private static boolean isBlank(Path file) throws IOException {
         ByteBuffer first = ByteBuffer.allocate(Long.BYTES);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -98,7 +95,7 @@ final class SpaceAhead {
         return first.getLong(0) == 0;
     }
 
-    /** Waits until no request is under way. */
+    /** Waits until no allocation is in flight. */
     synchronized void await() {
         boolean interrupted = false;
         while (busy) {

@@ -9,14 +9,15 @@ import java.util.concurrent.Executor;
 import net.openhft.chronicle.core.OS;
 
 /**
- * Keeps real blocks ahead of the appends of one log, most of them from another thread, and files as long as the queue is
- * going to map them. A queue that finds its file too short sets the length, and when meanwhile the other thread has made it
- * longer, cuts off what that got: then there are pages without blocks where all believe in some. Owner thread only.
+ * Allocates disk blocks ahead of a log's appends, mostly in the background. Owner thread only.
+ *
+ * <p>Chronicle sets the length of a file that is too short. That would discard blocks preallocated meanwhile, and a
+ * mapped write to them can crash the JVM. This class therefore extends the file first.
  */
 final class SpaceGuard {
     private static final long PAGE_BYTES = 4096;
     private static final long FIRST_CHUNK_BYTES = 64 << 10;
-    /** Half of it, at which more is asked for, is more than the queue maps at a time if batches have the usual limit. */
+    /** The next chunk is requested at half of this, which exceeds the queue's block size at the default batch limit. */
     private static final long LAST_CHUNK_BYTES = 32 << 20;
     /** The queue's header and the first page of its index. */
     private static final long NEW_FILE_BYTES = 4096 + 16L * SegmentCycle.INDEX_COUNT;
@@ -45,7 +46,7 @@ final class SpaceGuard {
         this.ahead = new SpaceAhead(source, thread);
     }
 
-    /** In what blocks the queue maps files that is opened next; to be said before anything is reserved. */
+    /** Sets the block size of the queue that is opened next. Call before reserving space. */
     void mapsBy(long bytes) {
         blockBytes = bytes;
     }
@@ -112,7 +113,7 @@ final class SpaceGuard {
         if (need > allocatedTo) {
             grow(roundUp(need), isNew);
         }
-        // The half that is left is time for the other thread.
+        // Request the next chunk halfway, to give the background thread time.
         askAt = allocatedTo - chunkBytes / 2;
         if (need > askAt) {
             ahead.request(file, allocatedTo, chunkBytes);
@@ -160,7 +161,7 @@ final class SpaceGuard {
         }
     }
 
-    /** Forgets what it knows of the files: others use them from now on. */
+    /** Deletes an unused preallocated file and forgets all allocations, since others may now change the files. */
     void rest() throws IOException {
         if (!prepared.equals(NO_FILE)) {
             ahead.discard(prepared);

@@ -10,28 +10,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file that only holds disk blocks. On a full disk they are given up, so that what is to be deleted can be noted, and with
- * it deleted. Until they are held again appends get no blocks, for they would take these. Thread-safe.
+ * A file that only reserves disk blocks. On a full disk it is released, so that deletions can be persisted and carried
+ * out. Until it is restored, appends get no blocks, since they would consume the reserve. Thread-safe.
  */
 final class SpaceReserve {
     static final long BYTES = 1 << 20;
 
     private static final Logger LOGGER = LoggerFactory.getLogger(SpaceReserve.class);
-    /** More than most of what is noted takes. */
+    /** Larger than most of the metadata files that housekeeping writes. */
     private static final long PROBE_BYTES = 64 << 10;
 
     private final Path file;
     private final Path probe;
     private final SpaceSource source;
     private final Volume volume;
-    /** Read: blocks are got for appends. Write: the reserve's own come and go. */
+    /** Appends allocate under the read lock. The reserve is released and restored under the write lock. */
     private final ReadWriteLock blocks = new ReentrantReadWriteLock();
 
     private volatile State state = State.NOT_MADE;
     private int users;
 
     private enum State {
-        /** Not yet, or the disk failed; not known to be for want of space. */
+        /** Not created yet, or creation failed for a reason other than a full disk. */
         NOT_MADE,
         HELD,
         OUT
@@ -50,7 +50,7 @@ final class SpaceReserve {
 
     /** Takes the blocks again if they are there to take and nobody uses them. */
     void restore() {
-        // Looked for: whoever sees a full disk may have removed it.
+        // Check that the file exists: someone may have deleted it to free space.
         if (state == State.HELD && Files.exists(file)) {
             return;
         }
@@ -106,7 +106,7 @@ final class SpaceReserve {
         }
     }
 
-    /** What a crash left of one that was being made has its blocks only in part. */
+    /** Whether the reserve has its full size. A crash during its creation can leave it short. */
     private boolean isWhole() throws IOException {
         return Files.exists(file) && Files.size(file) == BYTES;
     }
@@ -125,10 +125,10 @@ final class SpaceReserve {
     }
 
     /**
-     * Gives the blocks up for one who found no space, until {@link #takeBack}. When they are out already, others are kept
-     * from taking what there is.
+     * Releases the reserve for a caller that ran out of space, until {@link #takeBack}. If it is already released,
+     * keeps others from taking the free space.
      *
-     * @return false, and nothing to take back, when there is space: it was not for want of it that something failed
+     * @return false if the disk has space, so the failure had another cause; do not call {@link #takeBack} then
      */
     boolean giveUp() {
         blocks.writeLock().lock();
@@ -147,7 +147,7 @@ final class SpaceReserve {
         }
     }
 
-    /** Asks the disk: the text of a failure depends on the language, and the space that is left tells of no missing inode. */
+    /** Probes by allocating, since error messages are localized and free space does not reveal a lack of inodes. */
     private boolean hasSpace() throws IOException {
         Files.deleteIfExists(probe);
         try {

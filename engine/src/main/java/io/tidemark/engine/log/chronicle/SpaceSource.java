@@ -4,7 +4,7 @@ package io.tidemark.engine.log.chronicle;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Makes disk blocks real before a mapped write needs them: a write to a page without a block kills the process. */
+/** Allocates disk blocks before a mapped write needs them: a write to a page without a block crashes the JVM. */
 interface SpaceSource {
     /**
      * Gives a file blocks for a range, creating the file when it is not there.
@@ -23,15 +23,15 @@ interface SpaceSource {
         return Long.MAX_VALUE;
     }
 
-    /** Makes a file at least so long, without blocks for what is added. Not while blocks for it are got elsewhere. */
+    /** Extends a file to at least this length without allocating blocks. Must not overlap an allocation for it. */
     void lengthen(Path file, long lengthBytes) throws IOException;
 
     /** Gives the blocks from a position to the end of the file back; the file's length stays. */
     void release(Path file, long position) throws IOException;
 
     /**
-     * Brings in the pages of a mapping for writing, as a touch of each would, without changing what is in them. Does nothing
-     * where that cannot be done.
+     * Brings in the pages of a mapping for writing, as a touch of each would, without changing what is in them. Does
+     * nothing where that cannot be done.
      *
      * @param address where the pages begin
      */
@@ -40,16 +40,15 @@ interface SpaceSource {
     }
 
     /**
-     * Takes pages of a shared file mapping out of the process's resident set. They stay in the page cache, dirty ones stay
-     * dirty, and the addresses stay valid. Does nothing where that cannot be done.
+     * Takes pages of a shared file mapping out of the process's resident set. They stay in the page cache, dirty ones
+     * stay dirty, and the addresses stay valid. Does nothing where that cannot be done.
      */
     default void depopulate(long address, long lengthBytes) {
         // The pages stay resident until the file is unmapped.
     }
 
     /**
-     * Lets a page of a mapping that is touched for the first time bring no neighbours with it. Does nothing where that cannot be
-     * said.
+     * Disables read-ahead for page faults in a mapping. Does nothing where unsupported.
      *
      * @param address where the mapping begins
      */

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The spans of a log cut at an offset.
+ * The result of truncating a log's spans at an offset.
  *
  * @param kept what is left
  * @param gone segments with nothing left

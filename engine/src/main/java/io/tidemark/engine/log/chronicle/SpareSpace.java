@@ -4,7 +4,7 @@ package io.tidemark.engine.log.chronicle;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** What the disk has for appends: all but what is kept back. */
+/** The space available to appends: everything but the reserve. */
 final class SpareSpace extends ForwardingSpace {
     private final SpaceReserve reserve;
 

@@ -7,7 +7,10 @@ import net.openhft.posix.PosixAPI;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the hole at the end of a sparse file with Linux's {@code lseek}. Unwritten changes in the page cache count as data. */
+/**
+ * Finds the hole at the end of a sparse file with Linux's {@code lseek}. Unwritten changes in the page cache count as
+ * data.
+ */
 final class SparseTail {
     private static final Logger LOGGER = LoggerFactory.getLogger(SparseTail.class);
 
@@ -20,7 +23,9 @@ final class SparseTail {
 
     private SparseTail() {}
 
-    /** A position, at or after {@code from}, from which the file holds only zeros. Any failure yields the file's length. */
+    /**
+     * A position, at or after {@code from}, from which the file holds only zeros. Any failure yields the file's length.
+     */
     static long start(Path file, long from, long fileBytes) {
         if (!Platform.usesLinuxFacilities()) {
             return fileBytes;

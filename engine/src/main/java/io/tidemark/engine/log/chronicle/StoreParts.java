@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the logs of one store share.
  *
- * @param space where disk blocks come from, but for the reserve's
+ * @param space allocates disk blocks outside the reserve
  * @param reserve blocks for a full disk
  * @param volume how much of the disk the logs may fill
- * @param background runs slow work that nobody waits for
+ * @param background runs housekeeping
  * @param ahead preallocates disk blocks and releases mapped pages; never waits for an fsync
  * @param clockMs wall clock, milliseconds since 1970-01-01 UTC
- * @param folds makes the value that is saved where a segment ends; null for none
+ * @param folds creates the state that is snapshotted at segment ends; null for none
  */
 record StoreParts(
         SpaceSource space,

@@ -2,12 +2,12 @@
 package io.tidemark.engine.log.chronicle;
 
 /**
- * What one record of a segment file is, for people and tools.
+ * Describes one record of a segment file, for dumps and tools.
  *
  * @param segmentNumber its segment
  * @param position byte of the file at which it begins
- * @param kind what it is
- * @param live whether it is part of the log; false once cut away, or below the log start
+ * @param kind the record type
+ * @param live whether it is part of the log; false if truncated or below the log start
  * @param baseOffset offset of its first record; the log end where it has none
  * @param endOffset offset after its last record
  * @param leaderEpoch leader epoch; -1 for none
@@ -18,7 +18,7 @@ package io.tidemark.engine.log.chronicle;
  * @param producerEpoch producer epoch; -1 for none
  * @param baseSequence sequence of the first record; -1 for none
  * @param appendMs wall clock of the append, milliseconds since 1970-01-01 UTC
- * @param detail what else there is to say; for a fault, what is wrong
+ * @param detail further information; for a fault, its description
  */
 public record StoredRecord(
         int segmentNumber,
@@ -74,17 +74,17 @@ public record StoredRecord(
                 detail);
     }
 
-    /** Kinds of what is found. */
+    /** The record types. */
     public enum Kind {
         /** A record batch. */
         BATCH,
-        /** The log was cut here. */
+        /** A truncation marker. */
         TRUNCATE,
         /** A leader epoch begins. */
         EPOCH,
         /** Offsets that are not there. */
         GAP,
-        /** What cannot be read. */
+        /** Unreadable data. */
         FAULT
     }
 }

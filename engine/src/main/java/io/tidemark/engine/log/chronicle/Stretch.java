@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A held window and the records in it that are of use: from the header of the first to the end of the last. Several make a
- * chain. One thread adds to it; complete, any may read.
+ * A held mapping and the range of selected records in it, as a node of a linked list. One thread builds the list;
+ * afterwards any thread may read it.
  */
 final class Stretch {
     private final MappedWindow window;
@@ -15,8 +15,8 @@ final class Stretch {
     private long to = -1;
 
     /**
-     * @param window held already; let go of with the chain
-     * @param before the chain so far
+     * @param window already held; released with the list
+     * @param before the list so far
      */
     Stretch(MappedWindow window, @Nullable Stretch before) {
         this.window = window;
@@ -31,7 +31,7 @@ final class Stretch {
         to = endPosition;
     }
 
-    /** Turns a chain that leads from its last part to its first around. */
+    /** Reverses a list that was built from last to first. */
     static @Nullable Stretch inOrder(@Nullable Stretch last) {
         Stretch next = null;
         Stretch at = last;
@@ -49,7 +49,7 @@ final class Stretch {
         return other;
     }
 
-    /** Lets go of every window of a chain. */
+    /** Releases every window of a list. */
     static void release(@Nullable Stretch chain) {
         for (Stretch at = chain; at != null; at = at.other) {
             at.window.release();
@@ -70,7 +70,7 @@ final class Stretch {
         }
     }
 
-    /** Sees where a batch lies. */
+    /** Receives the location of a batch. */
     @FunctionalInterface
     interface BatchRange {
         /** A batch of {@code count} bytes at an index of a mapping. */

@@ -5,11 +5,11 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Body of a TRUNCATE record, always the first of its segment: the log ends here now, whatever lies in earlier segments.
+ * Body of a TRUNCATE record, always the first of its segment. It sets the log end, overriding earlier segments.
  *
- * @param endOffset the log's end after the cut
- * @param lastEpoch the last epoch that survived the cut; -1 for none
- * @param restart whether the log starts empty at {@code endOffset}, which may then lie above its former end
+ * @param endOffset the log end after the truncation
+ * @param lastEpoch the last epoch that survived the truncation; -1 for none
+ * @param restart whether the log is reset to be empty at {@code endOffset}, which may then be above its former end
  */
 record TailMarker(long endOffset, int lastEpoch, boolean restart) {
     private static final int BYTES = 13;

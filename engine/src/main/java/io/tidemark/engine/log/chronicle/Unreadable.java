@@ -4,9 +4,9 @@ package io.tidemark.engine.log.chronicle;
 import java.io.IOException;
 
 /**
- * What comes of a read of a mapping whose page the disk does not give, or whose file has become shorter: the kernel's signal
- * reaches Java as an {@link InternalError}, which says nothing about the process but only about the file. Compiled code goes
- * on for a while with bytes that mean nothing, so that the error may also come to whoever runs next on the thread.
+ * Converts the {@link InternalError} of a mapped read into an I/O error. The JVM throws it when a page is unreadable or
+ * the file has shrunk; the process itself is healthy. Compiled code continues briefly with garbage, so the error may
+ * surface in whatever the thread runs next.
  */
 final class Unreadable {
     private Unreadable() {}

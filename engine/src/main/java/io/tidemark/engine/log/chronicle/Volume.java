@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides how much of a file system the logs may fill. They leave a headroom free for the metadata quorum, for the node's
- * small files and for the writes that free space. Thread-safe.
+ * Decides how much of a file system the logs may fill. They leave a headroom free for the metadata quorum, for the
+ * node's small files and for the writes that free space. Thread-safe.
  */
 final class Volume {
     private static final Logger LOGGER = LoggerFactory.getLogger(Volume.class);
@@ -34,7 +34,9 @@ final class Volume {
         RECORDS(8),
         /** The directory and first files of a new log. */
         NEW_LOG(7),
-        /** Records from a leader. Brokers that fill together must still be able to commit what their leaders accepted. */
+        /**
+         * Records from a leader. Brokers that fill together must still be able to commit what their leaders accepted.
+         */
         REPLICATION(5),
         /** Consumer group state, truncation and compaction, which readers and failovers depend on. */
         UPKEEP(4),
@@ -153,7 +155,10 @@ final class Volume {
         return Long.highestOneBit(Math.max(0, spareBytes(Purpose.RECORDS)) / SHARES);
     }
 
-    /** Limits the segment size. Space is freed by the segment, so one that fills the volume could only be deleted entirely. */
+    /**
+     * Limits the segment size. Space is freed by the segment, so one that fills the volume could only be deleted
+     * entirely.
+     */
     LogConfig fit(LogConfig config) {
         long size = totalBytes;
         long limitBytes = Math.max(SEGMENT_MIN_BYTES, size / SHARES);

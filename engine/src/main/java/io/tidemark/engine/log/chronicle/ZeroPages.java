@@ -9,9 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts zeros in the place of a file's mapping. The file's pages and disk blocks are free at once, as after an unmap, but a
- * buffer that is still read shows zeros, where an unmapped one would end the process. The garbage collector unmaps the
- * addresses with the last buffer.
+ * Replaces a file mapping with zero pages. This frees the file's pages and disk blocks at once, like an unmap, but a
+ * late reader sees zeros instead of crashing the JVM. The garbage collector unmaps the addresses with the last buffer.
  */
 final class ZeroPages {
     private static final Logger LOGGER = LoggerFactory.getLogger(ZeroPages.class);

@@ -1,5 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The log on Chronicle Queue: the only package that may use net.openhft. */
+/**
+ * The partition log on Chronicle Queue. No other package may use {@code net.openhft}.
+ *
+ * <p>The entry classes are {@link ChronicleLogStore}, which opens a directory's logs, and {@link LogInspector}, which
+ * reads them offline. {@code ChronicleLog} combines the parts of one log:
+ *
+ * <ul>
+ *   <li>State: {@code LogState} publishes an immutable {@code LogView} of {@code SegmentSpan}s.
+ *   <li>Writing: {@code LogAppender}, {@code SegmentWriter}, {@code Envelope} and {@code LogFlush}.
+ *   <li>Reading: {@code LogReader}, {@code SegmentCursor} and {@code SegmentWindows}.
+ *   <li>Recovery: {@code Recovery} and {@code LogScan} check the segments against the {@code Manifest}, the {@code
+ *       MarkFile} and each {@code SegmentCheckpoint}.
+ *   <li>Producer state snapshots ("folds"): {@code FoldReplay}, {@code FoldFiles} and {@code BaseFolds}.
+ *   <li>Maintenance: {@code Housekeeping}, {@code LogCleaner}, {@code Scrubber} and {@code AwakeLogs}.
+ *   <li>Disk space: {@code Volume}, {@code SpaceGuard} and {@code SpaceReserve}.
+ * </ul>
+ *
+ * <p>One owner thread at a time changes a log; any thread may read or fsync it. Compaction runs on its caller's thread.
+ * A store runs {@code log-housekeeping} (checkpoints, manifests, deletion), {@code log-space} (preallocation and page
+ * release) and, once started, {@code log-scrubber}.
+ */
 @NullMarked
 package io.tidemark.engine.log.chronicle;
 
