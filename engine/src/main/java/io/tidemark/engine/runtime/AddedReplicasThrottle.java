@@ -8,9 +8,9 @@ import io.tidemark.metadata.image.TopicImage;
 import java.util.function.Supplier;
 
 /**
- * Holds back what this broker takes in for replicas that a move adds to it. The limit stands in the partition's record and
- * goes with the move; a replica that is in sync is never held back. All such replicas of the broker share the smallest of
- * their limits. {@link ConfiguredThrottles} apply in addition. Thread-safe.
+ * Throttles fetches for replicas that a reassignment adds to this broker. The limit is part of the partition's metadata
+ * and ends with the reassignment. In-sync replicas are never throttled. All throttled replicas of the broker share the
+ * smallest of their limits. {@link ConfiguredThrottles} apply in addition. Thread-safe.
  */
 final class AddedReplicasThrottle {
     private final int brokerId;
@@ -39,7 +39,7 @@ final class AddedReplicasThrottle {
         }
     }
 
-    /** Bytes of the partition came in. */
+    /** Counts bytes fetched for the partition. */
     void onTaken(PartitionKey key, long bytes, long nowMs) {
         ClusterImage current = image.get();
         configured.onTaken(current, key, bytes, nowMs);

@@ -12,9 +12,9 @@ import io.tidemark.metadata.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns changes of the image into assignments of this broker's replicas. It compares whole images by topic id and epochs and
- * counts nothing, so that merged changes are safe (guard G5), and it does nothing before {@link #activate}: a broker serves
- * nothing until its image holds its own registration.
+ * Turns metadata changes into assignments of this broker's replicas. It compares entire images by topic id and epochs,
+ * so merged changes are safe (guard G5). It does nothing before {@link #activate}: a broker serves no partition until
+ * its image contains its current registration.
  */
 public final class AssignmentTracker implements ImageListener {
     private final int brokerId;
@@ -23,14 +23,14 @@ public final class AssignmentTracker implements ImageListener {
     private ClusterImage last = ClusterImage.EMPTY;
     private boolean active;
 
-    /** Inactive. */
+    /** Creates an inactive tracker. */
     public AssignmentTracker(int brokerId, PartitionDirectory directory, EngineMetrics metrics) {
         this.brokerId = brokerId;
         this.directory = directory;
         this.metrics = metrics;
     }
 
-    /** Takes the image as it is now, and every later one. */
+    /** Applies the current image and starts following later ones. */
     public synchronized void activate(ClusterImage current) {
         active = true;
         apply(current);
@@ -43,7 +43,10 @@ public final class AssignmentTracker implements ImageListener {
         }
     }
 
-    /** Not before this broker's own registration is in its image: what came before was meant for another life (G36). */
+    /**
+     * False until the image contains this broker's registration: earlier assignments were for another incarnation
+     * (G36).
+     */
     private boolean mayServe() {
         return active;
     }

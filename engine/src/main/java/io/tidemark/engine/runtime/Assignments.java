@@ -20,14 +20,14 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Turns what the metadata says of a partition into the core's own words. */
+/** Translates partition metadata into the replication core's {@link PartitionAssignment}. */
 final class Assignments {
     private Assignments() {}
 
     /**
-     * The assignment.
+     * Builds the assignment.
      *
-     * @param before the partition in the image that this broker had before; null when it was not there
+     * @param before the partition in this broker's previous image; null if it was absent
      */
     static PartitionAssignment of(
             ClusterImage image,
@@ -70,9 +70,8 @@ final class Assignments {
     }
 
     /**
-     * Whether somebody may take itself for the leader who is neither in sync, where it would have to hear of its successor
-     * before anything new is committed, nor fenced. An image that passes over leader epochs passes over leaders too: then it
-     * may be any replica.
+     * Whether a former leader may still be serving: it is neither fenced nor in the ISR, where it would have to learn
+     * of its successor before anything is committed. If the image skipped leader epochs, any replica may have led.
      */
     private static boolean predecessorServes(
             ClusterImage image, PartitionImage partition, @Nullable PartitionImage before) {

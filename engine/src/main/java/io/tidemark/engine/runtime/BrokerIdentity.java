@@ -4,19 +4,19 @@ package io.tidemark.engine.runtime;
 import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
 import java.util.UUID;
 
-/** Who this broker is in this life. The epoch is known once the broker is registered. Thread-safe. */
+/** The identity of this broker's current incarnation. The epoch is set at registration. Thread-safe. */
 public final class BrokerIdentity {
     private final int brokerId;
     private final UUID incarnationId;
     private final UUID replicaSecret;
     private volatile long brokerEpoch = -1;
 
-    /** A new life. */
+    /** Creates an incarnation with random ids. */
     public BrokerIdentity(int brokerId) {
         this(brokerId, UUID.randomUUID(), UUID.randomUUID());
     }
 
-    /** A life whose ids were drawn by the caller. */
+    /** Creates an incarnation with the given ids. */
     public BrokerIdentity(int brokerId, UUID incarnationId, UUID replicaSecret) {
         this.brokerId = brokerId;
         this.incarnationId = incarnationId;
@@ -33,7 +33,7 @@ public final class BrokerIdentity {
         return incarnationId;
     }
 
-    /** Secret that proves on replica streams that the sender is this life. */
+    /** Secret that authenticates this incarnation on replica streams. */
     public UUID replicaSecret() {
         return replicaSecret;
     }
@@ -43,12 +43,12 @@ public final class BrokerIdentity {
         return brokerEpoch;
     }
 
-    /** The broker in this life. */
+    /** The broker id with its current broker epoch. */
     public BrokerLife life() {
         return new BrokerLife(brokerId, brokerEpoch);
     }
 
-    /** The broker was registered. */
+    /** Records the epoch that the controller assigned at registration. */
     public void registered(long epoch) {
         brokerEpoch = epoch;
     }

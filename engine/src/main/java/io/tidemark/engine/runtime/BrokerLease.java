@@ -2,23 +2,23 @@
 package io.tidemark.engine.runtime;
 
 /**
- * Until when no other broker can have been elected in this one's place: one for all partitions of a broker.
+ * The time until which no other broker can be elected in this one's place. One lease covers all partitions.
  *
- * <p>Its end is a time, not a message: a process that was frozen must know that its lease is over before any of its threads
- * had the chance to say so. Set by the thread of the broker's life, read by all.
+ * <p>Expiry is checked against the clock, not signalled: a process that was frozen must see it before any thread could
+ * send a notification. Set by the broker's lifecycle thread, read by any thread.
  */
 public final class BrokerLease {
-    /** The end of no lease at all. */
+    /** The end time that means no lease. */
     public static final long NONE = Long.MIN_VALUE;
 
     private volatile long endMs = NONE;
 
-    /** Whether the lease has not ended at that time; it must have been read after what is decided by it came in. */
+    /** Whether the lease is valid at {@code nowMs}, which must be read after the request being decided arrived. */
     boolean isValid(long nowMs) {
         return nowMs < endMs;
     }
 
-    /** Ends at that time of the broker's monotonic clock, milliseconds, unless it is set anew; {@link #NONE} ends it at once. */
+    /** Sets the expiry, in milliseconds of the broker's monotonic clock; {@link #NONE} ends the lease at once. */
     void endAt(long newEndMs) {
         endMs = newEndMs;
     }

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file that says that the last stop was in good order and where every log ended. It is taken, that is deleted durably,
- * before any log is touched (guard G34), and written last, after every log was closed (guard G38).
+ * Records a clean shutdown and where every log ended. It is deleted durably before any log is opened (guard G34), and
+ * written after every log was closed (guard G38).
  *
  * <pre>
  * tidemark-clean-shutdown 1
@@ -40,9 +40,9 @@ public final class CleanShutdownFile {
     }
 
     /**
-     * What the file says.
+     * The file's content.
      *
-     * @param brokerEpoch epoch of the life that stopped
+     * @param brokerEpoch epoch of the incarnation that stopped
      * @param partitions where its logs ended
      */
     public record Content(long brokerEpoch, List<RecoveredPartition> partitions) {}
@@ -62,7 +62,7 @@ public final class CleanShutdownFile {
         }
     }
 
-    /** A crash from here on must not find the word of an earlier stop (guard G34). */
+    /** Deletes the file durably, so that a later crash is not mistaken for a clean shutdown (guard G34). */
     private void forget() throws IOException {
         Files.delete(file);
         syncDirectory(file);

@@ -15,8 +15,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Applies Kafka's {@link ReplicationThrottles} to this broker's fetches. Replicas that are in sync are never throttled. The
- * followers also enforce a leader's rate: each broker that fetches throttled replicas from it takes an equal share. Thread-safe.
+ * Applies Kafka's {@link ReplicationThrottles} to this broker's fetches. Replicas that are in sync are never throttled.
+ * The followers also enforce a leader's rate: each broker that fetches throttled replicas from it takes an equal share.
+ * Thread-safe.
  */
 final class ConfiguredThrottles {
     private final int brokerId;

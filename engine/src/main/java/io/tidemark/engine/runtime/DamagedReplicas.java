@@ -11,33 +11,33 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replicas here in whose logs damage was found once they were open. One may begin again with what is whole of its log, and
- * fetch the rest, once the image counts on it nowhere and in a later leader epoch: then nothing that it acknowledged before
- * can make anyone count on it again. Thread-safe.
+ * Tracks local replicas whose open logs turned out to be corrupt. Such a replica may reopen its intact prefix and
+ * refetch the rest only in a later leader epoch, and once it is not the leader, in the ISR or in the ELR. Nothing then
+ * relies on its earlier acknowledgements. Thread-safe.
  */
 final class DamagedReplicas {
-    /** A log that was read anew is whole; only a disk that goes on changing what it holds makes more than one necessary. */
+    /** One repair is enough unless the disk keeps corrupting data. */
     static final int ATTEMPTS_MAX = 5;
 
     private final int brokerId;
     private final Map<PartitionKey, Found> damaged = new ConcurrentHashMap<>();
     private final Map<PartitionKey, Integer> attempts = new ConcurrentHashMap<>();
 
-    /** In which leader epoch, and whether another was in sync then. */
+    /** The leader epoch in which corruption was found, and whether another replica was in sync then. */
     private record Found(int leaderEpoch, boolean isHeldElsewhere) {}
 
     DamagedReplicas(int brokerId) {
         this.brokerId = brokerId;
     }
 
-    /** Whether another than this broker is in sync. */
+    /** Whether another broker is in the ISR. */
     boolean isHeldElsewhere(List<Integer> isr) {
         return isr.stream().anyMatch(other -> other != brokerId);
     }
 
     /**
-     * Damage was found in a leader epoch, and the replica stopped, or did not begin. It does not begin again when it did so again
-     * and again without being in sync in between, since each time costs its partition a leader epoch.
+     * Records that a replica stopped, or failed to start, because of corruption. Repairs are limited until it is in
+     * sync again, since each costs the partition a leader epoch.
      */
     void found(PartitionKey key, int leaderEpoch, List<Integer> isr) {
         if (attempts.getOrDefault(key, 0) < ATTEMPTS_MAX) {
@@ -45,13 +45,13 @@ final class DamagedReplicas {
         }
     }
 
-    /** The partition is not here any more. */
+    /** Forgets a partition that has left this broker. */
     void forget(PartitionKey key) {
         damaged.remove(key);
         attempts.remove(key);
     }
 
-    /** Takes out the replicas that may begin again. */
+    /** Removes and returns the replicas that may be repaired now. */
     List<PartitionKey> takeRepairable(ClusterImage image) {
         attempts.keySet().removeIf(key -> isInSync(image.partition(key)));
         List<PartitionKey> repairable = new ArrayList<>();
@@ -69,7 +69,7 @@ final class DamagedReplicas {
         return partition != null && partition.isr().contains(brokerId);
     }
 
-    /** What may be the only copy stays as it is until another is in sync. */
+    /** A log that may be the only copy is left untouched until another replica is in sync. */
     private boolean mayBeginAgain(PartitionImage partition, Found found) {
         return partition.leaderEpoch() > found.leaderEpoch
                 && (found.isHeldElsewhere || isHeldElsewhere(partition.isr()))

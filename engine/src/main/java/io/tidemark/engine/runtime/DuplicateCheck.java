@@ -13,9 +13,10 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
 
 /**
- * Compares a batch that has the sequences of an earlier one with that original, before it is reported as a duplicate (R18).
- * A client that restarts its sequence sends new records under old sequences. The batch's CRC cannot tell the two cases
- * apart, because some clients encode a retry again with new timestamps. Reads on a log thread, and responds on the shard.
+ * Compares a batch that has the sequences of an earlier one with that original, before it is reported as a duplicate
+ * (R18). A client that restarts its sequence sends new records under old sequences. The batch's CRC cannot tell the two
+ * cases apart, because some clients encode a retry again with new timestamps. Reads on a log thread, and responds on
+ * the shard.
  */
 final class DuplicateCheck {
     private final PartitionLog log;

@@ -5,7 +5,7 @@ import io.tidemark.engine.log.LogSlice;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Nothing read: the answer to a fetch whose share of the bytes is used up. */
+/** An empty result, for a fetch whose byte budget is used up. */
 record EmptySlice(long endOffset) implements LogSlice {
     static LogSlice at(long offset) {
         return new EmptySlice(offset);

@@ -8,14 +8,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the engine's work runs on. A node has threads of its own; a simulation hands in executors that it drives, and runs
- * the shards' rounds itself.
+ * The engine's executors. A node uses real threads; a simulation supplies executors that it drives, and runs the shard
+ * loops itself.
  *
- * @param logs opens, closes and deletes logs, one piece of work per partition at a time
- * @param flushes forces logs to disk
- * @param housekeeping runs what is done now and then
- * @param helpers who helps the shards' threads; null when they have none and {@link PartitionShard#runOnce} is called from
- *     outside
+ * @param logs opens, closes and deletes logs, one task per partition at a time
+ * @param flushes fsyncs logs
+ * @param housekeeping runs periodic tasks
+ * @param helpers network threads that may run a shard's loop; null if the shards have no threads and the caller invokes
+ *     {@link PartitionShard#runOnce}
  * @param cleaner compacts logs
  */
 public record EngineThreads(
@@ -39,7 +39,7 @@ public record EngineThreads(
                 Executors.newSingleThreadExecutor(new NamedThreads("tidemark-cleaner")));
     }
 
-    /** Threads of this node's own. */
+    /** Creates the thread pools of a real node. */
     static EngineThreads own(@Nullable Helpers helpers, int flushThreads) {
         return new EngineThreads(
                 Executors.newFixedThreadPool(ThreadCounts.ofJvm().logs(), new NamedThreads("tidemark-log")),

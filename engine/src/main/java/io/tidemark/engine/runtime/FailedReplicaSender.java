@@ -6,9 +6,9 @@ import io.tidemark.metadata.command.CommandAnswer;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Carries the word that replicas of this broker failed to the controller. Thread-safe; does not block. */
+/** Reports this broker's failed replicas to the controller. Thread-safe; does not block. */
 @FunctionalInterface
 public interface FailedReplicaSender {
-    /** Sends it; completes with the controller's answer. */
+    /** Sends the report; completes with the controller's response. */
     CompletionStage<CommandAnswer> send(List<FailedReplica> failed);
 }

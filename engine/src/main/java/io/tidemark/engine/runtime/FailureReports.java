@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the controller of replicas here that cannot do their work, so that others lead and nobody counts on these: again
- * and again while the image still counts on them, or still shows the leader epoch in which damage was found. Running it
- * sends what is due. Thread-safe.
+ * Reports failed local replicas to the controller, so that it stops relying on them and elects other leaders. A report
+ * is repeated while the image still relies on the replica, or still shows the leader epoch in which corruption was
+ * found. {@link #run} sends the reports that are due. Thread-safe.
  */
 final class FailureReports implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(FailureReports.class);
@@ -33,7 +33,7 @@ final class FailureReports implements Runnable {
     private final Map<PartitionKey, Failure> failures = new ConcurrentHashMap<>();
     private final AtomicBoolean underWay = new AtomicBoolean();
 
-    /** What failed, up to which leader epoch that matters, and in which damage was found. */
+    /** A failure, the last leader epoch in which it applies, and the epoch in which corruption was found, if any. */
     private record Failure(int lastLeaderEpoch, int damagedInEpoch, String reason) {}
 
     FailureReports(int brokerId, Supplier<ClusterImage> image, FailedReplicaSender sender) {
@@ -47,7 +47,7 @@ final class FailureReports implements Runnable {
         failures.put(key, new Failure(EVERY_EPOCH, NO_DAMAGE, reason));
     }
 
-    /** Damage was found in the partition's log in a leader epoch; once that has ended the replica begins again. */
+    /** Records corruption found in a leader epoch. The replica is repaired after that epoch has ended. */
     void damageFound(PartitionKey key, int leaderEpoch, String reason) {
         failures.put(key, new Failure(EVERY_EPOCH, leaderEpoch, reason));
     }
@@ -57,7 +57,7 @@ final class FailureReports implements Runnable {
         failures.putIfAbsent(key, new Failure(leaderEpoch, NO_DAMAGE, reason));
     }
 
-    /** The partition is not here any more. */
+    /** Forgets a partition that has left this broker. */
     void forget(PartitionKey key) {
         failures.remove(key);
     }
@@ -96,14 +96,14 @@ final class FailureReports implements Runnable {
         return partition != null && partition.leaderEpoch() > failure.lastLeaderEpoch;
     }
 
-    /** A leader that only wants to be replaced stays when nobody else is in sync: its log is sound. */
+    /** A leader that only wants to resign stays if no other replica is in sync, since its log is intact. */
     private boolean isDue(Failure failure, @Nullable PartitionImage partition) {
         boolean mayLeave = failure.lastLeaderEpoch == EVERY_EPOCH
                 || (partition != null && partition.isr().size() > 1);
         return isToBeFenced(failure, partition) || (mayLeave && countsOn(partition));
     }
 
-    /** The leader may yet count on what the log held, as long as its epoch lasts. */
+    /** Until its epoch ends, the leader may still rely on acknowledgements of the corrupt log. */
     private static boolean isToBeFenced(Failure failure, @Nullable PartitionImage partition) {
         return partition != null
                 && failure.damagedInEpoch != NO_DAMAGE

@@ -3,7 +3,7 @@ package io.tidemark.engine.runtime;
 
 import org.jspecify.annotations.Nullable;
 
-/** Told when the process cannot go on: a critical thread died, or the broker's life is over. Thread-safe. */
+/** Notified when the process must exit: a critical thread died, or the broker's incarnation has ended. Thread-safe. */
 @FunctionalInterface
 public interface FatalListener {
     /**

@@ -6,7 +6,7 @@ import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Checks what a leader sent before it goes near a log: whole batches, each with its right CRC-32C. */
+/** Validates a leader's response before it is appended: every batch must be complete and match its CRC-32C. */
 final class FetchedBatches {
     private FetchedBatches() {}
 

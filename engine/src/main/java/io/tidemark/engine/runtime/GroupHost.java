@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All coordinators of a broker, on one thread: takes up those of the partitions that the broker comes to lead, and drops
- * those that it leads no more. Thread-safe.
+ * Runs a broker's group coordinators on one thread. It loads a coordinator when the broker becomes the leader of its
+ * partition, and drops it when that leadership ends. Thread-safe.
  */
 public final class GroupHost implements ImageListener {
     private static final Logger LOG = LoggerFactory.getLogger(GroupHost.class);
@@ -66,7 +66,7 @@ public final class GroupHost implements ImageListener {
      */
     public record Settings(GroupSettings groups, int partitionCount, int replicationFactor) {}
 
-    /** Serves nothing until it is started. The thread is its own: it ends it. */
+    /** Creates a host that serves nothing until started. It takes ownership of the executor and shuts it down. */
     public GroupHost(
             Settings settings,
             int brokerId,

@@ -106,7 +106,7 @@ final class GroupLoad {
         }
     }
 
-    /** One read under way. */
+    /** One read in flight. */
     private final class Read implements ReadReply {
         private final long offset;
 

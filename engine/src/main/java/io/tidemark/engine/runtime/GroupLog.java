@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * A coordinator's access to its partition. Every request names the leader epoch, so a deposed coordinator is refused. Group
- * thread only. Callbacks run on that thread too, and none runs after {@link #close}.
+ * A coordinator's access to its partition. Every request names the leader epoch, so a deposed coordinator is refused.
+ * Group thread only. Callbacks run on that thread too, and none runs after {@link #close}.
  */
 final class GroupLog implements Executor {
     private static final int ALL_REPLICAS = -1;
@@ -116,8 +116,8 @@ final class GroupLog implements Executor {
     }
 
     /**
-     * Finds out whether this broker still leads. The latest offset proves that, because it needs the lease (R44). Without a
-     * lease, a newly committed record does (R15).
+     * Finds out whether this broker still leads. The latest offset proves that, because it needs the lease (R44).
+     * Without a lease, a newly committed record does (R15).
      */
     void confirm(Consumer<Boolean> isLeader) {
         offset(OffsetInput.Spec.LATEST, end -> isLeader.accept(true), reason -> {
@@ -141,7 +141,10 @@ final class GroupLog implements Executor {
         mark(CONFIRM_TIMEOUT_MS, committed -> finish.accept(true), reason -> finish.accept(false));
     }
 
-    /** The shard and the group thread learn of a new leader epoch at different times. A deposed coordinator is closed meanwhile. */
+    /**
+     * The shard and the group thread learn of a new leader epoch at different times. A deposed coordinator is closed
+     * meanwhile.
+     */
     private void retrying(
             int retries, boolean wasAppended, Consumer<Failure> failed, Consumer<Consumer<Rejection>> attempt) {
         attempt.accept(rejection -> {

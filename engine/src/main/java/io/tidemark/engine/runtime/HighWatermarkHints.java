@@ -33,12 +33,12 @@ final class HighWatermarkHints {
         this.file = file;
     }
 
-    /** With what the file says; empty when it is missing or not readable. */
+    /** Loads the hints; empty if the file is missing or unreadable. */
     static HighWatermarkHints load(Path file) {
         return load(HintFile.at(file));
     }
 
-    /** With what was written last; empty when there is nothing or it is not readable. */
+    /** Loads the hints; empty if there are none or they are unreadable. */
     static HighWatermarkHints load(HintFile file) {
         HighWatermarkHints loaded = new HighWatermarkHints(file);
         try {
@@ -68,8 +68,8 @@ final class HighWatermarkHints {
     }
 
     /**
-     * The hint for a log that was opened and ends there; 0 when there is none. One above the end is of records that are gone: at
-     * the next start it would pass off as committed what has taken their place, so a lower one is written down at once.
+     * Returns the hint for a log that was just opened; 0 if there is none. A hint above the log end is lowered on disk
+     * at once, or the next start would treat the records that replace the lost ones as committed.
      */
     long hint(PartitionKey key, long logEndOffset) {
         long hint = hints.getOrDefault(key, 0L);
@@ -80,8 +80,8 @@ final class HighWatermarkHints {
     }
 
     /**
-     * Notes it. One that fell, with a cut after an unclean election, is written down at once: after a crash the old one would
-     * pass off as committed what has taken the place of the lost records.
+     * Records a high watermark. A decrease, from truncation after an unclean election, is written at once: after a
+     * crash the old value would mark the records that replace the lost ones as committed.
      */
     void publish(PartitionKey key, long highWatermark) {
         Long before = hints.put(key, highWatermark);
@@ -103,7 +103,7 @@ final class HighWatermarkHints {
         }
     }
 
-    /** Forgets all, at once on disk too. */
+    /** Clears all hints and writes the file at once. */
     void forgetAll() {
         hints.clear();
         changed = true;
@@ -115,7 +115,7 @@ final class HighWatermarkHints {
         changed = true;
     }
 
-    /** Writes the file anew when something changed. */
+    /** Rewrites the file if a hint has changed. */
     synchronized void write() throws IOException {
         if (!changed) {
             return;

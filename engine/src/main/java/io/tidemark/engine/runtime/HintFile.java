@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** Where high watermarks are remembered from one life to the next. Losing it, or an older content, costs only time. */
+/** Stores high watermarks across restarts. A lost or outdated file costs only time. */
 public interface HintFile {
     /** The text last written; empty when there is none. */
     String read() throws IOException;
@@ -15,7 +15,7 @@ public interface HintFile {
     /** Replaces the text. */
     void write(String text) throws IOException;
 
-    /** A file of the data directory, replaced as a whole. */
+    /** Stores the hints in a file that is replaced atomically. */
     static HintFile at(Path file) {
         return new HintFile() {
             @Override

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
-/** Something to do with one partition on the thread of its shard. */
+/** An action on one partition, run on its shard's thread. */
 @FunctionalInterface
 public interface HostInput {
-    /** Does it. */
+    /** Runs the action. */
     void apply(PartitionHost host, long nowMs);
 }

@@ -22,17 +22,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log as a partition's host uses it: every outcome, good or bad, is the core's next input. Owned by the shard's thread
- * but for {@link #flush}.
+ * Performs a host's log operations and turns each result or failure into the core's next input. Shard thread only,
+ * except for {@link #flush}.
  */
 final class HostLog {
     private static final Logger LOG = LoggerFactory.getLogger(HostLog.class);
-    /** Appended bytes after which a log is forced to disk whatever the topic's durability, so that dirty pages stay few. */
+    /** Appended bytes after which a log is fsynced regardless of the topic's durability, to limit dirty pages. */
     static final long WRITEBACK_BYTES = 16L << 20;
 
     /**
-     * Partitions that take the same load would all be forced at the same moment, and the disk would stand still for writes: each
-     * begins elsewhere (multiplicative hashing, Knuth 6.4).
+     * Staggers the first fsync of each partition (multiplicative hashing, Knuth 6.4). Otherwise equally loaded
+     * partitions would all fsync at once and stall writes.
      */
     private static final int SPREAD = 0x9E3779B9;
 
@@ -54,7 +54,7 @@ final class HostLog {
 
     private final AtomicBoolean compacting = new AtomicBoolean();
 
-    /** A cut of the log and what the core is told of it. */
+    /** A truncation or log reset, which returns its result as an input for the core. */
     @FunctionalInterface
     private interface Cut {
         ReplicaInput carryOut() throws IOException;
@@ -110,7 +110,7 @@ final class HostLog {
         return (replica, now, out) -> replica.onAppended(effect.endOffset(), now, out);
     }
 
-    /** Appends emitted after the refused one are out of place: they are dropped until the core knows. */
+    /** Later appends would leave a gap, so they are dropped until the core has processed the refusal. */
     private ReplicaInput refused(long baseOffset) {
         refusing = true;
         return (replica, now, out) -> {
@@ -206,7 +206,7 @@ final class HostLog {
         } catch (IOException failed) {
             return faults.failed(failed);
         } finally {
-            // Only now: a flush that began before may still tell of an end that is cut away.
+            // Count it only now: an fsync that began earlier may still report a truncated end offset.
             cuts.happened();
         }
     }
@@ -230,7 +230,7 @@ final class HostLog {
         return key;
     }
 
-    /** Forces what is in the log to disk and brings the result back. On a flusher's thread. */
+    /** Fsyncs the log and delivers the result to the shard. Runs on a flusher thread. */
     void flush() {
         int cutsBefore = cuts.count();
         try {
@@ -245,7 +245,7 @@ final class HostLog {
         if (cuts.noneSince(cutsBefore)) {
             host.accept((replica, now, out) -> replica.onFlushed(flushedEndOffset, now, out), nowMs);
         } else {
-            // What was forced may have been cut away since.
+            // The fsynced records may have been truncated since.
             requestFlush();
         }
     }
@@ -283,7 +283,7 @@ final class HostLog {
         }
     }
 
-    /** Lets the log hold no file until it is used again. */
+    /** Closes the log's files until its next use. */
     @Nullable
     ReplicaInput rest() {
         try {
@@ -310,7 +310,7 @@ final class HostLog {
         }
     }
 
-    /** What the log holds; an epoch without records counts for nothing. */
+    /** The log end and the epoch of the last record; epochs without records are ignored. */
     LogEndReports.LogEnd end() {
         long logEndOffset = log.logEndOffset();
         int lastEpoch = -1;
@@ -325,7 +325,7 @@ final class HostLog {
         return log.sizeBytes();
     }
 
-    /** What is left to say of a partition whose replica cannot be asked any more. */
+    /** The state of an offline partition, taken from its log alone. */
     ReplicaState offlineState() {
         return new ReplicaState(
                 ReplicaState.Role.OFFLINE,

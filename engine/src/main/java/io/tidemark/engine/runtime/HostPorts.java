@@ -10,19 +10,19 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * What a partition's host acts on besides its log.
+ * The services that a partition's host uses besides its log.
  *
  * @param fetchers fetches from leaders
- * @param isrProposer proposals to the controller
- * @param flusher forces logs to disk
- * @param highWatermarks remembers high watermarks as hints
- * @param reads runs look-ups that may wait for a disk
- * @param logEnds tells the controller what logs here hold
- * @param failures tells the controller of replicas that failed
- * @param damaged replicas that begin again with what is whole of their logs
- * @param lease whether the broker may promise anything
+ * @param isrProposer sends ISR proposals to the controller
+ * @param flusher fsyncs logs
+ * @param highWatermarks checkpoints high watermarks as hints
+ * @param reads runs reads that may block on the disk
+ * @param logEnds reports log ends to the controller
+ * @param failures reports failed replicas to the controller
+ * @param damaged corrupt replicas that await repair
+ * @param lease the broker's lease
  * @param image the broker's current image, which may be ahead of what a shard has applied
- * @param metrics counts what happens
+ * @param metrics the engine's metrics
  */
 record HostPorts(
         ReplicaFetchers fetchers,
@@ -38,8 +38,8 @@ record HostPorts(
         EngineMetrics metrics) {
 
     /**
-     * Whether the broker's lease covers a replica in that leader epoch. A lease vouches for the broker's image, and is renewed
-     * even while a shard has yet to apply a leader change from that image (R60).
+     * Whether the broker's lease covers a replica in that leader epoch. A lease vouches for the broker's image, and is
+     * renewed even while a shard has yet to apply a leader change from that image (R60).
      */
     boolean isLeased(PartitionKey key, int leaderEpoch, long nowMs) {
         if (!lease.isValid(nowMs)) {
@@ -51,10 +51,10 @@ record HostPorts(
     }
 
     /**
-     * A replica stopped for damage in its log, or did not begin: it begins again with what is whole, once the controller has
-     * made sure that nobody counts on what it held.
+     * Records that a replica stopped, or failed to start, because of corruption. It is repaired once the controller no
+     * longer relies on it.
      *
-     * @param isr who is in sync, as far as is known here
+     * @param isr the ISR as this broker knows it
      */
     void damageFound(PartitionKey key, int leaderEpoch, List<Integer> isr, String reason) {
         damaged.found(key, leaderEpoch, isr);

@@ -18,11 +18,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Reads of a partition's log and their answers. What was written lately is read on the shard's thread, which owns this; what
- * may have to come from a disk on another, and the answer is given on the shard's.
+ * Serves reads of a partition's log. Recent data is read on the shard thread, which owns this object. Data that may
+ * need disk I/O is read on a log thread, and the response is sent from the shard thread.
  */
 final class HostReads {
-    /** The last so many bytes that were appended, and up to as many before them, are in memory; the rest may not be. */
+    /** The most recently appended bytes, between this many and twice as many, are assumed to be in memory. */
     private static final long HOT_BYTES = 16L << 20;
 
     private final PartitionLog log;
@@ -80,7 +80,7 @@ final class HostReads {
         nextHotFromOffset = offset;
     }
 
-    /** Reads and answers. */
+    /** Reads the log and responds to the fetch. */
     void serve(Effect.ServeFetch effect, ReadReply reply) {
         reply.beforeRead(log);
         if (isCold(effect)) {
@@ -118,7 +118,7 @@ final class HostReads {
         return slice == null ? log.read(effect.fetchOffset(), effect.maxBytes(), effect.upperOffset()) : slice;
     }
 
-    /** On a reader's thread. */
+    /** Runs on a log thread. */
     private void readCold(Effect.ServeFetch effect, ReadReply reply, int cutsBefore) {
         LogSlice slice;
         try {
@@ -137,13 +137,13 @@ final class HostReads {
         if (cuts.noneSince(cutsBefore)) {
             answer(effect, reply, slice);
         } else {
-            // What was read may be of the lineage that was cut away meanwhile.
+            // The records that were read may have been truncated meanwhile.
             slice.close();
             reply.rejected(faults.rejection(ReplicaError.NOT_LEADER_OR_FOLLOWER, effect.leaderEpoch()));
         }
     }
 
-    /** What is copied out of the files may turn out not to be there; then nobody was answered yet. */
+    /** Copying from the mapped files can fail. No response has been sent then, so the read is rejected. */
     private void answer(Effect.ServeFetch effect, ReadReply reply, LogSlice slice) {
         try {
             reply.served(effect, slice);
@@ -158,7 +158,7 @@ final class HostReads {
                 effect.replyToken(), effect.leaderEpoch(), logStartOffset, logStartOffset, log.logEndOffset(), false);
     }
 
-    /** Answers with what was written below where the follower begins anew, which has to be read: by another thread. */
+    /** Responds with the producer state below the follower's reset offset, which a log thread has to read. */
     void answerOutOfRange(Effect.AnswerOutOfRange effect, ReadReply reply) {
         int cutsBefore = cuts.count();
         coldReads.execute(() -> foldForRestart(effect, reply, cutsBefore));
@@ -186,7 +186,7 @@ final class HostReads {
         });
     }
 
-    /** On a reader's thread, which answers. */
+    /** Looks up the timestamp and responds, both on a log thread. */
     void lookUp(Effect.LookUpTime effect, OffsetReply reply) {
         coldReads.execute(() -> lookUpNow(effect, reply));
     }

@@ -83,8 +83,8 @@ final class HostedGroups {
     }
 
     /**
-     * Commits a record, which commits everything before it and excludes later writes of a predecessor. Then reads the records
-     * up to it that the coordinator lacks.
+     * Commits a record, which commits everything before it and excludes later writes of a predecessor. Then reads the
+     * records up to it that the coordinator lacks.
      */
     void load() {
         log.mark(

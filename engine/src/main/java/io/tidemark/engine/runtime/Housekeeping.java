@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a broker does now and then: retention, and writing high watermarks down. One thread of its own. */
+/** A broker's periodic tasks, such as retention and high watermark checkpoints. Runs on its own thread. */
 final class Housekeeping {
     private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
     private static final RetentionPolicy KEEP_ALL = new RetentionPolicy(-1, -1);
@@ -130,7 +130,7 @@ final class Housekeeping {
         }
     }
 
-    /** Begins nothing new. Compaction may still be asked for by what waits at the shards. */
+    /** Stops the periodic tasks. Inputs that are queued at the shards may still start a compaction. */
     void stop() throws InterruptedException {
         thread.shutdown();
         if (!thread.awaitTermination(10, TimeUnit.SECONDS)) {

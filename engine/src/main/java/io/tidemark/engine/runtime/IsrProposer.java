@@ -18,8 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes leaders' ISR proposals to the controller, all of a round in one command, and brings each decision back. Running it
- * sends what was gathered. Thread-safe.
+ * Sends leaders' ISR proposals to the controller in batches, and delivers each decision. {@link #run} sends the queued
+ * proposals as one command. Thread-safe.
  */
 public final class IsrProposer implements Runnable {
     private static final long TIMEOUT_MS = 5_000;
@@ -29,7 +29,7 @@ public final class IsrProposer implements Runnable {
     private final Shards shards;
     private final List<Waiting> gathered = new ArrayList<>();
 
-    /** Nothing gathered. */
+    /** Creates a proposer with an empty queue. */
     public IsrProposer(MetadataClient metadata, BrokerIdentity identity, Shards shards) {
         this.metadata = metadata;
         this.identity = identity;
@@ -81,7 +81,7 @@ public final class IsrProposer implements Runnable {
                 : Outcome.UNKNOWN;
     }
 
-    /** What the controller's word means for the proposing leader. */
+    /** Maps the controller's error code to the outcome of a proposal. */
     static Outcome outcomeOf(ErrorCode error) {
         return switch (error) {
             case ERROR_CODE_UNSPECIFIED -> Outcome.ACCEPTED;

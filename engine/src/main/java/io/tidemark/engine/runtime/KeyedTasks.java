@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs blocking work, for one partition one piece after the other, for different partitions side by side. Thread-safe. */
+/** Runs blocking tasks in order per partition, and in parallel across partitions. Thread-safe. */
 final class KeyedTasks {
     private static final Logger LOG = LoggerFactory.getLogger(KeyedTasks.class);
 

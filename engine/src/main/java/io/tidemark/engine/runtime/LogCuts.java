@@ -3,9 +3,7 @@ package io.tidemark.engine.runtime;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * Counts how often a log was cut: what another thread read or forced before may be of the lineage that is gone. Thread-safe.
- */
+/** Counts a log's truncations, to detect that another thread's read or fsync may be stale. Thread-safe. */
 final class LogCuts {
     private final AtomicInteger count = new AtomicInteger();
 
@@ -14,12 +12,12 @@ final class LogCuts {
         return count.get();
     }
 
-    /** A cut was made, or tried. */
+    /** Records a truncation, even a failed one. */
     void happened() {
         count.incrementAndGet();
     }
 
-    /** Whether what was read or forced since then is still what the log holds. */
+    /** Whether the log has not been truncated since {@link #count} returned this value. */
     boolean noneSince(int formerCount) {
         return formerCount == count.get();
     }

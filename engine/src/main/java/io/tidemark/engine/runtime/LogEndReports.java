@@ -9,8 +9,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports this broker's log ends for leaderless partitions, so that the controller elects the most complete log: among the
- * eligible leader replicas after unclean stops, or among the last known ones when none is left (KIP-966). Thread-safe.
+ * Reports this broker's log ends for leaderless partitions, so that the controller elects the most complete log: among
+ * the eligible leader replicas after unclean stops, or among the last known ones when none is left (KIP-966).
+ * Thread-safe.
  */
 final class LogEndReports implements Runnable {
     private final int brokerId;
@@ -37,7 +38,7 @@ final class LogEndReports implements Runnable {
         this.sender = sender;
     }
 
-    /** Whether the controller waits for this broker's word on the partition. */
+    /** Whether the controller is waiting for this broker's log end of the partition. */
     boolean isWanted(ClusterImage image, PartitionKey key) {
         @Nullable PartitionImage partition = image.partition(key);
         return partition != null

@@ -9,8 +9,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What goes wrong with one opened log, told to the partition's host and to whoever asked. A failure stops the replica; damage
- * only where another is in sync, or where the replica cannot go on without what the damage keeps from being done. Any thread.
+ * Reports the faults of one open log to the partition's host and to the requester. An I/O failure stops the replica.
+ * Corruption stops it only if another replica is in sync, or if it blocks a change that the replica waits for. Any
+ * thread.
  */
 final class LogFaults {
     private final PartitionKey key;
@@ -23,7 +24,7 @@ final class LogFaults {
         this.shard = shard;
     }
 
-    /** A result for the partition, if it has this log still: of a log that was closed meanwhile its next one hears nothing. */
+    /** Delivers an input only if the host still has this log, so a reopened log gets no stale results. */
     void deliver(HostInput input) {
         shard.deliver(key, (host, nowMs) -> {
             if (host.hasLog(log)) {
@@ -32,7 +33,7 @@ final class LogFaults {
         });
     }
 
-    /** What the replica is told on its shard; null for damage: whether it stops depends on who else is in sync. */
+    /** Returns the input that stops the replica; null for corruption, where the host decides based on the ISR. */
     @Nullable
     ReplicaInput failed(IOException failure) {
         if (failure instanceof DamagedLogException found) {
@@ -42,7 +43,7 @@ final class LogFaults {
         return stop(failure);
     }
 
-    /** A failure on another thread. */
+    /** Reports a failure from another thread. */
     void tell(IOException failure) {
         deliver((host, nowMs) -> {
             ReplicaInput input = failed(failure);
@@ -52,12 +53,12 @@ final class LogFaults {
         });
     }
 
-    /** Damage was met. */
+    /** Reports corruption to the host. */
     void damaged(DamagedLogException found) {
         deliver((host, nowMs) -> stops(host, found, nowMs));
     }
 
-    /** Damage kept a change from being made that the replica waits for. */
+    /** Reports corruption that blocked a change the replica waits for. The replica always stops. */
     void changeIsBarred(DamagedLogException found) {
         deliver((host, nowMs) -> {
             if (!stops(host, found, nowMs)) {
@@ -66,7 +67,7 @@ final class LogFaults {
         });
     }
 
-    /** Refuses a read on the shard's thread, and tells the host. */
+    /** Rejects a read on the shard thread and notifies the host. */
     void refuse(Throwable fault, Reply reply, int leaderEpoch) {
         if (fault instanceof DamagedLogException found) {
             refuseDamaged(found, reply, leaderEpoch);
@@ -76,7 +77,9 @@ final class LogFaults {
         tell(fault instanceof IOException io ? io : new IOException(fault));
     }
 
-    /** Once it is known whether another replica can be asked instead: else a reader would ask here for ever. */
+    /**
+     * Rejects once it is known whether another replica can take over; otherwise the reader would retry here forever.
+     */
     private void refuseDamaged(DamagedLogException found, Reply reply, int leaderEpoch) {
         shard.deliver(key, reply, (host, nowMs) -> {
             boolean goesOn = host.hasLog(log) && !stops(host, found, nowMs);

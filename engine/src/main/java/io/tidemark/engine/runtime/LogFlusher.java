@@ -11,10 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Forces logs to disk off the shards' threads. Requests for a log that waits its turn already are one force: group commit.
- * Thread-safe.
- */
+/** Fsyncs logs off the shard threads. Requests for an already queued log share one fsync. Thread-safe. */
 final class LogFlusher {
     private static final Logger LOG = LoggerFactory.getLogger(LogFlusher.class);
 
@@ -27,14 +24,14 @@ final class LogFlusher {
         this.threads = threads;
     }
 
-    /** Forces what is in the log now; the result returns to the partition as an input. */
+    /** Schedules an fsync. Its result reaches the partition as an input. */
     void request(HostLog log) {
         if (!waiting.add(log)) {
             return;
         }
         try {
             threads.execute(() -> {
-                // Removed first: what is appended from here on asks for the next force.
+                // Remove it first, so that a later append schedules another fsync.
                 waiting.remove(log);
                 started.incrementAndGet();
                 try {
@@ -55,7 +52,7 @@ final class LogFlusher {
         return started.get() > done || !waiting.isEmpty() ? done : Progress.IDLE;
     }
 
-    /** Waits for what is under way. */
+    /** Waits for the queued and running fsyncs. */
     void stop() throws InterruptedException {
         threads.shutdown();
         if (!threads.awaitTermination(30, TimeUnit.SECONDS)) {

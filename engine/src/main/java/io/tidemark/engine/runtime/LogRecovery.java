@@ -11,11 +11,11 @@ import io.tidemark.record.ArrivalStamp;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Folds a log into the values that the replication core works on. Blocks on reads of the log. */
+/** Rebuilds the replication core's state from a log. Blocks on reads. */
 final class LogRecovery {
     private LogRecovery() {}
 
-    /** The whole log, with the last remembered high watermark as a hint: the core bounds it (guard G15). */
+    /** Recovers the log's state. The checkpointed high watermark is only a hint, which the core bounds (guard G15). */
     static RecoveredLog recover(PartitionLog log, long highWatermarkHint, ProducerFold fold) throws IOException {
         EpochHistory epochs = new EpochHistory();
         for (EpochStart start : log.epochs()) {

@@ -6,12 +6,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a shard is asked to do, in two lanes. The lane of requests is bounded and refuses when it is full. The inner lane
- * (completions, replica traffic, metadata) never refuses: each of its senders has a bounded number of things under way, so
- * it is bounded by construction. Any thread may put; one thread takes.
+ * A shard's input, in two queues. The request queue is bounded and rejects when full. The internal queue (completions,
+ * replica traffic, metadata) never rejects; it is bounded because each sender limits its work in flight. Any thread may
+ * add; one thread at a time takes.
  */
 final class Mailbox {
-    /** One thing to do. */
     @FunctionalInterface
     interface Task {
         void run(long nowMs);

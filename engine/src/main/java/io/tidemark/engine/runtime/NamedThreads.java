@@ -4,7 +4,7 @@ package io.tidemark.engine.runtime;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Makes daemon threads that say what they are for. */
+/** Creates named daemon threads. */
 public final class NamedThreads implements ThreadFactory {
     private final String prefix;
     private final AtomicInteger count = new AtomicInteger();

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds replicas to the offsets topic as brokers join, up to its configured replication factor. Each broker reassigns the
- * partitions that it leads. Used by the group thread only.
+ * Adds replicas to the offsets topic as brokers join, up to its configured replication factor. Each broker reassigns
+ * the partitions that it leads. Used by the group thread only.
  */
 final class OffsetsTopicGrowth {
     private static final Logger LOG = LoggerFactory.getLogger(OffsetsTopicGrowth.class);

@@ -27,9 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which partitions this broker holds and which shard owns each. Opens a host when a partition is assigned, closes it when
- * it is not any more, deletes its log on a positive delete record. Thread-safe; opening and closing run on other threads,
- * one after the other for one partition.
+ * Tracks this broker's partitions and their shards. It opens a host on assignment, closes it on removal, and deletes a
+ * log only when the metadata confirms that. Thread-safe; logs open and close on other threads, in order per partition.
  */
 public final class PartitionDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionDirectory.class);
@@ -49,7 +48,7 @@ public final class PartitionDirectory {
     private final Function<TopicImage, ReplicationConfig> configs;
     private final RemovedReplicas removed;
 
-    /** What is known of replicas that come and go. */
+    /** The clock and the removed replicas that await deletion. */
     record Lifetime(Clock clock, RemovedReplicas removed) {}
 
     /** What the image says of a partition here. */
@@ -115,7 +114,7 @@ public final class PartitionDirectory {
         }
     }
 
-    /** Notes logs from earlier lives of this broker whose partitions exist and are assigned to others. */
+    /** Schedules the deletion of logs from earlier incarnations whose partitions are now assigned to other brokers. */
     void noteUnclaimed(ClusterImage image) {
         for (PartitionKey key : logs.unclaimed()) {
             TopicImage topic = image.topics().get(key.topicId());
@@ -146,7 +145,7 @@ public final class PartitionDirectory {
         }
     }
 
-    /** The partition's topic was deleted: removes its log, if there is one, even if it is no longer assigned here. */
+    /** Removes the log of a deleted topic's partition, if there is one, even if it is no longer assigned here. */
     void delete(PartitionKey key) {
         removed.forget(key);
         if (assignments.remove(key) != null) {
@@ -159,17 +158,17 @@ public final class PartitionDirectory {
         }
     }
 
-    /** Too many logs hold files, and this one was not used for longest. Any thread. */
+    /** Closes the files of the least recently used log when too many are open. Any thread. */
     void rest(PartitionKey key) {
         shardFor(key).deliver(key, (host, nowMs) -> host.rest(nowMs));
     }
 
-    /** Damage was found in a log that is open: the replica stops, unless no other is in sync. Any thread. */
+    /** Handles corruption in an open log: the replica stops, unless no other is in sync. Any thread. */
     void onDamage(PartitionKey key, String detail) {
         shardFor(key).deliver(key, (host, nowMs) -> host.damaged(detail, nowMs));
     }
 
-    /** Opens damaged logs again where nobody counts on them any more: what is whole stays, the leader has the rest. */
+    /** Reopens corrupt logs that nothing relies on any more. The intact prefix stays and the rest is refetched. */
     void repairDamaged(ClusterImage image) {
         for (PartitionKey key : ports.damaged().takeRepairable(image)) {
             Assigned assigned = assignments.get(key);
@@ -181,12 +180,12 @@ public final class PartitionDirectory {
         }
     }
 
-    /** Tells the controller of failed replicas that it still counts on. */
+    /** Reports failed replicas that the controller still relies on. */
     void reportFailures() {
         ports.failures().run();
     }
 
-    /** Tells the controller what logs here hold of partitions without any eligible leader replica. */
+    /** Reports the log ends of leaderless partitions for which the controller is waiting. */
     void reportLogEnds(ClusterImage image) {
         for (PartitionKey key : assigned()) {
             if (ports.logEnds().isWanted(image, key)) {
@@ -199,7 +198,7 @@ public final class PartitionDirectory {
     public void onLease(long endMs) {
         long formerEndMs = ports.lease().endMs();
         ports.lease().endAt(endMs);
-        // Read after the change: who found the former lease at its end is told of the new one.
+        // Read the clock after the update, so that a host that saw the old lease expire is notified of the new one.
         long nowMs = clock.monotonicMs();
         if (nowMs >= formerEndMs || nowMs >= endMs) {
             shards.deliverToAll(PartitionHost::onLease);
@@ -231,7 +230,7 @@ public final class PartitionDirectory {
             PartitionHost host = new PartitionHost(key, topic.name(), replica, log, ports, shard);
             offline.remove(key);
             shard.install(host);
-            // Both are read on the shard, after the host is in: later news finds it there.
+            // The assignment is read on the shard after the host is installed, so no later update is missed.
             shard.deliver(key, this::bringUpToDate);
         } catch (IOException | RuntimeException | InternalError failed) {
             boolean isFirst = offline.put(key, String.valueOf(failed.getMessage())) == null;
@@ -274,7 +273,7 @@ public final class PartitionDirectory {
         return logs.isDiskNearlyFull();
     }
 
-    /** Damage that is met on the way: the log opens again without it, once nobody counts on what it held. */
+    /** Reports a failed open. A corrupt log is reopened without the corrupt part once nothing relies on it. */
     private void noteUnopened(PartitionKey key, Throwable failed) {
         String reason = String.valueOf(failed.getMessage());
         Assigned assigned = assignments.get(key);
@@ -312,7 +311,7 @@ public final class PartitionDirectory {
         }
     }
 
-    /** Closes the log of a partition that is not here any more, of which nothing is remembered then. */
+    /** Closes the log of a partition that has left this broker, and forgets its repair state. */
     private void leave(PartitionKey key, LogEnd end) {
         close(key, log -> {
             ports.damaged().forget(key);
@@ -325,7 +324,7 @@ public final class PartitionDirectory {
             offline.remove(key);
             opened.remove(key);
             awaitingSpace.remove(key);
-            // Only here: an open that was under way may have failed since.
+            // Not earlier: an open that was in flight may have failed since.
             ports.failures().forget(key);
             try {
                 end.accept(removed.map(PartitionHost::log).orElse(null));

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All that holds a broker's partitions, put together: shards, logs, fetchers, flushers. Started and stopped as one. */
+/** Assembles, starts and stops a broker's shards, logs, fetchers and flushers. */
 public final class PartitionEngine {
     private static final long REPORT_TIMEOUT_MS = 5_000;
     private static final Logger LOG = LoggerFactory.getLogger(PartitionEngine.class);
@@ -44,7 +44,7 @@ public final class PartitionEngine {
     private final ExecutorService blocking;
     private final @Nullable Helpers helpers;
 
-    /** Parts of others that the engine works on. */
+    /** The engine's external dependencies. */
     public record Parts(
             BrokerIdentity identity,
             MetadataClient metadata,
@@ -64,7 +64,7 @@ public final class PartitionEngine {
      */
     public record Settings(int shardCount, int requestCapacity, long retentionCheckMs, ReplicationConfig replication) {}
 
-    /** Not started, on threads of its own, which others help. */
+    /** Creates a stopped engine with its own threads. The {@code helpers} may also run shard loops. */
     public PartitionEngine(Settings settings, TopicSettings topics, Parts parts, Path dataDirectory, Helpers helpers) {
         this(
                 settings,
@@ -74,7 +74,7 @@ public final class PartitionEngine {
                 EngineThreads.own(helpers, ThreadCounts.ofJvm().workers(settings.shardCount())));
     }
 
-    /** Not started, on given threads. */
+    /** Creates a stopped engine on the given executors. */
     public PartitionEngine(
             Settings settings, TopicSettings topics, Parts parts, HintFile hintFile, EngineThreads threads) {
         blocking = threads.logs();
@@ -160,12 +160,12 @@ public final class PartitionEngine {
         return directory;
     }
 
-    /** Damage was found in a log that is open. Any thread. */
+    /** Reports corruption in an open log. Any thread. */
     public void onDamage(UUID topicId, int partition, String detail) {
         directory.onDamage(new PartitionKey(topicId, partition), detail);
     }
 
-    /** Recovers every log found; blocks. The image must be at hand: it says how logs are laid out. */
+    /** Recovers every log on disk; blocks. The metadata image must be loaded, since it holds the logs' settings. */
     public List<RecoveredPartition> recover() throws IOException {
         List<RecoveredPartition> found = logs.recoverAll(metadata.image(), blocking);
         // A log that could not be opened is counted when it is assigned.
@@ -186,8 +186,8 @@ public final class PartitionEngine {
     }
 
     /**
-     * What the former stop may have cost, before assignments are taken up. After a loss, nothing that is remembered of high
-     * watermarks counts: a cut that was not on disk is undone, and what comes back would pass for committed.
+     * Applies the report on the last shutdown; call before {@link #activate}. If writes may have been lost, the high
+     * watermark hints are discarded: a truncation may have been undone, and its records would count as committed.
      */
     public void afterStop(StopReport report) {
         if (report.lossy()) {
@@ -211,7 +211,7 @@ public final class PartitionEngine {
     /**
      * Stops everything and closes every log.
      *
-     * @return where each log ends; null when one of them was not closed in good order
+     * @return where each log ends; null if any log was not closed cleanly
      */
     public @Nullable List<RecoveredPartition> stop() throws InterruptedException, IOException {
         fetchers.close();

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the effects of one partition's replica, in order, and brings the results back as new inputs once the effects
- * of the current one are done: never from within. Owned by the shard's thread.
+ * Executes the effects of one partition's replica in order. Results become new inputs only after all effects of the
+ * current input are done, never reentrantly. Owned by the shard's thread.
  *
  * <p>A broken invariant takes this partition offline, not the broker.
  */
@@ -51,9 +51,9 @@ public final class PartitionHost implements EffectHandler {
     private long heldFetchDueMs = NEVER_MS;
     private long weakWriteMs = NEVER_MS;
     private boolean draining;
-    /** Readers may meet it again and again where no other replica can take over. */
+    /** Log corruption only once: readers keep hitting it when no other replica can take over. */
     private boolean damageIsTold;
-    /** A replica counts its lease as valid until it is told otherwise. */
+    /** The lease state last passed to the replica, which initially assumes a valid lease. */
     private boolean leaseTold = true;
 
     private @Nullable String offlineReason;
@@ -79,7 +79,7 @@ public final class PartitionHost implements EffectHandler {
         return key;
     }
 
-    /** Whether this is its log, as it was opened: not one that was opened for the partition before or after. */
+    /** Whether the host uses this log instance, rather than one from an earlier or later open. */
     boolean hasLog(PartitionLog asked) {
         return log() == asked;
     }
@@ -139,7 +139,7 @@ public final class PartitionHost implements EffectHandler {
         }
     }
 
-    /** The asker is gone: the reply is not used any more. */
+    /** Cancels a request whose caller has gone. Its reply is not used again. */
     public void cancel(Reply reply) {
         Long token = replies.forget(reply);
         if (token != null && offlineReason == null) {
@@ -157,7 +157,7 @@ public final class PartitionHost implements EffectHandler {
         work(nowMs);
     }
 
-    /** The lease was given or taken: what waits for it goes on. */
+    /** Passes a lease change to the replica, which resumes the requests that wait for it. */
     void onLease(long nowMs) {
         if (offlineReason == null) {
             tellLease(nowMs);
@@ -165,7 +165,7 @@ public final class PartitionHost implements EffectHandler {
         }
     }
 
-    /** The replica hears of the lease's end before anything that came in after it. */
+    /** Queues a lease change ahead of any input that arrived after it. */
     private void tellLease(long nowMs) {
         boolean valid = ports.isLeased(key, replica.leaderEpoch(), nowMs);
         if (valid != leaseTold) {
@@ -189,7 +189,7 @@ public final class PartitionHost implements EffectHandler {
             LOG.error("Partition {} violated an internal invariant", label(), broken);
             goOffline("broken invariant: " + broken.getMessage());
         } catch (InternalError unreadable) {
-            // A page of a mapping that the disk did not give: of this partition's files, not of the process.
+            // An unreadable mapped page affects this partition's files, not the process.
             LOG.error("Disk error in partition {}", label(), unreadable);
             goOffline("its log cannot be read: " + unreadable.getMessage());
         } finally {
@@ -208,7 +208,7 @@ public final class PartitionHost implements EffectHandler {
         }
     }
 
-    /** Its fetch is held back: what was gathered is sent again at that time or soon after. */
+    /** Schedules another attempt to send a throttled fetch, at that time or soon after. */
     void flushFetchesAt(long dueMs) {
         heldFetchDueMs = dueMs;
         shard.tickAt(dueMs);
@@ -241,8 +241,8 @@ public final class PartitionHost implements EffectHandler {
     }
 
     /**
-     * The log was found damaged: another replica must take over, and this one begins again with what is whole. Without
-     * another in sync it goes on with what it has.
+     * Handles corruption. If another replica is in sync, this one stops and is repaired later. Otherwise it keeps
+     * serving what it has.
      *
      * @return whether the replica has stopped
      */
@@ -265,7 +265,7 @@ public final class PartitionHost implements EffectHandler {
         return true;
     }
 
-    /** Lets the log hold no file until it is used again. */
+    /** Closes the log's files until its next use. */
     void rest(long nowMs) {
         acceptIfAny(offlineReason == null ? log.rest() : null, nowMs);
     }
@@ -275,7 +275,7 @@ public final class PartitionHost implements EffectHandler {
         acceptIfAny(offlineReason == null ? log.tend(config) : null, nowMs);
     }
 
-    /** Tells the controller what the log holds: no eligible leader replica is left. */
+    /** Reports the log end to the controller, which compares logs to elect a leader. */
     void reportLogEnd() {
         if (offlineReason == null) {
             ports.logEnds().add(key, log.end());
@@ -314,7 +314,7 @@ public final class PartitionHost implements EffectHandler {
         return log.port();
     }
 
-    /** Answers everything that waits; the partition leaves the shard. */
+    /** Rejects all pending requests, because the partition is leaving the shard. */
     void release() {
         ports.fetchers().drop(key);
         rejectAll(ReplicaError.NOT_LEADER_OR_FOLLOWER);

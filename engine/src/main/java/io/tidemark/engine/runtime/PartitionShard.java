@@ -19,15 +19,15 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns many partitions: everything that happens to them happens here, one input after the other, on one thread at a time, the
- * owner. {@link #runOnce} does the work of one round, so that a simulation can drive a shard without a thread.
+ * Runs the event loop for a set of partitions. Inputs are processed in order by one thread at a time, the owner. {@link
+ * #runOnce} runs one iteration (a round), so that a simulation can drive a shard without a thread.
  *
- * <p>{@link #submit} and {@link #deliver} may be called by any thread, the rest by the owner.
+ * <p>Any thread may call {@link #submit} and {@link #deliver}; the other methods are for the owner.
  */
 public final class PartitionShard implements Rounds {
-    /** Ticks that were asked for come at multiples of this time, milliseconds: many askers share one. */
+    /** Requested ticks are rounded up to a multiple of this, in milliseconds, so that many requests share one. */
     static final long TICK_MS = 50;
-    /** Longest time between ticks, milliseconds: for all that needs no exact time. */
+    /** Longest time between ticks, in milliseconds, for work that needs no exact timing. */
     static final long REST_MS = 250;
 
     private static final long NEVER_MS = 60_000;
@@ -71,13 +71,13 @@ public final class PartitionShard implements Rounds {
         return accepted;
     }
 
-    /** Hands in a follower's fetch: never refused. It is rejected when the partition is not here. */
+    /** Queues a follower's fetch, even if the request queue is full. It is rejected if the partition is not here. */
     public void deliver(PartitionKey key, Reply reply, HostInput input) {
         mailbox.putInner(nowMs -> applyOrReject(key, reply, input, nowMs));
         wake();
     }
 
-    /** Hands in a result or news for one partition: never refused, dropped when the partition is not here. */
+    /** Queues an internal input for one partition. It is never refused, but is dropped if the partition is not here. */
     public void deliver(PartitionKey key, HostInput input) {
         mailbox.putInner(nowMs -> {
             PartitionHost host = hosts.get(key);
@@ -88,13 +88,13 @@ public final class PartitionShard implements Rounds {
         wake();
     }
 
-    /** Runs something on the shard's thread whether or not its partition is here still: an answer that must be given. */
+    /** Runs an action on the shard thread even if its partition has left, for responses that must be sent. */
     public void handBack(Runnable answer) {
         mailbox.putInner(nowMs -> answer.run());
         wake();
     }
 
-    /** Hands in news for every partition of the shard. */
+    /** Queues an input for every partition of the shard. */
     public void deliverToAll(HostInput input) {
         mailbox.putInner(nowMs -> List.copyOf(hosts.values()).forEach(host -> input.apply(host, nowMs)));
         wake();
@@ -144,7 +144,7 @@ public final class PartitionShard implements Rounds {
         wake();
     }
 
-    /** The partition is here by right, but its log cannot be opened. */
+    /** Marks an assigned partition whose log cannot be opened. */
     void markUnopened(PartitionKey key, ReplicaError writeError) {
         mailbox.putInner(nowMs -> unopened.put(key, writeError));
         wake();
@@ -189,9 +189,9 @@ public final class PartitionShard implements Rounds {
     }
 
     /**
-     * Does one round: what waits, ticks that are due, and what was asked for at the round's end.
+     * Runs one iteration: queued inputs, due ticks, and the actions registered with {@link #atRoundEnd}.
      *
-     * @return whether there was anything to do
+     * @return whether there was any work
      */
     @Override
     public boolean runOnce() {
@@ -239,7 +239,7 @@ public final class PartitionShard implements Rounds {
             }
             Mailbox.Task request = mailbox.pollRequest();
             if (request != null) {
-                // Read after the request came in, whatever happened since the last one: a lease may have ended (R52).
+                // Read the clock again after taking each request: the lease may have expired since the last one (R52).
                 request.run(clock.monotonicMs());
             }
             if (inner == null && request == null) {

@@ -44,7 +44,10 @@ final class PendingGroupRequests {
             this.isSync = isSync;
         }
 
-        /** The coordinator has seen the request. A follower's SyncGroup now waits for the leader's, without its assignments. */
+        /**
+         * The coordinator has seen the request. A follower's SyncGroup now waits for the leader's, without its
+         * assignments.
+         */
         void onHandled() {
             if (isSync) {
                 releaseBytes();

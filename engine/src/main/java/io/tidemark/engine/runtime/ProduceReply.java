@@ -10,7 +10,9 @@ public interface ProduceReply extends Reply {
     /** The batch is as durable as was asked for. */
     void completed(Effect.CompleteProduce result);
 
-    /** The client's batch, which is compared with the original before it is reported as a duplicate; null for an import. */
+    /**
+     * The client's batch, which is compared with the original before it is reported as a duplicate; null for an import.
+     */
     default @Nullable ByteBuffer batch() {
         return null;
     }

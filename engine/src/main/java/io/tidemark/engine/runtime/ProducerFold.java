@@ -13,11 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The producer state of a log, as the log saves it (guard G41: a cache, never the truth). It holds every producer that has not
- * expired, so the leader's {@link ProducerQuota} bounds it.
+ * The producer state of a log, as the log saves it (guard G41: a cache, never the truth). It holds every producer that
+ * has not expired, so the leader's {@link ProducerQuota} bounds it.
  *
- * <p>A snapshot lists the producers, then their arrival times, and then their last timestamps. Releases before 0.3.0 neither write nor read the times, so
- * either version opens the other's snapshots.
+ * <p>A snapshot lists the producers, then their arrival times, and then their last timestamps. Releases before 0.3.0
+ * neither write nor read the times, so either version opens the other's snapshots.
  */
 public final class ProducerFold implements LogFold {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerFold.class);
@@ -51,7 +51,7 @@ public final class ProducerFold implements LogFold {
         this.wallMs = Math.max(0, wallMs);
     }
 
-    /** What a list of snapshots says. */
+    /** Creates the state from producer snapshots. */
     static ProducerFold of(List<Snapshot> snapshots) {
         ProducerFold fold = new ProducerFold();
         fold.states = ProducerStates.of(snapshots);
@@ -86,7 +86,9 @@ public final class ProducerFold implements LogFold {
         onBatch(batch, UNKNOWN_TIME);
     }
 
-    /** Expires as the leader did when the batch arrived, so a replay never holds more producers than the leader held. */
+    /**
+     * Expires as the leader did when the batch arrived, so a replay never holds more producers than the leader held.
+     */
     @Override
     public void onBatch(ByteBuffer batch, long arrivalMs) {
         if (arrivalMs >= 0) {

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands out producer ids from blocks taken from the controller: one command for many ids. It requests the next block when half
- * of one is left, so that producers can start during a quorum outage. Thread-safe.
+ * Hands out producer ids from blocks taken from the controller: one command for many ids. It requests the next block
+ * when half of one is left, so that producers can start during a quorum outage. Thread-safe.
  */
 public final class ProducerIds {
     static final int BLOCK_SIZE = 1_000;

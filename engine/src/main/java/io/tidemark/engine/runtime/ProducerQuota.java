@@ -11,9 +11,9 @@ import java.util.Map;
 
 /**
  * Bounds the producer state of one shard by refusing new producers. Evicting old ones instead could turn a retry into a
- * duplicate. A partition may grow only while it is smaller than the free room, so a flood of producers takes at most half
- * and other partitions still accept new ones. A partition counts towards the {@link FairShare} of the user that last added a producer to
- * it. Used by the shard's owner only.
+ * duplicate. A partition may grow only while it is smaller than the free room, so a flood of producers takes at most
+ * half and other partitions still accept new ones. A partition counts towards the {@link FairShare} of the user that
+ * last added a producer to it. Used by the shard's owner only.
  */
 public final class ProducerQuota {
     private static final int BYTES_PER_PRODUCER = 200;

@@ -21,15 +21,15 @@ public interface ReadReply extends Reply {
     /** Called on the shard just before the log is read, for a reply that reports its state. */
     default void beforeRead(PartitionLog log) {}
 
-    /** The consumer should read from the replica near it; told only to a fetch that names near replicas. */
+    /** Redirects the consumer to a nearby replica. Called only for a fetch that names nearby replicas. */
     default void redirected(Effect.RedirectRead answer) {
         throw new IllegalStateException("redirected to broker " + answer.replica() + " without having asked for it");
     }
 
     /**
-     * The fetch lies outside the log, or in it but the logs part below the log start.
+     * The fetch offset is outside the log, or the logs diverge below the log start.
      *
-     * @param producers for a follower, which may begin anew: those that wrote below where it does
+     * @param producers for a follower, the producer state below the offset at which it may reset its log
      */
     default void outOfRange(Effect.AnswerOutOfRange answer, List<ProducerStates.Snapshot> producers) {
         rejected(new Rejection(

@@ -13,12 +13,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batches that were appended last, where they came in. Followers that keep up fetch just these, and what lies here need
- * not be mapped and copied out of the log's files for each of them. Forgotten with the next tick, so that a node holds little
- * more than it took in since. Shard's thread only.
+ * Caches the most recently appended batches in their original buffers, so that caught-up followers are served without
+ * mapping and copying the log's files. Cleared on every tick to bound memory. Shard thread only.
  */
 final class RecentBatches {
-    /** A partition of small batches is to hold few objects. */
+    /** Limits the number of objects when batches are small. */
     static final int MAX_COUNT = 256;
     /** More than a follower asks for at once is of little use. The last batch is held whatever its size. */
     static final int MAX_BYTES = 4 << 20;
@@ -27,7 +26,7 @@ final class RecentBatches {
     private int heldBytes;
     private long endOffset;
 
-    /** The log has this batch now; nobody writes to the buffer any more. */
+    /** Caches an appended batch. The buffer must not be modified afterwards. */
     void add(ByteBuffer batch, long stamp) {
         boolean isAlone = isAlone(batch);
         if (!isAlone || RecordBatch.baseOffset(batch) != endOffset) {
@@ -44,7 +43,9 @@ final class RecentBatches {
         }
     }
 
-    /** Of a batch that lies among others, as those do that a follower fetched, all of their array would be kept. */
+    /**
+     * Whether the batch fills at least half of its array. Caching a slice of a fetch response would retain all of it.
+     */
     private static boolean isAlone(ByteBuffer batch) {
         if (!batch.hasArray()) {
             return false;
@@ -59,7 +60,7 @@ final class RecentBatches {
         heldBytes = 0;
     }
 
-    /** What the log would give, if all of it is here; else null. */
+    /** Reads from the cache; null if no cached batch at the offset can be served. */
     @Nullable
     LogSlice read(long offset, int maxBytes, long upperOffset) {
         List<StampedBatch> found = new ArrayList<>();
@@ -86,7 +87,7 @@ final class RecentBatches {
         return found.isEmpty() ? null : new HeapSlice(sizeBytes, end, found);
     }
 
-    /** From the newest on, of which who keeps up lacks few, and whose headers the processor still has at hand. */
+    /** Searches from the newest batch: a caught-up follower lacks few, and their headers are still in the CPU cache. */
     private int countBefore(long offset) {
         int count = batches.size();
         for (Iterator<StampedBatch> newest = batches.descendingIterator();

@@ -8,6 +8,6 @@ import io.tidemark.metadata.image.PartitionKey;
  *
  * @param logEndOffset offset after its last record; -1 when the log cannot be opened
  * @param lastEpoch latest leader epoch in it; -1 when it has none
- * @param damaged whether recovery found less than was promised
+ * @param damaged whether recovery found corruption or lost records
  */
 public record RecoveredPartition(PartitionKey key, long logEndOffset, int lastEpoch, boolean damaged) {}

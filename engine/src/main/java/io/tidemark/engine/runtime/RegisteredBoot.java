@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Tells a killed process from a lost machine. What a killed process wrote survives in the kernel's page cache; what a dead
- * kernel had not forced does not. The data directory keeps the boot id under which what it holds was last told to the
- * controller: a start that never got so far must not hide from the next one that the machine was lost.
+ * Distinguishes a process crash from a machine crash, which loses writes that were not fsynced. The data directory
+ * stores the kernel boot id of the last registration. It is updated only after registering, so a start that fails
+ * earlier cannot hide a reboot from the next one.
  */
 public final class RegisteredBoot {
     private final Path file;
@@ -24,13 +24,13 @@ public final class RegisteredBoot {
         this.kernel = kernel;
     }
 
-    /** Whether the last registered life was under the same running kernel. */
+    /** Whether the kernel has not rebooted since the last registration. */
     public boolean isSameAsLastRegistered() throws IOException {
         String now = BootId.read(kernel);
         return now != null && now.equals(BootId.read(file));
     }
 
-    /** This life is registered: from now on the running kernel's boot id is the one to compare with. */
+    /** Stores the current boot id. Call after registering. */
     public void registered() throws IOException {
         String now = BootId.read(kernel);
         CleanShutdownFile.writeDurably(file, now == null ? "" : now);

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Replicas that a reassignment took away from this broker: their files are deleted after a delay, and only if the image says
- * then, in the leader epoch of the removal or a later one, that the partition exists and is not assigned here (guard G45).
- * Thread-safe.
+ * Replicas that a reassignment took away from this broker: their files are deleted after a delay, and only if the image
+ * says then, in the leader epoch of the removal or a later one, that the partition exists and is not assigned here
+ * (guard G45). Thread-safe.
  */
 final class RemovedReplicas {
     static final long DELAY_MS = 60_000;

@@ -16,11 +16,11 @@ public interface ReplicaFetchSender {
         /** Sends fetches in one message. A fetch of a partition replaces the one before it. */
         void send(List<PartitionFetch> fetches);
 
-        /** Ends the stream; the listener is told nothing more that matters. */
+        /** Closes the stream. Later listener calls can be ignored. */
         void close();
     }
 
-    /** Told what comes of a stream, in order, on the transport's thread. */
+    /** Receives a stream's events in order, on the transport's thread. */
     interface Listener {
         /** One partition's fetch was answered. */
         void onReply(PartitionKey key, FetchReply reply);
@@ -30,7 +30,7 @@ public interface ReplicaFetchSender {
             task.run();
         }
 
-        /** The stream is gone and with it every answer that was open. */
+        /** The stream failed, and its outstanding responses are lost. */
         void onBroken(String reason);
     }
 }

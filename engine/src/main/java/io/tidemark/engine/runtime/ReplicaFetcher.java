@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches from one leader broker: gathers what its partitions want into one message of one stream, and brings each answer
- * to the partition's shard. A broken stream fails every open fetch at once; the next fetch opens a new one. Thread-safe.
+ * Fetches from one leader broker: gathers what its partitions want into one message of one stream, and brings each
+ * answer to the partition's shard. A broken stream fails every open fetch at once; the next fetch opens a new one.
+ * Thread-safe.
  */
 final class ReplicaFetcher {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaFetcher.class);
@@ -35,7 +36,7 @@ final class ReplicaFetcher {
     private final Clock clock;
     private final Map<PartitionKey, Effect.SendFetch> unsent = new LinkedHashMap<>();
     private final Map<PartitionKey, Long> open = new LinkedHashMap<>();
-    /** When those that are held back are looked at again. */
+    /** When each throttled fetch is checked again. */
     private final Map<PartitionKey, Long> lookAtMs = new HashMap<>();
 
     private @Nullable Connection connection;
@@ -61,7 +62,7 @@ final class ReplicaFetcher {
         open.remove(key);
     }
 
-    /** Sends what was gathered, but for what the limit of a move holds back; that is looked at again when it may go. */
+    /** Sends the queued fetches. Throttled ones stay queued and are checked again later. */
     synchronized void flush() {
         if (unsent.isEmpty()) {
             return;
@@ -94,7 +95,7 @@ final class ReplicaFetcher {
         }
     }
 
-    /** The limit may end any time, with its move, so the wait is never long. */
+    /** Schedules a recheck. The wait is short, since a throttle can end at any time with its reassignment. */
     private void lookAgain(PartitionKey key, long dueMs, long nowMs) {
         Long known = lookAtMs.get(key);
         if (known == null || known <= nowMs) {
@@ -175,7 +176,7 @@ final class ReplicaFetcher {
         failOpen();
     }
 
-    /** One life of the stream. */
+    /** One connection to the leader. */
     private final class Connection implements ReplicaFetchSender.Listener {
         private final Endpoint endpoint;
         private ReplicaFetchSender.@Nullable Stream stream;

@@ -7,6 +7,5 @@ import io.tidemark.engine.replication.PartitionReplica;
 /** One input of the replication core. */
 @FunctionalInterface
 interface ReplicaInput {
-    /** Hands it to the replica. */
     void apply(PartitionReplica replica, long nowMs, Effects out);
 }

@@ -2,9 +2,8 @@
 package io.tidemark.engine.runtime;
 
 /**
- * How much may be taken in at a rate: what was taken is paid for with time. Up to one second's worth is saved up while
- * nothing is taken; who took more than was there waits until it is made up for, so over any longer time the rate holds
- * however large single pieces are. Pure: time is an argument. Not thread-safe.
+ * A token bucket for bytes that can go into debt, so the average rate holds however large a single fetch is. It saves
+ * up at most one second's allowance. Time is an argument. Not thread-safe.
  */
 final class ReplicationQuota {
     private static final double MS_PER_S = 1000;
@@ -13,7 +12,7 @@ final class ReplicationQuota {
     private double allowanceBytes;
     private long filledMs;
 
-    /** Takes a rate, from 1; another one counts from now on. The first begins with a second's worth. */
+    /** Sets the rate, at least 1, from now on. The first call grants one second's allowance. */
     void setRate(long bytesPerS, long nowMs) {
         if (rateBytesPerS == 0) {
             allowanceBytes = bytesPerS;

@@ -2,8 +2,8 @@
 package io.tidemark.engine.runtime;
 
 /**
- * Takes the outcome of one request, exactly once. Called on a shard's thread, or on a reader's: it must not block and must
- * not throw.
+ * Takes the outcome of one request, exactly once. Called on a shard's thread, or on a reader's: it must not block and
+ * must not throw.
  */
 public interface Reply {
     /** The request was not carried out, or its outcome is not known. */

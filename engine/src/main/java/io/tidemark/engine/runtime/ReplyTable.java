@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The open requests of one partition: the core knows them by token, their askers by the reply. Owned by the shard. */
+/** Maps one partition's pending requests between the core's tokens and the callers' replies. Owned by the shard. */
 final class ReplyTable {
     private final Map<Long, Reply> byToken = new HashMap<>();
     private final IdentityHashMap<Reply, Long> tokens = new IdentityHashMap<>();
@@ -21,7 +21,7 @@ final class ReplyTable {
         return token;
     }
 
-    /** Takes the reply out: it is answered now. Null when the asker is gone. */
+    /** Removes and returns the reply; null if the request was cancelled. */
     <R extends Reply> @Nullable R take(long token, Class<R> kind) {
         Reply reply = byToken.remove(token);
         if (reply == null) {
@@ -31,7 +31,7 @@ final class ReplyTable {
         return kind.cast(reply);
     }
 
-    /** Forgets a reply whose asker is gone. Null when it was answered already. */
+    /** Removes a cancelled reply and returns its token; null if it was already answered. */
     @Nullable
     Long forget(Reply reply) {
         Long token = tokens.remove(reply);

@@ -5,12 +5,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Has rounds done by one thread at a time: its own, or one that brought something while its own slept. To wake a thread costs
- * more than most rounds do (flat combining, Hendler et al., SPAA 2010). What a helper leaves, the own thread does beside it: so
- * under load both work. Thread-safe.
+ * Runs the shard loop on one thread at a time. While the shard thread is parked, the submitting network thread runs it,
+ * since waking a thread costs more than most iterations (flat combining, Hendler et al., SPAA 2010). The shard thread
+ * takes over any remaining work, so under load both are busy. Thread-safe.
  */
 final class RoundThread {
-    /** In place of the time until which the thread sleeps. */
+    /** A value of {@code sleepsUntilMs}: the thread is not parked. */
     private static final long AWAKE = Long.MIN_VALUE;
 
     private static final long FALLING_ASLEEP = Long.MAX_VALUE;
@@ -27,7 +27,6 @@ final class RoundThread {
     private volatile long sleepsUntilMs = AWAKE;
     private volatile boolean stopping;
 
-    /** Not started. */
     RoundThread(String name, Rounds rounds, Helpers helpers, Clock clock, FatalListener fatal) {
         this.rounds = rounds;
         this.helpers = helpers;
@@ -41,14 +40,14 @@ final class RoundThread {
         thread.start();
     }
 
-    /** Something was brought: a round follows. */
+    /** Ensures that an iteration runs after work was submitted. */
     void wake() {
         if (sleepsUntilMs != AWAKE && !helpers.runNext(help)) {
             LockSupport.unpark(thread);
         }
     }
 
-    /** Ends the thread after its current round and waits for it, and for who helps. */
+    /** Stops the thread after its current iteration, and waits for it and for any combining thread. */
     void stop() throws InterruptedException {
         stopping = true;
         LockSupport.unpark(thread);
@@ -73,7 +72,7 @@ final class RoundThread {
         }
     }
 
-    /** Does a round unless another thread is at one; whether there was anything to do. */
+    /** Runs an iteration unless another thread is running one. Returns whether there was work. */
     private boolean work() {
         if (!working.compareAndSet(false, true)) {
             return false;
@@ -83,7 +82,7 @@ final class RoundThread {
             nextTickMs = rounds.nextTickMs();
             return worked;
         } catch (Throwable death) {
-            // Nobody may go on with what is left half done.
+            // The state may be inconsistent, so no thread may continue.
             stopping = true;
             fatal.onFatal(thread.getName() + " died", death);
             throw death;
@@ -93,11 +92,11 @@ final class RoundThread {
     }
 
     private void sleep() {
-        // Whoever moves the next tick after it was read here finds a time that is later, and wakes.
+        // A thread that changes the next tick after the read below sees this later time and unparks us.
         sleepsUntilMs = FALLING_ASLEEP;
         long untilMs = nextTickMs;
         sleepsUntilMs = untilMs;
-        // A helper at work looks at what is left when it is done, so there is no need to wait for it awake.
+        // A combining thread checks for remaining work when it finishes, so it is safe to park meanwhile.
         if (!stopping && (working.get() || rounds.isIdle())) {
             long waitMs = Math.max(1, untilMs - clock.monotonicMs());
             LockSupport.parkNanos(this, waitMs * 1_000_000);

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
-/** Work that comes in rounds, one at a time. */
+/** An event loop whose iterations run one at a time. */
 interface Rounds {
-    /** Does what there is to do; whether there was anything. */
+    /** Runs one iteration. Returns whether there was work. */
     boolean runOnce();
 
-    /** Whether nothing was brought that waits for a round. Any thread. */
+    /** Whether no input is waiting. Any thread. */
     boolean isIdle();
 
-    /** When there is something to do though nobody brought anything, in the clock's monotonic milliseconds. */
+    /** When the next timer is due, in the clock's monotonic milliseconds. */
     long nextTickMs();
 }

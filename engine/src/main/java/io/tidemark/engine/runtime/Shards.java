@@ -34,7 +34,7 @@ public final class Shards {
         return shards;
     }
 
-    /** Hands news to every partition of the node. */
+    /** Queues an input for every partition of the node. */
     void deliverToAll(HostInput input) {
         shards.forEach(shard -> shard.deliverToAll(input));
     }

@@ -13,12 +13,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Brokers that registered a moment ago and may not lead yet. Who places replicas had better wait for them: a topic of a
- * cluster that is just starting would else begin with fewer in sync than it could, and wait until the others have caught up.
- * Thread-safe.
+ * Tracks brokers that have just registered and are still fenced. Replica placement waits for them; otherwise a topic in
+ * a starting cluster would begin with a smaller ISR and wait for the others to catch up. Thread-safe.
  */
 public final class StartingBrokers implements ImageListener {
-    /** After so long, milliseconds, a broker that may not lead is one that does not come. */
+    /** A broker that is still fenced after this many milliseconds is no longer waited for. */
     private static final long STARTING_MS = 2_000;
 
     private static final long WAIT_MS = 1_000;

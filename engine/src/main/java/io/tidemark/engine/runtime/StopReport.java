@@ -9,11 +9,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a broker says at its registration about how its last life ended.
+ * How a broker's previous incarnation ended, as reported at registration.
  *
- * @param previousBrokerEpoch epoch of a life that ended in good order; -1 otherwise
- * @param lossy whether anything not forced to disk may be lost; the controller knows which topics that concerns
- * @param uncleanPartitions partitions that may hold less than was promised
+ * @param previousBrokerEpoch epoch of an incarnation that shut down cleanly; -1 otherwise
+ * @param lossy whether writes that were not fsynced may be lost; the controller knows which topics that affects
+ * @param uncleanPartitions partitions that may have lost acknowledged records
  */
 public record StopReport(long previousBrokerEpoch, boolean lossy, List<PartitionKey> uncleanPartitions) {
 
@@ -36,7 +36,7 @@ public record StopReport(long previousBrokerEpoch, boolean lossy, List<Partition
         return new StopReport(-1, !sameBoot, damaged);
     }
 
-    /** This report and that of an earlier start which the controller was never told. */
+    /** Merges this report with one from an earlier start that never reached the controller. */
     public StopReport with(StopReport untold) {
         List<PartitionKey> unclean = new ArrayList<>(uncleanPartitions);
         for (PartitionKey key : untold.uncleanPartitions) {

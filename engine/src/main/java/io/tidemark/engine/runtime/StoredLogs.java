@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The logs of this node: recovered together at the start, opened on demand later, closed together at the end. Thread-safe;
- * its methods block on disks.
+ * The logs of this node: recovered together at the start, opened on demand later, closed together at the end.
+ * Thread-safe; its methods block on disks.
  */
 public final class StoredLogs {
     private static final Logger LOG = LoggerFactory.getLogger(StoredLogs.class);
@@ -135,7 +135,7 @@ public final class StoredLogs {
         return log == null ? known : log;
     }
 
-    /** Absence is no proof of a deletion: what the image does not know is set aside, never deleted (guard G39). */
+    /** Absence does not prove a deletion: a log that the image does not know is only quarantined (guard G39). */
     private static boolean isStray(ClusterImage image, PartitionKey key) {
         return !image.topics().containsKey(key.topicId());
     }
@@ -156,7 +156,7 @@ public final class StoredLogs {
         return List.copyOf(unclaimed.keySet());
     }
 
-    /** @param log the partition's log where it is open; null when only this knows whether it is */
+    /** @param log the open log; null to look it up here */
     void delete(PartitionKey key, @Nullable PartitionLog log) throws IOException {
         unclaimed.remove(key);
         failed.remove(key);
@@ -234,9 +234,9 @@ public final class StoredLogs {
     }
 
     /**
-     * Closes every log; all or none count as closed in good order.
+     * Closes every log. The shutdown is clean only if all of them close cleanly.
      *
-     * @return where each log ends; null when one of them was not closed in good order (guard G38)
+     * @return where each log ends; null if any log was not closed cleanly (guard G38)
      */
     public @Nullable List<RecoveredPartition> closeAll() {
         List<RecoveredPartition> ends = new ArrayList<>();

@@ -2,7 +2,7 @@
 package io.tidemark.engine.runtime;
 
 /**
- * What a topic gets that says nothing itself, as this node is configured.
+ * This node's defaults for topics that do not override them.
  *
  * @param segmentBytes size at which a segment is closed, bytes
  * @param segmentMs age at which a segment is closed, milliseconds

@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a topic in force: its own, else the cluster's, else this node's. The controller has checked the values of
- * the first two. Thread-safe.
+ * A topic's effective settings: its own, else the cluster's, else this node's. The controller has validated the first
+ * two. Thread-safe.
  */
 public final class TopicSettings {
     private static final long DELETE_RETENTION_MS = 24L * 3600 * 1000;
@@ -54,7 +54,7 @@ public final class TopicSettings {
                 LogConfig.STORABLE_BATCH_BYTES);
     }
 
-    /** How its logs are laid out as far as this node can tell without the topic. */
+    /** The log settings for a topic that this node does not know. */
     public LogConfig defaultLogConfig() {
         return new LogConfig(defaults.segmentBytes(), defaults.segmentMs(), LogConfig.STORABLE_BATCH_BYTES);
     }
@@ -102,7 +102,9 @@ public final class TopicSettings {
                 TopicConfigs.batchLimitBytes(defaults.maxMessageBytes()));
     }
 
-    /** What it demands of a client's batch. Only Kafka clients get Kafka's default limit for timestamps in the future. */
+    /**
+     * What it demands of a client's batch. Only Kafka clients get Kafka's default limit for timestamps in the future.
+     */
     public BatchPolicy batchPolicy(TopicImage topic, boolean fromKafkaClient) {
         long beforeMaxMs = Long.MAX_VALUE;
         long afterMaxMs = Long.MAX_VALUE;
@@ -127,7 +129,7 @@ public final class TopicSettings {
                 });
     }
 
-    /** Whether a replica counts only what it has forced to disk. */
+    /** Whether a replica counts only fsynced records. */
     public boolean isFlushed(TopicImage topic) {
         return TopicConfigs.of(topic.configs(), image.get().clusterConfigs()).durability() == Durability.FLUSHED;
     }

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The file that keeps what a start found out about the last stop until the controller has been told. Recovery repairs what
- * it finds, so a process that ends before its registration would leave nothing for the next one to find.
+ * Persists the {@link StopReport} until the controller has received it. Recovery repairs what it finds, so a process
+ * that exits before registering would otherwise leave no evidence for the next start.
  *
  * <pre>
  * tidemark-untold-report 1
@@ -32,7 +32,7 @@ public final class UntoldReport {
         this.file = dataDirectory.resolve("untold-report");
     }
 
-    /** Adds what earlier starts found and were not able to tell, and keeps the whole durably. */
+    /** Merges in the unsent reports of earlier starts and persists the result. */
     public StopReport extend(StopReport found) throws IOException {
         StopReport whole = found.with(read());
         StringBuilder text = new StringBuilder(HEADER).append("\nlossy ").append(whole.lossy());
@@ -44,7 +44,7 @@ public final class UntoldReport {
         return whole;
     }
 
-    /** The controller has been told. */
+    /** Deletes the file once the controller has received the report. */
     public void told() throws IOException {
         Files.deleteIfExists(file);
     }

@@ -43,13 +43,13 @@ public final class VolumeStamp {
      * What a start found. It matters only after an unclean stop.
      *
      * @param sameMount false when the page cache of the previous process may be gone
-     * @param incarnations the processes whose writes the directory is known to hold, including this one; empty when it has
-     *     no stamp yet
+     * @param incarnations the processes whose writes the directory is known to hold, including this one; empty when it
+     *     has no stamp yet
      */
     public record Found(boolean sameMount, List<UUID> incarnations) {
         /**
-         * The registration to send, which disowns every log if the directory has no record of the process registered last. It
-         * names that process's epoch, so the controller rejects it if the image was stale.
+         * The registration to send, which disowns every log if the directory has no record of the process registered
+         * last. It names that process's epoch, so the controller rejects it if the image was stale.
          */
         public RegisterBroker checked(RegisterBroker registration, ClusterImage image) {
             BrokerImage last = image.brokers().get(registration.brokerId());

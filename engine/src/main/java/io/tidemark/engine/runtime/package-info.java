@@ -1,5 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Carries out the core's effects: shards, hosts, fetchers, flushers. The only package of the engine that owns threads. */
+/**
+ * Executes the effects of the pure replication and group cores: log I/O, fetches and controller requests.
+ *
+ * <p>The entry classes are {@link PartitionEngine}, which assembles the parts, {@link PartitionDirectory}, which finds
+ * a partition's shard, and {@link GroupHost}.
+ *
+ * <ul>
+ *   <li>Event loop: a {@link PartitionShard} takes inputs from its {@code Mailbox} and runs one {@link PartitionHost}
+ *       per partition.
+ *   <li>Metadata: {@link AssignmentTracker} turns images into assignments.
+ *   <li>Log access: {@link StoredLogs}, {@code HostLog}, {@code HostReads}, {@code LogFlusher} and {@link
+ *       ProducerFold}.
+ *   <li>Replication: {@link ReplicaFetchers}, {@link IsrProposer} and {@link BrokerLease}.
+ *   <li>Failures: {@code LogFaults}, {@code FailureReports}, {@code DamagedReplicas} and {@code LogEndReports}.
+ *   <li>Crash detection: {@link StopReport}, {@link CleanShutdownFile}, {@link RegisteredBoot}, {@link VolumeStamp} and
+ *       {@link UntoldReport}.
+ *   <li>Consumer groups: {@code HostedGroups}, {@code GroupLog} and {@code GroupLoad}.
+ * </ul>
+ *
+ * <p>A shard runs on one thread at a time: its {@code tidemark-shard} thread or, while that is parked, a network
+ * thread. Blocking work runs on the {@link EngineThreads}: {@code tidemark-log} (opening, closing and cold reads),
+ * {@code tidemark-flush}, {@code tidemark-cleaner} and {@code tidemark-housekeeping}. All group coordinators share the
+ * {@code tidemark-groups} thread.
+ */
 @NullMarked
 package io.tidemark.engine.runtime;
 
