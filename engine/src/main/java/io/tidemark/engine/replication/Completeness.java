@@ -4,9 +4,9 @@ package io.tidemark.engine.replication;
 /**
  * The time up to which the committed log is complete: every later batch, under any leader, has a later arrival time.
  *
- * <p>A lease cannot prove that, because a successor may already be appending, or have a slower clock. So the leader raises its
- * arrival floor, and reports it once the in-sync replicas have adopted it and all earlier appends are committed. This happens
- * only while a reader asks.
+ * <p>A lease cannot prove that, because a successor may already be appending, or have a slower clock. So the leader
+ * raises its arrival floor, and reports it once the in-sync replicas have adopted it and all earlier appends are
+ * committed. This happens only while a reader asks.
  */
 final class Completeness {
     /** Each round costs a fetch by every idle follower. */
@@ -66,7 +66,7 @@ final class Completeness {
     }
 
     private boolean isCommitted() {
-        // A full disk may have taken appends back.
+        // A full disk may have rolled appends back.
         return log.highWatermark() >= Math.min(proposedEndOffset, log.nextOffset());
     }
 

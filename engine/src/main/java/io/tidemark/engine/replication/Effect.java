@@ -38,7 +38,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Note in the log that {@code leaderEpoch} begins at its end; the host answers only on failure. */
+    /** Record that {@code leaderEpoch} starts at the log end; the host responds only on failure. */
     record AppendEpoch(int leaderEpoch) implements Effect {
         @Override
         public void dispatch(EffectHandler handler) {
@@ -46,7 +46,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Cut the log to {@code endOffset}; the host answers with {@code onTruncated} or {@code onLogFailed}. */
+    /** Truncate the log to {@code endOffset}; the host responds with {@code onTruncated} or {@code onLogFailed}. */
     record TruncateLog(long endOffset, int leaderEpoch) implements Effect {
         @Override
         public void dispatch(EffectHandler handler) {
@@ -55,10 +55,9 @@ public sealed interface Effect {
     }
 
     /**
-     * Drop the log and start empty at {@code offset}; the host answers with {@code onTruncated}.
+     * Reset the log to be empty at {@code offset}; the host responds with {@code onTruncated}.
      *
-     * @param producers what is known of those that wrote below the offset, in order of their last writes there; null when
-     *     that is not known
+     * @param producers the producer state below the offset, ordered by last write; null if unknown
      */
     record RestartLog(long offset, @Nullable List<ProducerStates.Snapshot> producers) implements Effect {
         @Override
@@ -75,7 +74,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Force the log to disk at least up to {@code endOffset}; the host answers with {@code onFlushed}. */
+    /** Fsync the log at least up to {@code endOffset}; the host responds with {@code onFlushed}. */
     record FlushLog(long endOffset) implements Effect {
         @Override
         public void dispatch(EffectHandler handler) {
@@ -84,8 +83,8 @@ public sealed interface Effect {
     }
 
     /**
-     * Read the log and answer a fetch, of a consumer or a follower, with what was read. All limits were captured when the
-     * effect was emitted.
+     * Read the log and answer a fetch, of a consumer or a follower, with what was read. All limits were captured when
+     * the effect was emitted.
      *
      * @param replyToken whom to answer
      * @param fetchOffset first offset wanted
@@ -138,7 +137,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Answer a follower's fetch with the point where its log parts from the leader's. */
+    /** Respond to a fetch with the point where the fetcher's log diverges from the leader's. */
     record AnswerDiverging(long replyToken, int leaderEpoch, int divergingEpoch, long divergingEndOffset)
             implements Effect {
         @Override
@@ -148,22 +147,21 @@ public sealed interface Effect {
     }
 
     /**
-     * Answer a follower's fetch that cannot go on from where it is with where to begin anew, and with what the batches below
-     * tell of producers (guard G41): the follower never sees those batches.
+     * Respond to a follower that cannot continue from its position. The response has the offset to reset its log to,
+     * and the producer state below that offset (guard G41), since the follower never sees those batches.
      *
-     * @param restartOffset where to begin anew: the log start, or where the follower's log begins when it wants no more than to
-     *     know the producers
-     * @param parts whether the fetch offset is within the log, but there is nothing to compare that tells how far the logs agree
+     * @param restartOffset the leader's log start, or the follower's own if it only needs the producer state
+     * @param parts whether the fetch offset is in range but no epoch is left to find the divergence point with
      */
     record AnswerOutOfRange(
             long replyToken, int leaderEpoch, long restartOffset, long logStartOffset, long logEndOffset, boolean parts)
             implements Effect {
-        /** The error that the follower is told; null when it is told where the logs part. */
+        /** The error for the follower; null if it gets a divergence point instead. */
         public @Nullable ReplicaError error() {
             return parts ? null : ReplicaError.OFFSET_OUT_OF_RANGE;
         }
 
-        /** Where the logs part; null when that is not the trouble. */
+        /** The divergence point; null if the offset is out of range. */
         public FetchReply.@Nullable Diverging diverging() {
             return parts ? new FetchReply.Diverging(FetchReply.Diverging.UNKNOWN, restartOffset) : null;
         }
@@ -240,8 +238,8 @@ public sealed interface Effect {
     }
 
     /**
-     * Fetch from the leader; the host answers with {@code onFetchReply} or {@code onFetchFailed}. A new fetch replaces an
-     * older one that is still open.
+     * Fetch from the leader; the host answers with {@code onFetchReply} or {@code onFetchFailed}. A new fetch replaces
+     * an older one that is still open.
      *
      * @param flushedOffset end of what this replica has flushed
      * @param lastFetchedEpoch latest leader epoch in the log; empty only for an empty log
@@ -303,9 +301,9 @@ public sealed interface Effect {
     }
 
     /**
-     * Propose new in-sync replicas to the controller; the host answers with {@code onIsrDecision}.
+     * Propose a new ISR to the controller; the host responds with {@code onIsrDecision}.
      *
-     * @param newIsr members, each in the life this leader knows
+     * @param newIsr the members, each with the broker epoch that this leader knows
      * @param recovered true to end the recovery after an unclean election
      */
     record ProposeIsr(long proposalId, int leaderEpoch, int partitionEpoch, List<ReplicaLife> newIsr, boolean recovered)
@@ -325,8 +323,8 @@ public sealed interface Effect {
     }
 
     /**
-     * Tell the controller that this leader cannot do its work, so that another one is elected: its disk does not answer. It
-     * leads until metadata says otherwise.
+     * Ask the controller to elect another leader, because this one's disk has stalled. This replica leads until the
+     * metadata changes.
      */
     record GiveUpLeadership(int leaderEpoch, String reason) implements Effect {
         @Override
@@ -343,7 +341,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Say a change of state in the node's log: one line for people, with epochs. */
+    /** Log a state change as one human-readable line that includes the epochs. */
     record Announce(String line) implements Effect {
         @Override
         public void dispatch(EffectHandler handler) {

@@ -4,8 +4,8 @@ package io.tidemark.engine.replication;
 /** Carries out effects. A new kind of effect does not compile until every handler has a method for it. */
 public interface EffectHandler {
     /**
-     * Carries out {@link Effect.AppendBatch}. After an append that was refused for lack of space, every further append of
-     * the same replica is dropped until {@link PartitionReplica#onAppendRefused} was called: its offsets are out of place.
+     * Executes {@link Effect.AppendBatch}. After an append is refused for lack of space, further appends of the replica
+     * must be dropped until {@link PartitionReplica#onAppendRefused} is called, since they would leave a gap.
      */
     void appendBatch(Effect.AppendBatch effect);
 
@@ -54,7 +54,7 @@ public interface EffectHandler {
     /** Carries out {@link Effect.StopFetching}. */
     void stopFetching(Effect.StopFetching effect);
 
-    /** Carries out {@link Effect.ProposeIsr}. Each is answered; one that stays silent is answered as unknown in time. */
+    /** Executes {@link Effect.ProposeIsr}. Every proposal must get a decision; a timeout counts as unknown. */
     void proposeIsr(Effect.ProposeIsr effect);
 
     /** Carries out {@link Effect.PublishHighWatermark}. */

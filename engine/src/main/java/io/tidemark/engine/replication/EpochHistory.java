@@ -37,7 +37,7 @@ public final class EpochHistory {
      */
     public record End(int leaderEpoch, long endOffset) {}
 
-    /** Notes that {@code leaderEpoch} begins at {@code startOffset}; removes what that contradicts. */
+    /** Records that {@code leaderEpoch} starts at {@code startOffset}, and removes conflicting entries. */
     public void assign(int leaderEpoch, long startOffset) {
         while (size > 0 && (leaderEpochs[size - 1] >= leaderEpoch || startOffsets[size - 1] >= startOffset)) {
             size--;
@@ -51,7 +51,9 @@ public final class EpochHistory {
         size++;
     }
 
-    /** Forgets every epoch that begins at or above {@code endOffset}, also when the log ends there already (guard G7). */
+    /**
+     * Forgets every epoch that begins at or above {@code endOffset}, also when the log ends there already (guard G7).
+     */
     public void truncateFromEnd(long endOffset) {
         while (size > 0 && startOffsets[size - 1] >= endOffset) {
             size--;
@@ -76,8 +78,8 @@ public final class EpochHistory {
     }
 
     /**
-     * The end of the largest epoch at or below {@code leaderEpoch}. Below the first known epoch: the asked epoch, ending
-     * where the first begins. Null when the history is empty or {@code leaderEpoch} is above the latest.
+     * The end of the largest epoch at or below {@code leaderEpoch}. Below the first known epoch: the asked epoch,
+     * ending where the first begins. Null when the history is empty or {@code leaderEpoch} is above the latest.
      */
     public @Nullable End endOffsetFor(int leaderEpoch, long logEndOffset) {
         if (size == 0 || leaderEpoch > leaderEpochs[size - 1]) {
@@ -95,7 +97,7 @@ public final class EpochHistory {
                 : new End(leaderEpochs[floor], startOffsets[floor + 1]);
     }
 
-    /** Whether the first known epoch is above that one: where the log was trimmed, nothing tells how far it reached. */
+    /** Whether the first known epoch is above this one, so that a trimmed log cannot determine where it ended. */
     boolean beginsAbove(int leaderEpoch) {
         return size > 0 && leaderEpochs[0] > leaderEpoch;
     }
@@ -125,7 +127,7 @@ public final class EpochHistory {
         return List.copyOf(starts);
     }
 
-    /** A history of its own with the same epochs. */
+    /** Returns an independent copy. */
     public EpochHistory copy() {
         EpochHistory copy = new EpochHistory();
         copy.leaderEpochs = leaderEpochs.clone();

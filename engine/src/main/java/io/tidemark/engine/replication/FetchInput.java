@@ -11,7 +11,7 @@ public sealed interface FetchInput {
     /** Whom to answer. */
     long replyToken();
 
-    /** Time at which an answer without news is given, in the shard's clock, milliseconds. */
+    /** When the fetch is answered even without new data, in milliseconds of the shard's clock. */
     long deadlineMs();
 
     /**
@@ -71,18 +71,18 @@ public sealed interface FetchInput {
     }
 
     /**
-     * A follower's fetch: its position is also its acknowledgement (KIP-101, KIP-595).
+     * A follower's fetch. Its position is also its acknowledgement (KIP-101, KIP-595).
      *
-     * @param replica the follower in its life
+     * @param replica the follower and its broker epoch
      * @param leaderEpoch leader epoch that it follows
      * @param fetchOffset its log end offset
      * @param flushedOffset end of what it flushed
      * @param lastFetchedEpoch latest leader epoch in its log; empty only for an empty log
      * @param logStartOffset its log start offset
      * @param highWatermark the high watermark it knows
-     * @param wantsProducers whether its log is empty and it does not know who wrote below
+     * @param wantsProducers whether its log is empty and it lacks the producer state below it
      * @param hasReaders whether consumers wait there for the high watermark to move
-     * @param deadlineMs time at which an answer without news is given, in the shard's clock
+     * @param deadlineMs when the fetch is answered even without new data, in the shard's clock
      * @param arrivalFloorMs as leader, it would assign only later arrival times
      */
     record Follower(

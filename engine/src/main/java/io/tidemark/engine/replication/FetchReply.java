@@ -6,17 +6,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's answer to this follower's fetch.
+ * A leader's response to this follower's fetch.
  *
- * @param fetchId id of the fetch that is answered
+ * @param fetchId id of the fetch
  * @param error null on success
- * @param leaderEpoch leader epoch of the answering leader
+ * @param leaderEpoch the responding leader's epoch
  * @param highWatermark leader's high watermark
  * @param logStartOffset leader's log start offset
  * @param logEndOffset leader's log end offset
- * @param diverging where the logs part; null when they agree
- * @param producers what the batches below the offset at which the follower has to begin anew tell of producers; else empty
- * @param batches whole batches, CRC checked; the core takes ownership
+ * @param diverging where the logs diverge; null when they agree
+ * @param producers the producer state below the reset offset if the follower must reset its log; otherwise empty
+ * @param batches complete batches, CRC checked; the core takes ownership
  * @param stamps the arrival stamp of each batch; empty from an older leader
  * @param arrivalFloorMs the floor to adopt; 0 for none
  */
@@ -58,14 +58,14 @@ public record FetchReply(
     }
 
     /**
-     * Where two logs part.
+     * Where two logs diverge.
      *
-     * @param leaderEpoch largest epoch of the leader's log not above the follower's last; {@link #UNKNOWN} when there is none
-     *     to compare
-     * @param endOffset end of that epoch in the leader's log; where to begin anew when there is none
+     * @param leaderEpoch largest epoch of the leader's log not above the follower's last; {@link #UNKNOWN} when there
+     *     is none to compare
+     * @param endOffset end of that epoch in the leader's log; the offset to reset to when there is none
      */
     public record Diverging(int leaderEpoch, long endOffset) {
-        /** There is no epoch to compare: the follower begins anew. */
+        /** There is no epoch to compare, so the follower resets its log. */
         public static final int UNKNOWN = -1;
     }
 }

@@ -2,15 +2,15 @@
 package io.tidemark.engine.replication;
 
 /**
- * A follower's answers to consumers near it (KIP-392): committed records only, as far as this replica knows. What it does
- * not know it never calls out of range: only a leader can.
+ * Serves nearby consumers from a follower (KIP-392), up to the high watermark that it knows. It never reports an offset
+ * as out of range, since only the leader can decide that.
  */
 final class FollowerReads {
     private final int brokerId;
     private final ReplicaLog log;
     private final PendingFetches pending = new PendingFetches();
     private PartitionAssignment assignment;
-    /** Whether the high watermark was confirmed by the leader of this epoch; before, it may be of a lost lineage. */
+    /** Whether this epoch's leader has confirmed the high watermark. Until then it may cover divergent records. */
     private boolean isHighWatermarkConfirmed;
 
     FollowerReads(int brokerId, ReplicaLog log, PartitionAssignment assignment) {
@@ -42,7 +42,7 @@ final class FollowerReads {
         }
     }
 
-    /** The leader's high watermark and log start were taken over. */
+    /** Called after the leader's high watermark and log start were adopted. */
     void onLimits(Effects out) {
         isHighWatermarkConfirmed = true;
         pending.takeConsumers(this::isOutside, fetch -> reject(fetch, ReplicaError.OFFSET_NOT_AVAILABLE, out));
@@ -70,7 +70,7 @@ final class FollowerReads {
         return readable > 0 && (fetch.minBytes() <= 1 || log.recordSizes().mayHold(readable, fetch.minBytes()));
     }
 
-    /** End of what this replica may show: nothing before the leader of this epoch has confirmed what is committed. */
+    /** End of the readable records. Nothing is readable until this epoch's leader has confirmed the high watermark. */
     private long readableEnd() {
         return isHighWatermarkConfirmed ? log.highWatermark() : log.logStartOffset();
     }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The leader's picture of the other replicas, ordered by broker id. */
+/** The leader's view of the other replicas, ordered by broker id. */
 final class Followers {
     private final int leader;
     private final Map<Integer, ReplicaProgress> progressOf = new TreeMap<>();
@@ -16,7 +16,7 @@ final class Followers {
         this.leader = leader;
     }
 
-    /** Takes the replicas and their registered lives; an older life's progress is forgotten. */
+    /** Updates the replicas and their broker epochs, and forgets the progress of older incarnations. */
     void assign(List<Integer> replicas, List<ReplicaLife> registered) {
         progressOf.keySet().retainAll(replicas);
         for (int replica : replicas) {

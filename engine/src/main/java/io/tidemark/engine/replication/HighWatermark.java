@@ -10,15 +10,15 @@ final class HighWatermark {
     private int confirmedLeaderEpoch;
 
     /**
-     * @param hint last remembered value
-     * @param confirmedLeaderEpoch a lower bound of the leader epoch in which it was learnt; -1 when nothing is known
+     * @param hint the last checkpointed value
+     * @param confirmedLeaderEpoch a lower bound of the leader epoch in which it was learned; -1 if unknown
      */
     HighWatermark(long hint, long logStartOffset, long logEndOffset, int confirmedLeaderEpoch) {
         this.offset = boundedHint(hint, logStartOffset, logEndOffset);
         this.confirmedLeaderEpoch = confirmedLeaderEpoch;
     }
 
-    /** A remembered value is only a hint: the log decides, and is never cut to it (guard G15). */
+    /** Clamps the checkpointed value to the log. It is only a hint; the log is never truncated to it (guard G15). */
     private static long boundedHint(long hint, long logStartOffset, long logEndOffset) {
         return Math.min(Math.max(hint, logStartOffset), logEndOffset);
     }
@@ -27,12 +27,12 @@ final class HighWatermark {
         return offset;
     }
 
-    /** Leader epoch in which the value was last confirmed; tells whether an unclean election came after it. */
+    /** Leader epoch in which the value was last confirmed, to detect a later unclean election. */
     int confirmedLeaderEpoch() {
         return confirmedLeaderEpoch;
     }
 
-    /** Whether it moved. */
+    /** Raises the high watermark. Returns whether it moved. */
     boolean advanceTo(long candidate, int leaderEpoch) {
         if (wouldFall(candidate)) {
             return false;
@@ -45,12 +45,12 @@ final class HighWatermark {
         return true;
     }
 
-    /** What a leader or a late message knows may be older than what is known here (guard G14). */
+    /** A new leader or a late message may carry an older high watermark than this one (guard G14). */
     private boolean wouldFall(long candidate) {
         return candidate < offset;
     }
 
-    /** Whether it moved. */
+    /** Lowers the high watermark for a truncation. Returns whether it moved. */
     boolean lowerTo(long endOffset) {
         if (endOffset >= offset) {
             return false;

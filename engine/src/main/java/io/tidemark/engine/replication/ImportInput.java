@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-/** A request of a restore or a mirror. It completes with {@link Effect.CompleteProduce}, whose base offset is the committed end. */
+/**
+ * A request of a restore or a mirror. It completes with {@link Effect.CompleteProduce}, whose base offset is the
+ * committed end.
+ */
 public sealed interface ImportInput {
     /** Identifies the response. */
     long replyToken();

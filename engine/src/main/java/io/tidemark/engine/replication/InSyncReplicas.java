@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The in-sync replicas as a leader counts them: committed, at most one pending proposal, and their union, the maximal in-sync
- * replicas, over which the high watermark is computed.
+ * The in-sync replicas as a leader counts them: committed, at most one pending proposal, and their union, the maximal
+ * in-sync replicas, over which the high watermark is computed.
  */
 final class InSyncReplicas {
     private List<Integer> committed;
@@ -26,13 +26,13 @@ final class InSyncReplicas {
         return pending;
     }
 
-    /** Metadata with a higher partition epoch: whatever was proposed was carried out, or never can be. */
+    /** Applies the ISR of a higher partition epoch. Any pending proposal has been applied or can no longer be. */
     void commit(List<Integer> isr) {
         committed = isr;
         pending = null;
     }
 
-    /** Whether a proposal waits for metadata: until then there is no other (guard G27). */
+    /** Whether a proposal awaits the metadata. No other may be made until then (guard G27). */
     boolean isProposalOpen() {
         return pending != null;
     }

@@ -15,7 +15,7 @@ final class IsrChanges {
         this.numbering = numbering;
     }
 
-    /** A follower fetched: it may join now, caught up in time or not. */
+    /** Proposes that a follower joins after its fetch, if it qualifies. Its lag time is not checked here. */
     void onFollowerFetch(ReplicaProgress progress, long nowMs, Effects out) {
         if (mayPropose(nowMs) && mayJoin(progress)) {
             proposeJoin(List.of(progress.replica), nowMs, out);
@@ -44,7 +44,7 @@ final class IsrChanges {
         notBeforeMs = Long.MIN_VALUE;
     }
 
-    /** The content of an answer is not used: the image says what happened (guard G28). */
+    /** Handles the controller's response. The ISR itself is taken only from the metadata image (guard G28). */
     void onDecision(IsrDecision decision, long nowMs) {
         IsrProposal pending = leadership.isr.pending();
         if (pending == null || !pending.isAttempt(decision.proposalId())) {
@@ -100,8 +100,8 @@ final class IsrChanges {
     }
 
     /**
-     * Whether the follower fetched in this epoch and holds all that may be committed. This leader's high watermark may be
-     * below the true one, but its epoch start is not (guard G25).
+     * Whether the follower fetched in this epoch and holds all that may be committed. This leader's high watermark may
+     * be below the true one, but its epoch start is not (guard G25).
      */
     private boolean holdsAllCommitted(ReplicaProgress progress) {
         long counted = progress.countedEndOffset(leadership.log.flushBeforeCount());
@@ -143,7 +143,7 @@ final class IsrChanges {
         out.emit(proposal.attempt(numbering.next(), leadership.leaderEpoch, nowMs));
     }
 
-    /** A follower in the life it fetched with; a member that did not fetch yet in its registered life. */
+    /** Pairs each member with the broker epoch of its last fetch or, if it has not fetched, of its registration. */
     private List<ReplicaLife> livesOf(List<Integer> members) {
         List<ReplicaLife> lives = new ArrayList<>(members.size());
         for (int member : members) {

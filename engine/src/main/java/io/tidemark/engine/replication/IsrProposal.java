@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A change of the in-sync replicas that was proposed and not resolved. Each time it is sent counts as an attempt with an
- * id of its own; an attempt without a definite answer may be carried out at any later time.
+ * A proposed ISR change that is not resolved yet. Each send is an attempt with its own id. An attempt without a
+ * definite response may still be applied at any later time.
  */
 final class IsrProposal {
     private final int partitionEpoch;
@@ -55,14 +55,14 @@ final class IsrProposal {
     }
 
     /**
-     * Whether an attempt may still be carried out (guard G48). A refusal does not settle an expansion: a duplicate of the
-     * refused request is accepted if the replica has become eligible meanwhile.
+     * Whether an attempt may still be carried out (guard G48). A refusal does not settle an expansion: a duplicate of
+     * the refused request is accepted if the replica has become eligible meanwhile.
      */
     boolean mayStillLand() {
         return awaitsImage || !openAttempts.isEmpty() || !added.isEmpty();
     }
 
-    /** From now on asks for the committed members, only to be answered by a new partition epoch. */
+    /** Withdraws the change by proposing the committed members, which resolves it with a new partition epoch. */
     void proposeCommitted(List<ReplicaLife> committed) {
         // Commits wait for the refused member until then, so the withdrawal skips the retry pause.
         isUrgent |= committed.size() < members.size();

@@ -9,7 +9,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** A leader's import path. The expected end takes the place of producer sequences: a repeated or stale import writes nothing. */
+/**
+ * A leader's import path. The expected end takes the place of producer sequences: a repeated or stale import writes
+ * nothing.
+ */
 final class LeaderImports {
     private final Leadership leadership;
     private final ReplicaLog log;

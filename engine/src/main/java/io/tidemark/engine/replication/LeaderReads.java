@@ -105,7 +105,7 @@ final class LeaderReads {
                 parts));
     }
 
-    /** Takes out the fetch that the same follower parked before, and answers it empty. */
+    /** Removes the follower's previously parked fetch and answers it without records. */
     void replaceParked(int replica, Effects out) {
         FetchInput.Follower replaced = pending.takeOf(replica);
         if (replaced != null) {
@@ -206,17 +206,23 @@ final class LeaderReads {
         }
     }
 
-    /** A follower of another leader epoch moves nothing here (guard G17). */
+    /** Rejects a fetch from another leader epoch, so that it changes no state (guard G17). */
     private @Nullable ReplicaError fence(FetchInput.Follower fetch) {
         return LeaderWrites.fence(OptionalInt.of(fetch.leaderEpoch()), leadership.leaderEpoch);
     }
 
-    /** What an older life of a broker held says nothing of what it holds now (guard G18, KIP-903). */
+    /**
+     * Whether the fetch is from an older incarnation, whose position says nothing about the broker's current log (guard
+     * G18, KIP-903).
+     */
     private boolean isOlderLife(ReplicaLife life, ReplicaProgress progress) {
         return life.brokerEpoch() < Math.max(progress.brokerEpoch(), leadership.registeredEpoch(life.brokerId()));
     }
 
-    /** Whether the follower's log is a prefix of this one; if not it was answered, and its position is not counted (G19). */
+    /**
+     * Whether the follower's log is a prefix of this one; if not it was answered, and its position is not counted
+     * (G19).
+     */
     private boolean isOnSameLineage(
             FetchInput.Follower fetch, ReplicaProgress progress, int lastFetchedEpoch, Effects out) {
         if (partsBelowStart(fetch, lastFetchedEpoch)) {
@@ -241,16 +247,16 @@ final class LeaderReads {
     }
 
     /**
-     * Whether what both hold ends at or below the log start, where this log has nothing left to compare with, and above what
-     * the follower knows to be committed: what it has in between need not be what was here.
+     * Whether the follower's uncommitted records cannot be verified: its last epoch precedes our epoch history, and its
+     * high watermark is below our log start.
      */
     private boolean partsBelowStart(FetchInput.Follower fetch, int lastFetchedEpoch) {
         return fetch.highWatermark() < log.logStartOffset() && log.epochs().beginsAbove(lastFetchedEpoch);
     }
 
     /**
-     * An offset above the log end proves a loss only to a client of this epoch. To another it may come from a leader that has
-     * replaced this one alive: that one serves what it commits at once, and this one may have a lease still.
+     * An offset above the log end proves data loss only if the client names this leader epoch. Otherwise it may come
+     * from a successor, which serves its commits at once while this leader may still hold a lease.
      */
     private @Nullable ReplicaError rangeError(FetchInput.Consumer fetch) {
         if (fetch.fetchOffset() < log.logStartOffset()) {
@@ -262,7 +268,9 @@ final class LeaderReads {
         return fetch.leaderEpoch().isPresent() ? ReplicaError.OFFSET_OUT_OF_RANGE : ReplicaError.OFFSET_NOT_AVAILABLE;
     }
 
-    /** An in-sync, eligible replica near the consumer that holds the offset, unless this leader is near it (KIP-392). */
+    /**
+     * An in-sync, eligible replica near the consumer that holds the offset, unless this leader is near it (KIP-392).
+     */
     private int nearerReplica(FetchInput.Consumer fetch) {
         if (fetch.nearReplicas().contains(leadership.config.brokerId())) {
             return NONE;
@@ -287,8 +295,9 @@ final class LeaderReads {
     }
 
     /**
-     * Whether there is data, a floor or log start that the follower can use and does not know, or a high watermark that readers wait for
-     * there. Without readers the high watermark comes with the next data or tick: told by itself it would double the messages.
+     * Whether the follower should get a response now: there are records, a newer arrival floor or log start, or a high
+     * watermark that its readers wait for. Without readers, the high watermark waits for the next records or tick,
+     * since sending it alone would double the messages.
      */
     private boolean hasNews(FetchInput.Follower fetch) {
         return fetch.fetchOffset() < log.logEndOffset()

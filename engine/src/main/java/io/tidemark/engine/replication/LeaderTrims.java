@@ -9,15 +9,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletion of records on request: the log start is raised at once, the answer waits until every replica that may lead next
- * has raised its own, so that a fail-over does not bring the records back.
+ * Deletes records on request. The log start is raised at once, but the response waits until every replica that may lead
+ * next has raised its own, so that a failover does not bring the records back.
  */
 final class LeaderTrims {
     private final Leadership leadership;
     private final ReplicaLog log;
     private final List<Waiting> waiting = new ArrayList<>();
 
-    /** A deletion that was carried out here and not yet everywhere. */
+    /** A deletion that the leader has applied and that awaits the followers. */
     private record Waiting(long replyToken, long logStartOffset, long deadlineMs) {}
 
     LeaderTrims(Leadership leadership) {
@@ -47,7 +47,7 @@ final class LeaderTrims {
         return moved;
     }
 
-    /** Answers deletions that every replica that counts has carried out. */
+    /** Responds to deletions that the entire maximal ISR has applied. */
     void complete(Effects out) {
         take(
                 deletion -> isCarriedOutEverywhere(deletion.logStartOffset),

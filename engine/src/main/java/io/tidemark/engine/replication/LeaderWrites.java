@@ -79,7 +79,7 @@ final class LeaderWrites {
         awaitingReplicas.drain(produce -> fail(produce, error, out));
     }
 
-    /** Why a client's request that names {@code known} is not for {@code current}; null when it is or names none. */
+    /** The fencing error for a request's leader epoch; null if the epoch is current or absent. */
     static @Nullable ReplicaError fence(OptionalInt known, int current) {
         if (known.isEmpty() || known.getAsInt() == current) {
             return null;
@@ -98,8 +98,9 @@ final class LeaderWrites {
     }
 
     /**
-     * The whole maximal ISR holds what is below the high watermark, and so does every cleanly elected successor: no lease
-     * is needed. An unclean successor holds none of it and cannot stop this leader, so there the lease bounds the loss (R15).
+     * The whole maximal ISR holds what is below the high watermark, and so does every cleanly elected successor: no
+     * lease is needed. An unclean successor holds none of it and cannot stop this leader, so there the lease bounds the
+     * loss (R15).
      */
     private boolean mayAcknowledge() {
         return leadership.isLeaseValid() || !leadership.assignment().acksNeedLease();

@@ -39,7 +39,7 @@ final class Leadership {
         followers.assign(assignment.replicas(), assignment.registered());
     }
 
-    /** Whether no other broker can lead yet. */
+    /** Whether the lease is valid, so that no other broker can have been elected. */
     boolean isLeaseValid() {
         return leaseValid;
     }
@@ -50,14 +50,14 @@ final class Leadership {
     }
 
     /**
-     * Whether the end of what is committed may be told: it is the true one, no other leader can have moved it, and none of an
-     * earlier epoch can still tell a smaller one.
+     * Whether the high watermark may be reported as the latest offset: it is up to date, no successor can have advanced
+     * it, and no predecessor can still report a smaller one.
      */
     boolean mayTellCommittedEnd(long nowMs) {
         return isHighWatermarkCertain() && isLeaseValid() && isPredecessorSilent(nowMs);
     }
 
-    /** Whether the lease of everybody who led before is over, or was taken back when it was fenced (R60). */
+    /** Whether every former leader's lease has expired or was revoked by fencing (R60). */
     boolean isPredecessorSilent(long nowMs) {
         return nowMs >= endKeptBackUntilMs;
     }
@@ -73,7 +73,10 @@ final class Leadership {
                 && isConfirmedBy(progress -> progress.endOffset() == log.nextOffset());
     }
 
-    /** Whether every replica that may lead next has fetched in this epoch and meets the condition. The lease counts as in R15. */
+    /**
+     * Whether every replica that may lead next has fetched in this epoch and meets the condition. The lease counts as
+     * in R15.
+     */
     boolean isConfirmedBy(Predicate<ReplicaProgress> condition) {
         if (isBelowMinimum() || (assignment.acksNeedLease() && !isLeaseValid())) {
             return false;
@@ -104,7 +107,7 @@ final class Leadership {
         return log.highWatermark() >= epochStartOffset;
     }
 
-    /** Whether metadata says that the follower, in the life it fetched with, may join (guard G26). */
+    /** Whether the metadata allows the follower, under the broker epoch of its fetch, to join the ISR (guard G26). */
     boolean isEligible(ReplicaProgress progress) {
         for (ReplicaLife life : assignment.eligible()) {
             if (life.brokerId() == progress.replica) {

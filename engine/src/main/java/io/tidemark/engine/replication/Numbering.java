@@ -2,8 +2,8 @@
 package io.tidemark.engine.replication;
 
 /**
- * Hands out ids of fetches and proposals. A later replica over the same log, also in the same process, begins above what
- * an earlier one used, so that a late reply to that one answers nothing here.
+ * Generates fetch and proposal ids. A later replica of the same log, even in the same process, starts above the earlier
+ * ids, so that late responses never match.
  */
 final class Numbering {
     private static final int IDS_PER_MS_BITS = 16;

@@ -8,7 +8,8 @@ import java.util.OptionalInt;
  *
  * @param replyToken whom to answer
  * @param spec what is wanted
- * @param timestampMs for {@link Spec#TIMESTAMP}: milliseconds since 1970-01-01 UTC; for {@link Spec#EPOCH_END}: the epoch
+ * @param timestampMs for {@link Spec#TIMESTAMP}: milliseconds since 1970-01-01 UTC; for {@link Spec#EPOCH_END}: the
+ *     epoch
  * @param leaderEpoch leader epoch the client knows; empty means unchecked
  */
 public record OffsetInput(long replyToken, Spec spec, long timestampMs, OptionalInt leaderEpoch) {
@@ -22,7 +23,9 @@ public record OffsetInput(long replyToken, Spec spec, long timestampMs, Optional
         TIMESTAMP,
         /** First record with the largest timestamp (KIP-734). */
         MAX_TIMESTAMP,
-        /** End of a leader epoch, or of the largest epoch below it (KIP-320). The answer names the epoch that was found. */
+        /**
+         * End of a leader epoch, or of the largest epoch below it (KIP-320). The answer names the epoch that was found.
+         */
         EPOCH_END
     }
 }

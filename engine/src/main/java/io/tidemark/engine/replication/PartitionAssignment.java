@@ -4,7 +4,7 @@ package io.tidemark.engine.replication;
 import java.util.List;
 
 /**
- * What the metadata says of the partition, in the core's own words. Lists are immutable and hold broker ids.
+ * The partition's metadata as the core sees it. Lists are immutable, and replicas are given by broker id.
  *
  * @param metadataIndex metadata index of the image it was taken from
  * @param replicas replicas in order of preference
@@ -15,11 +15,11 @@ import java.util.List;
  * @param minIsr effective min.insync.replicas
  * @param recovering whether the leader was elected uncleanly and must confirm its log
  * @param lastUncleanLeaderEpoch leader epoch of the last unclean election; -1 when there was none
- * @param eligible lives of the replicas that may join the ISR (unfenced, not shutting down, not kept out by a
- *     demotion), ordered by broker id
- * @param predecessorServes whether a broker may still take itself for the leader: it led or was in sync before, is not in
- *     sync any more, and is not fenced
- * @param registered lives of all replicas that are registered, ordered by broker id
+ * @param eligible incarnations that may join the ISR (unfenced, not shutting down, not kept out by a demotion), ordered
+ *     by broker id
+ * @param predecessorServes whether another broker may still act as the leader: it led or was in sync before, has left
+ *     the ISR, and is not fenced
+ * @param registered incarnations of all registered replicas, ordered by broker id
  * @param acksNeedLease whether acks=all waits for the broker's lease, because the controller may elect a replica from
  *     outside the ISR on its own
  * @param access who may append

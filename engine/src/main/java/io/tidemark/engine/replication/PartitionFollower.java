@@ -11,8 +11,8 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A follower of one leader in one leader epoch: fetches from its log end, cuts where the logs part, appends as it is. At
- * most one fetch position is open; the fetch after an append is its acknowledgement.
+ * A follower of one leader in one leader epoch. It fetches from its log end, truncates where the logs diverge, and
+ * appends batches unchanged. At most one fetch position is outstanding; the fetch after an append acknowledges it.
  */
 final class PartitionFollower {
     private static final long NONE = -1;
@@ -27,12 +27,12 @@ final class PartitionFollower {
     private long lastOpenFetch = NONE;
     private long openFetchOffset;
     private long retryAtMs = NONE;
-    /** Limits of the last reply that agreed with this log. */
+    /** The high watermark and log start of the last response that agreed with this log. */
     private long leaderHighWatermark;
 
     private long leaderLogStart;
     private final FollowerReads reads;
-    /** A reply whose batches are appended once the log has been restarted where they begin; else null. */
+    /** A response whose batches are appended once the log has been reset to their base offset; otherwise null. */
     private @Nullable FetchReply awaitingRestart;
 
     /** Whether every record of the log was copied from this leader in this epoch. */
@@ -73,7 +73,7 @@ final class PartitionFollower {
         reads.onCancelled(replyToken);
     }
 
-    /** The role ends: consumers that wait ask another replica. */
+    /** Ends the role and rejects the waiting consumers, which then try another replica. */
     void resign(ReplicaError error, Effects out) {
         reads.resign(error, out);
     }
@@ -113,7 +113,9 @@ final class PartitionFollower {
         }
     }
 
-    /** Only the leader's log start frees space here, so it is adopted although the batches that came with it are not. */
+    /**
+     * Only the leader's log start frees space here, so it is adopted although the batches that came with it are not.
+     */
     void onAppendRefused(long nowMs, Effects out) {
         if (log.isSettled()) {
             adoptLimits(out);
@@ -136,7 +138,7 @@ final class PartitionFollower {
         log.requestFlush(out);
     }
 
-    /** The leader counts what is flushed, so it must hear of it: an open fetch is replaced. */
+    /** Replaces the outstanding fetch to report the new flushed offset, if the leader counts only flushed records. */
     void onFlushed(boolean moved, Effects out) {
         log.requestFlush(out);
         if (moved && log.flushBeforeCount() && firstOpenFetch != NONE) {
@@ -156,8 +158,8 @@ final class PartitionFollower {
     }
 
     /**
-     * Whether the reply answers a fetch of this epoch from where the log still ends (guard G20). Of fetches that were
-     * replaced since, only data is of use: anything else would end the wait of the fetch that is open.
+     * Whether the response is for a fetch of this epoch from the current log end (guard G20). For a replaced fetch only
+     * records are accepted, since anything else would end the wait of the outstanding one.
      */
     private boolean isForThisPosition(FetchReply reply) {
         boolean isOpen = firstOpenFetch != NONE
@@ -175,8 +177,8 @@ final class PartitionFollower {
     }
 
     /**
-     * Cuts to where the logs part. When this log does not know the leader's epoch it cuts to the end of its own largest
-     * epoch below, and asks again (KIP-279).
+     * Truncates to the divergence point. If this log lacks the leader's epoch, it truncates to the end of its own
+     * largest lower epoch and fetches again (KIP-279).
      */
     private void onDiverging(FetchReply reply, FetchReply.Diverging diverging, Effects out) {
         if (diverging.leaderEpoch() == FetchReply.Diverging.UNKNOWN) {
@@ -194,7 +196,7 @@ final class PartitionFollower {
                 + assignment.leaderEpoch() + " diverges at (" + diverging.leaderEpoch() + ", " + diverging.endOffset()
                 + ")"));
         if (cut < log.logStartOffset()) {
-            // What it knows of before its start cannot be taken apart.
+            // The producer state below the log start cannot be rolled back, so it becomes unknown.
             log.restart(cut, null, out);
         } else {
             log.truncate(cut, assignment.leaderEpoch(), mayLoseCommitted(), out);
@@ -212,7 +214,7 @@ final class PartitionFollower {
         }
     }
 
-    /** What is below is of no use any more, and may not be what the leader had there. */
+    /** Resets the log to an offset. The records below it are obsolete and may differ from the leader's. */
     private void beginAnew(long offset, FetchReply reply, Effects out) {
         out.emit(new Effect.Announce("resets its log to offset " + offset + ", previous log end " + log.logEndOffset()
                 + ", leader's log start " + reply.logStartOffset() + ", leader epoch "
@@ -220,7 +222,9 @@ final class PartitionFollower {
         log.restart(offset, reply.producers(), out);
     }
 
-    /** Whether a cut would drop what was committed although no loss is recorded: never (guard G22). */
+    /**
+     * Whether a truncation would drop committed records without an unclean election, which is forbidden (guard G22).
+     */
     private boolean losesCommitted(long cut) {
         return cut < log.highWatermark() && !mayLoseCommitted();
     }
@@ -292,9 +296,9 @@ final class PartitionFollower {
     }
 
     /**
-     * Whether this log may hold values whose tombstones the leader no longer has. Such a replica lacks committed offsets,
-     * so it is neither in sync nor eligible and may drop its log. A copy from the start misses nothing, because a leader
-     * keeps the tombstones that its fetching followers have not reached.
+     * Whether this log may hold values whose tombstones the leader no longer has. Such a replica lacks committed
+     * offsets, so it is neither in sync nor eligible and may drop its log. A copy from the start misses nothing,
+     * because a leader keeps the tombstones that its fetching followers have not reached.
      */
     private boolean hasMissedTombstones(List<ByteBuffer> batches, FetchReply reply) {
         if (copiedFromStart) {
@@ -369,7 +373,7 @@ final class PartitionFollower {
         }
     }
 
-    /** Whether the leader's limits are limits of this log too: not while the logs part (guard G21). */
+    /** Whether the leader's high watermark and log start apply to this log: not while the logs diverge (guard G21). */
     private boolean agreesWithLog(FetchReply reply) {
         return reply.diverging() == null && reply.error() == null && reply.leaderEpoch() == assignment.leaderEpoch();
     }
@@ -404,12 +408,12 @@ final class PartitionFollower {
                 log.arrivals().floorMs()));
     }
 
-    /** Whether this log is empty and does not know who wrote below it: the leader tells, or has to be asked again (G41). */
+    /** Whether this log is empty and lacks the producer state below it, which the leader must then send (G41). */
     private boolean wantsProducers() {
         return log.logStartOffset() == log.nextOffset() && !log.producers().isWhole();
     }
 
-    /** Read from the log each time, so that no reply, empty or not, makes this replica forget it (guard G24). */
+    /** Read from the log on every fetch, so that no response, even an empty one, can clear it (guard G24). */
     private OptionalInt lastFetchedEpoch() {
         return log.lastEpoch();
     }

@@ -193,7 +193,7 @@ final class PartitionLeader {
         }
     }
 
-    /** A leader is measured like its followers: one whose own disk does not answer in time asks to be replaced if it can be. */
+    /** Asks for another leader if an fsync exceeds the followers' lag limit and another replica is in sync. */
     private void giveUpIfFlushHangs(long nowMs, Effects out) {
         boolean isOverdue = log.isFlushOverdue(nowMs, leadership.config.lagMaxMs());
         if (isOverdue && !gaveUp && leadership.isr.committed().size() > 1) {
@@ -205,8 +205,8 @@ final class PartitionLeader {
     }
 
     /**
-     * Moves the high watermark to what every replica that counts holds: the maximal in-sync replicas and those about to
-     * join. One of unknown position blocks it.
+     * Advances the high watermark to the lowest position among the maximal ISR and the replicas about to join. A
+     * replica whose position is unknown blocks it.
      */
     private void advance(long nowMs, Effects out) {
         if (isFrozen()) {
@@ -234,8 +234,8 @@ final class PartitionLeader {
     }
 
     /**
-     * Below the minimum nothing is committed (KIP-966): so whoever left the in-sync replicas then still holds all that is
-     * committed, and may lead again (guard G12).
+     * Nothing is committed below the minimum ISR (KIP-966). A replica that left the ISR then still holds all committed
+     * records and may lead again (guard G12).
      */
     private boolean isFrozen() {
         return leadership.isBelowMinimum();

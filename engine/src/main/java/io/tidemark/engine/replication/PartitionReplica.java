@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *  any ──log failed, broken invariant──▶ offline              for ever
  * </pre>
  *
- * While an append or a truncation of an ended role is under way, the next role waits for it (guard G8).
+ * While an append or a truncation of an ended role is in flight, the next role waits for it (guard G8).
  */
 public final class PartitionReplica {
     private final ReplicationConfig config;
@@ -29,7 +29,7 @@ public final class PartitionReplica {
     private boolean offline;
     private boolean leaseValid = true;
     private long epochBeganMs;
-    /** Until then a leader of an earlier epoch may tell its own end. */
+    /** Until then, a former leader may still report its own latest offset. */
     private long predecessorServesUntilMs = Long.MIN_VALUE;
 
     /** A replica over a recovered log, without a role until the first assignment. */
@@ -38,7 +38,7 @@ public final class PartitionReplica {
         this.log = new ReplicaLog(log, config.flushBeforeCount());
     }
 
-    /** The metadata image changed for this partition, or for a broker that holds it. Older epochs are ignored. */
+    /** Applies a metadata change of this partition or of one of its brokers. Older epochs are ignored. */
     public void onAssignment(PartitionAssignment next, long nowMs, Effects out) {
         guarded(out, () -> assign(next, nowMs, out));
     }
@@ -70,7 +70,7 @@ public final class PartitionReplica {
         });
     }
 
-    /** Sets the wall clock for the following inputs, in epoch milliseconds. Arrival times and the age of producers depend on it. */
+    /** Sets the wall clock, in epoch milliseconds, for the arrival times and producer ages of later inputs. */
     public void onWallClock(long wallMs) {
         log.arrivals().setWallMs(wallMs);
     }
@@ -93,7 +93,7 @@ public final class PartitionReplica {
         });
     }
 
-    /** The asker of a parked request is gone: forget it without an answer. */
+    /** Drops a parked request whose caller has gone, without responding. */
     public void onCancelled(long replyToken) {
         if (leader != null) {
             leader.onCancelled(replyToken);
@@ -113,7 +113,7 @@ public final class PartitionReplica {
         });
     }
 
-    /** The topic's durability changed: whether a replica counts only what it has flushed. */
+    /** Applies a durability change: whether a replica counts only what it has flushed. */
     public void onDurability(boolean flushBeforeCount, long nowMs, Effects out) {
         guarded(out, () -> {
             if (log.flushBeforeCount() == flushBeforeCount) {
@@ -194,7 +194,7 @@ public final class PartitionReplica {
         guarded(out, () -> goOffline(reason, out));
     }
 
-    /** The log was cut or restarted; {@code producers} is folded from what is left. */
+    /** The log was truncated or reset; {@code producers} is replayed from the remaining batches. */
     public void onTruncated(long logStartOffset, long endOffset, ProducerStates producers, long nowMs, Effects out) {
         guardedOnline(out, () -> {
             log.truncated(logStartOffset, endOffset, producers, out);
@@ -239,8 +239,8 @@ public final class PartitionReplica {
     }
 
     /**
-     * The broker's lease is valid, or has ended: without it a leader neither answers acks=all nor latest offsets. Counts
-     * as valid until the first call.
+     * Sets whether the broker's lease is valid; it is until the first call. Without a lease a leader reports no latest
+     * offsets, and holds back acks=all if {@link PartitionAssignment#acksNeedLease}.
      */
     public void onLease(boolean valid, long nowMs, Effects out) {
         guarded(out, () -> {
@@ -263,7 +263,7 @@ public final class PartitionReplica {
         });
     }
 
-    /** When a fetch that failed is due again; {@link Long#MAX_VALUE} when none is. Other deadlines bear a late tick. */
+    /** When a failed fetch is retried; {@link Long#MAX_VALUE} if none is. Other deadlines tolerate a late tick. */
     public long retryAtMs() {
         return follower == null ? Long.MAX_VALUE : follower.retryAtMs();
     }
@@ -304,7 +304,7 @@ public final class PartitionReplica {
                 pendingFetches());
     }
 
-    /** What it knows of producers, in order of their last writes: a function of the log but for expiry (guard G41). */
+    /** The producer state, ordered by last write. Apart from expiry it is a function of the log (guard G41). */
     public List<ProducerStates.Snapshot> producers() {
         return log.producers().snapshots();
     }
@@ -336,7 +336,7 @@ public final class PartitionReplica {
         return follower == null ? 0 : follower.pendingFetches();
     }
 
-    /** Runs an input; a broken invariant, or any fault of the core itself, takes this partition offline and no other. */
+    /** Runs an input. A broken invariant or an internal error takes only this partition offline. */
     private void guarded(Effects out, Runnable input) {
         try {
             input.run();
@@ -348,7 +348,7 @@ public final class PartitionReplica {
         }
     }
 
-    /** As {@link #guarded}, for what comes back from the log: nothing of it matters once the partition is offline. */
+    /** Like {@link #guarded}, for results from the log, which are ignored once the partition is offline. */
     private void guardedOnline(Effects out, Runnable input) {
         if (!offline) {
             guarded(out, input);
@@ -375,7 +375,7 @@ public final class PartitionReplica {
         }
     }
 
-    /** Who was replaced alive may tell an older end until its lease is over: until then the newer one is kept back (R60). */
+    /** A deposed leader may report an older latest offset until its lease ends, so ours is withheld (R60). */
     private void notePredecessor(@Nullable PartitionAssignment before, PartitionAssignment next, long nowMs) {
         if (before == null || endsRole(before, next)) {
             epochBeganMs = nowMs;
@@ -389,8 +389,8 @@ public final class PartitionReplica {
     }
 
     /**
-     * Every higher leader epoch ends the role, whoever leads before and after: images may skip versions in which another
-     * broker led (guard G5).
+     * Every higher leader epoch ends the role, whoever leads before and after: images may skip versions in which
+     * another broker led (guard G5).
      */
     private static boolean endsRole(PartitionAssignment before, PartitionAssignment next) {
         return next.leaderEpoch() > before.leaderEpoch();
@@ -451,7 +451,7 @@ public final class PartitionReplica {
         }
     }
 
-    /** The next role waits for what the ended one left under way in the log (guard G8). */
+    /** The next role waits for the previous role's in-flight log operations (guard G8). */
     private boolean mayTakeRole() {
         return log.isSettled();
     }

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Fetches that wait for news: at most one per follower, any number of consumers in order of arrival. */
+/** Parked fetches: at most one per follower, and any number of consumers in order of arrival. */
 final class PendingFetches {
     private final Map<Integer, FetchInput.Follower> followers = new TreeMap<>();
     private final Map<Long, FetchInput.Consumer> consumers = new LinkedHashMap<>();
@@ -41,7 +41,7 @@ final class PendingFetches {
         }
     }
 
-    /** Forgets the fetch of an asker that is gone. */
+    /** Drops the fetch of a caller that has gone. */
     void cancel(long replyToken) {
         takeFollowers(fetch -> fetch.replyToken() == replyToken, fetch -> {});
         consumers.remove(replyToken);

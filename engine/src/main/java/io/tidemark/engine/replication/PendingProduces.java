@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 /** Writes that wait for an offset to be reached, in order of that offset but for the rare duplicates. */
 final class PendingProduces {
     private final Deque<PendingProduce> appended = new ArrayDeque<>();
-    /** Repetitions wait for an older offset than the newest write, so they stand apart. */
+    /** Duplicates wait for older offsets than the newest write, so they are kept separately. */
     private final List<PendingProduce> duplicates = new ArrayList<>();
 
     private long earliestDeadlineMs = Long.MAX_VALUE;

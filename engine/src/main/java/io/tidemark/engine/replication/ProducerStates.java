@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Per producer id its epoch and last five batches (KIP-98, KIP-360). A plain value owned by one thread, and a function of
- * the log but for expiry: followers and recovery only {@link #replay}, the leader asks first.
+ * The epoch and last five batches of each producer id (KIP-98, KIP-360). Owned by one thread. Apart from expiry it is a
+ * function of the log: followers and recovery only {@link #replay}; the leader checks sequences first.
  */
 public final class ProducerStates {
     private static final long UNKNOWN_TIME = -1;
@@ -67,13 +67,13 @@ public final class ProducerStates {
         put(ProducerWindow.of(producer));
     }
 
-    /** Marks these states as not {@link #isWhole whole}. */
+    /** Marks this state as {@link #isWhole incomplete}. */
     public ProducerStates asPartOfAll() {
         whole = false;
         return this;
     }
 
-    /** Whether they tell of all that the log ever held; false when nothing is known of what was below its first batch. */
+    /** Whether the state covers the log's entire history; false if the state below its first batch is unknown. */
     boolean isWhole() {
         return whole;
     }
@@ -94,7 +94,7 @@ public final class ProducerStates {
         return window != null && window.holds(RecordBatch.baseOffset(batch));
     }
 
-    /** States of their own with the same content. */
+    /** Returns an independent copy. */
     public ProducerStates copy() {
         ProducerStates copy = new ProducerStates();
         copy.windows.putAll(windows);
@@ -123,7 +123,7 @@ public final class ProducerStates {
         append(batch, ProducerWindow.NOT_TIMED, arrivalMs);
     }
 
-    /** Judges a batch that a client wants to append (guards G11, G40). */
+    /** Checks the epoch and sequence of a batch that a client wants to append (guards G11, G40). */
     SequenceCheck check(ByteBuffer batch) {
         long producerId = RecordBatch.producerId(batch);
         if (producerId == RecordBatch.NO_PRODUCER_ID) {

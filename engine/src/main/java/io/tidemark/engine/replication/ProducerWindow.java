@@ -10,7 +10,7 @@ import java.util.List;
  */
 final class ProducerWindow {
     static final int CAPACITY = 5;
-    /** Last write not timed yet: the window was folded from the log. */
+    /** The last write has no monotonic time yet, because the window was replayed from the log. */
     static final long NOT_TIMED = Long.MIN_VALUE;
 
     private static final int WORDS_PER_BATCH = 2;
@@ -84,7 +84,7 @@ final class ProducerWindow {
         return arrivalMs < 0 ? nowMs : nowMs - Math.max(0, wallMs - arrivalMs);
     }
 
-    /** Judges a batch of the same producer epoch. */
+    /** Checks the sequences of a batch of the same producer epoch. */
     SequenceCheck check(int firstSequence, int lastSequence) {
         int newest = size() - 1;
         if (firstSequence == ProducerStates.sequenceAfter(lastSequenceOf(newest), 1)) {

@@ -2,8 +2,9 @@
 package io.tidemark.engine.replication;
 
 /**
- * Guesses how many bytes lie between two offsets from the batches appended lately: the core knows offsets, not bytes. Good
- * enough to decide whether a reader that asked for many bytes should wait longer, as its deadline bounds every error.
+ * Guesses how many bytes lie between two offsets from the batches appended lately: the core knows offsets, not bytes.
+ * Good enough to decide whether a reader that asked for many bytes should wait longer, as its deadline bounds every
+ * error.
  */
 final class RecordSizes {
     private static final double WEIGHT_OF_NEWEST = 0.125;

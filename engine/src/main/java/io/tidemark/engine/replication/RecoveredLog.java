@@ -2,12 +2,12 @@
 package io.tidemark.engine.replication;
 
 /**
- * What recovery found in the log, folded into the core's values. The core takes ownership.
+ * The state that recovery rebuilt from the log. The core takes ownership.
  *
  * @param logStartOffset first offset
  * @param logEndOffset offset after the last record; at least {@code logStartOffset}
- * @param flushedEndOffset end of what is on disk for certain
- * @param highWatermarkHint last remembered high watermark; only a hint (guard G15)
+ * @param flushedEndOffset end of the fsynced records
+ * @param highWatermarkHint last checkpointed high watermark; only a hint (guard G15)
  * @param epochs epoch history
  * @param producers producer states
  */

@@ -29,11 +29,11 @@ public enum ReplicaError {
     OFFSET_OUT_OF_RANGE,
     /** Cannot be answered yet. */
     OFFSET_NOT_AVAILABLE,
-    /** The fetching broker's life is not the registered one. */
+    /** The fetching broker's epoch is older than the latest known one. */
     STALE_BROKER_EPOCH,
     /** The log failed. */
     LOG_OFFLINE,
-    /** What is asked for is damaged, and nobody else in sync has it. */
+    /** The requested batch is corrupt, and no other replica is in sync. */
     CORRUPT_BATCH,
     /** The disk reserve would be used. */
     DISK_FULL,

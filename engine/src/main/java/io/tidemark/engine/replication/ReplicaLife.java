@@ -2,7 +2,7 @@
 package io.tidemark.engine.replication;
 
 /**
- * A broker in one life.
+ * One incarnation of a broker.
  *
  * @param brokerId broker id
  * @param brokerEpoch broker epoch

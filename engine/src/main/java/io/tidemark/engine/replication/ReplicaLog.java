@@ -11,10 +11,10 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The core's picture of the log: its offsets, epochs and producers, and what is under way.
+ * The core's model of the log: its offsets, epochs, producers and in-flight operations.
  *
- * <p>Invariant: logStart <= highWatermark <= logEnd <= next. {@code next} runs ahead of {@code logEnd} while appends are
- * under way; {@code epochs} and {@code producers} describe the log up to {@code next}.
+ * <p>Invariant: {@code logStart <= highWatermark <= logEnd <= next}. {@code next} runs ahead of {@code logEnd} while
+ * appends are in flight; {@code epochs} and {@code producers} describe the log up to {@code next}.
  */
 final class ReplicaLog {
     private static final long NEVER = Long.MIN_VALUE;
@@ -31,13 +31,13 @@ final class ReplicaLog {
     private long nextOffset;
     private long flushedEndOffset;
     private boolean truncating;
-    /** Whether the cut under way was allowed to go below the high watermark. */
+    /** Whether the truncation in flight may go below the high watermark. */
     private boolean mayLoseCommitted;
-    /** Whether the cut under way drops the log. */
+    /** Whether the truncation in flight resets the log. */
     private boolean restarting;
 
     private boolean flushing;
-    /** When a tick first met the flush that is under way; {@link #NEVER} when none is, or none did. */
+    /** When a tick first saw the flush in flight; {@link #NEVER} if there is none or no tick has seen it. */
     private long flushNoticedMs = NEVER;
 
     ReplicaLog(RecoveredLog recovered, boolean flushBeforeCount) {
@@ -126,7 +126,7 @@ final class ReplicaLog {
         return epochs.latest();
     }
 
-    /** Whether no append and no truncation is under way. */
+    /** Whether no append or truncation is in flight. */
     boolean isSettled() {
         return inFlight.isEmpty() && !truncating;
     }
@@ -166,7 +166,7 @@ final class ReplicaLog {
         }
     }
 
-    /** Takes back the refused append and those emitted after it, newest first. */
+    /** Rolls back the refused append and those emitted after it, newest first. */
     void refused(long baseOffset) {
         while (!inFlight.isEmpty() && inFlight.getLast().baseOffset() >= baseOffset) {
             InFlightAppend append = inFlight.removeLast();
@@ -195,7 +195,7 @@ final class ReplicaLog {
         out.emit(new Effect.TruncateLog(endOffset, leaderEpoch));
     }
 
-    /** @param producers what is known of those that wrote below the offset; null when that is not known */
+    /** @param producers the producer state below the offset; null if unknown */
     void restart(long offset, @Nullable List<ProducerStates.Snapshot> producers, Effects out) {
         truncating = true;
         restarting = true;
@@ -205,7 +205,7 @@ final class ReplicaLog {
         out.emit(new Effect.RestartLog(offset, producers));
     }
 
-    /** The log was cut, or restarted where {@code newLogStart} is its end too. */
+    /** Completes a truncation, or a reset if {@code newLogStart} is also the log end. */
     void truncated(long newLogStart, long newLogEnd, ProducerStates left, Effects out) {
         truncating = false;
         Invariants.check(
@@ -216,7 +216,7 @@ final class ReplicaLog {
         logStartOffset = newLogStart;
         logEndOffset = newLogEnd;
         nextOffset = newLogEnd;
-        // Until the restart itself is on disk, a power cut brings the former log back.
+        // Until the reset is fsynced, a power loss brings the old log back.
         flushedEndOffset = restarting ? 0 : Math.min(flushedEndOffset, newLogEnd);
         restarting = false;
         flushEnded();
@@ -244,7 +244,7 @@ final class ReplicaLog {
         return Math.min(newLogStart, highWatermark.offset());
     }
 
-    /** Asks for a flush when one is needed to count, and none is under way. */
+    /** Requests a flush if only flushed records count and none is in flight. */
     void requestFlush(Effects out) {
         if (flushBeforeCount && !flushing && flushedEndOffset < logEndOffset) {
             flushing = true;

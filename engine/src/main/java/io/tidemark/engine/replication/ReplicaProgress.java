@@ -4,9 +4,9 @@ package io.tidemark.engine.replication;
 /**
  * What the leader knows of one follower in this leader epoch. Offsets are {@link #UNKNOWN} until its first fetch.
  *
- * <p>Caught-up time: when the follower last held everything that the leader had at that time. The leader's end is sampled
- * at a fetch; once the follower counts up to the sample it was caught up then, and the next sample is taken. A sample is
- * kept until it is reached, so that a replica whose flushes trail its fetches is measured by its real lag.
+ * <p>Caught-up time: when the follower last held everything that the leader had at that time. The leader's end is
+ * sampled at a fetch; once the follower counts up to the sample it was caught up then, and the next sample is taken. A
+ * sample is kept until it is reached, so that a replica whose flushes trail its fetches is measured by its real lag.
  */
 final class ReplicaProgress {
     static final long UNKNOWN = -1;
@@ -32,7 +32,7 @@ final class ReplicaProgress {
         lastCaughtUpMs = nowMs;
     }
 
-    /** Forgets what an older life of the follower had (guard G18). */
+    /** Forgets the progress of an older incarnation of the follower (guard G18). */
     void forgetOlderLife(long registeredBrokerEpoch) {
         if (brokerEpoch == UNKNOWN || registeredBrokerEpoch <= brokerEpoch) {
             return;
@@ -71,7 +71,7 @@ final class ReplicaProgress {
         }
     }
 
-    /** Whether it fetched in this leader epoch and in its present life. */
+    /** Whether it has fetched in this leader epoch and in its current incarnation. */
     boolean isFetching() {
         return endOffset != UNKNOWN;
     }
@@ -117,7 +117,7 @@ final class ReplicaProgress {
         return brokerEpoch;
     }
 
-    /** True the first time only, so that a follower that asks for ever is reported once. */
+    /** True only the first time, so that a follower that retries forever is reported once. */
     boolean raiseAlarm() {
         boolean isFirst = !alarmed;
         alarmed = true;
