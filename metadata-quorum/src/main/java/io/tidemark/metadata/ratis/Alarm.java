@@ -4,8 +4,8 @@ package io.tidemark.metadata.ratis;
 import io.tidemark.metadata.remote.LoopThread;
 
 /**
- * Runs a task on a loop when a time has come, so that the loop sleeps until there is something to do. Used by the loop's
- * thread only. Times are milliseconds of the caller's monotonic clock.
+ * Runs a task on a loop at the earliest requested time, so that the loop can sleep until then. Loop thread only. Times
+ * are milliseconds of the caller's monotonic clock.
  */
 final class Alarm {
     private static final long NEVER = Long.MAX_VALUE;
@@ -19,7 +19,7 @@ final class Alarm {
         this.task = task;
     }
 
-    /** Sees to it that the task runs at the given time or before. */
+    /** Ensures that the task runs no later than the given time. */
     void setBy(long timeMs, long nowMs) {
         if (timeMs >= dueMs) {
             return;
@@ -28,7 +28,7 @@ final class Alarm {
         loop.after(Math.max(0, timeMs - nowMs), () -> ring(timeMs));
     }
 
-    /** A timer that an earlier one overtook rings in vain. */
+    /** Ignores a timer that an earlier deadline has superseded. */
     private void ring(long timeMs) {
         if (timeMs == dueMs) {
             dueMs = NEVER;

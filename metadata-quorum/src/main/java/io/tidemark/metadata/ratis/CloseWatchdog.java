@@ -4,7 +4,7 @@ package io.tidemark.metadata.ratis;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Waits for closing to end, on a thread of its own, and says so when it hangs. */
+/** Runs a callback, on its own thread, if closing does not finish within a time limit. */
 final class CloseWatchdog {
     private final CountDownLatch ended = new CountDownLatch(1);
 
@@ -24,7 +24,7 @@ final class CloseWatchdog {
         thread.start();
     }
 
-    /** Closing has ended. */
+    /** Cancels the watchdog. */
     void onClosed() {
         ended.countDown();
     }

@@ -44,10 +44,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The active controller's thread. Being told that this node leads, or no longer does, comes from different threads and out
- * of order; both are posted here, and starting looks again. Duties carry the term they began in, and the log refuses them
- * under another. A controller whose proposals stall stops by itself: it may be cut off, and Ratis notices only when it
- * falls silent.
+ * The active controller's thread. Leadership notifications come from different threads and out of order, so they are
+ * queued here and activation checks the leadership again. The controller's own commands carry its term and are rejected
+ * if logged in another. A controller whose proposals stall deactivates itself: it may be partitioned, and Ratis notices
+ * that only once it is idle.
  */
 final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerLoop.class);
@@ -111,7 +111,7 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         proposals.onLogging(callId);
     }
 
-    /** Runs a small task on this node's controller thread again and again, whether the node leads or not. */
+    /** Runs a short task periodically on the controller thread, whether or not this node leads. */
     void every(long pauseMs, Runnable task) {
         thread.every(pauseMs, guarded(task));
     }
@@ -143,7 +143,7 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         return command instanceof ReportRecoveredLogs report ? note(report) : proposals.propose(command, 0, timeoutMs);
     }
 
-    /** What a broker has is only kept in mind: it says nothing that must outlive this controller. */
+    /** Keeps a broker's log end report in memory only: it need not outlive this controller. */
     private CompletionStage<CommandAnswer> note(ReportRecoveredLogs report) {
         CompletableFuture<CommandAnswer> answer = new CompletableFuture<>();
         boolean taken = execute(() -> {
@@ -280,12 +280,11 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         }
     }
 
-    /** Until the image shows it: what became of an attempt may never be known. */
+    /** Proposes the format command until the image shows it, since an attempt's outcome may never be known. */
     private void formatIfNew(ClusterImage image, long now) {
         if (image.clusterId().isEmpty() && now - formatDueMs >= 0) {
             formatDueMs = now + AGAIN_MS;
-            // Far apart starts, so that producer ids of a restored copy of the cluster do not meet those of the
-            // original.
+            // Start producer ids at random, so that those of a restored copy do not collide with the original's.
             propose(new FormatCluster(config.directory().clusterId(), new SecureRandom().nextLong() >>> 24));
         }
     }
@@ -333,7 +332,9 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         }
     }
 
-    /** An idle log must move for a lagging follower to be healed; where none lags it need not move often. */
+    /**
+     * Only a new entry makes Ratis catch up a lagging follower, so an idle log gets no-ops more often while one lags.
+     */
     private boolean isNoOpDue() {
         long idleMs = nowMs() - proposedMs;
         return idleMs >= IDLE_NO_OP_MS || (idleMs >= NO_OP_MS && division.hasLaggingFollower());
@@ -348,7 +349,7 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         }
     }
 
-    /** The next time to look without being asked. */
+    /** Schedules the next tick. */
     private void setAlarm() {
         long now = nowMs();
         ControllerDuties active = duties;
@@ -363,7 +364,7 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         return proposals.isStalled(TimeUnit.MILLISECONDS.toNanos(2L * config.electionTimeoutMaxMs()));
     }
 
-    /** Submits and dials what is due. */
+    /** Submits the commands and starts the probes that are due. */
     private void act() {
         withDuties(active -> {
             ClusterImage image = feed.image();
@@ -415,7 +416,7 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
                         heartbeat.health()),
                 nowMs());
         act();
-        // Looked at last, for it may change while the duties work.
+        // Checked last, since the leadership can be lost while the duties run.
         int leaseMs =
                 LeaseGrant.leaseMs(verdict.leaseMs(), division.majoritySilenceMs(), config.electionTimeoutMinMs());
         return leaseMs == 0
@@ -453,7 +454,7 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         return thread.offer(guarded(task));
     }
 
-    /** A controller that met a fault cannot know what it has left undone. */
+    /** Makes any failure fatal, since the controller cannot know what it has left undone. */
     private Runnable guarded(Runnable task) {
         return () -> {
             try {

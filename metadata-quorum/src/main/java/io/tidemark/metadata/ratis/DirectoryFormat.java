@@ -13,15 +13,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Marks a data directory as belonging to one node of one cluster, and reads the mark back. A node never starts on a
- * directory without it: a disk that was lost and came back empty must not pass for the old one.
+ * Marks a data directory as belonging to one node of one cluster, and reads the mark. A node never starts without it,
+ * so an empty replacement disk cannot be mistaken for the old one.
  *
- * <p>The directory id is random: a voter's name in the quorum is its node id together with it, so a disk that was lost and
- * formatted again is a stranger and does not vote until it is added (KIP-853).
+ * <p>A voter is identified by its node id and a random directory id. A reformatted disk is therefore a new member,
+ * which does not vote until it is added (KIP-853).
  *
- * <p>Formatting also leaves a bootstrap marker. The quorum node consumes it when it founds its part of the quorum, before
- * it answers anyone; without the marker it only ever recovers what is there. So a voter whose quorum files were lost
- * refuses to start instead of helping to found an empty quorum beside the old one.
+ * <p>Formatting also writes a bootstrap marker. The quorum node deletes it once its Raft storage exists, before it
+ * responds to any peer; without the marker it only recovers. A voter that lost its quorum files therefore refuses to
+ * start, instead of bootstrapping an empty quorum beside the old one.
  */
 public final class DirectoryFormat {
     static final String META_FILE = "meta.properties";
@@ -51,7 +51,7 @@ public final class DirectoryFormat {
     /**
      * Reads a formatted directory's mark.
      *
-     * @throws DirectoryFormatException when the directory is not formatted or the mark is damaged
+     * @throws DirectoryFormatException when the directory is not formatted or the mark is corrupt
      */
     public static FormattedDirectory open(Path dir) throws IOException {
         Path meta = dir.resolve(META_FILE);
@@ -112,7 +112,7 @@ public final class DirectoryFormat {
         }
     }
 
-    /** What a format that was cut short leaves, and what a new file system holds. */
+    /** Whether the file is left by an interrupted format, or belongs to a new file system. */
     private static boolean isLeftByFormat(Path file) {
         String name = String.valueOf(file.getFileName());
         return name.equals("lost+found") || name.equals(BOOTSTRAP_FILE) || name.endsWith(".tmp");

@@ -3,7 +3,7 @@ package io.tidemark.metadata.ratis;
 
 import java.io.IOException;
 
-/** A data directory is not what it must be. The message is one line and says what to do. */
+/** A data directory is unformatted, corrupt or otherwise unusable. The one-line message says what to do. */
 public final class DirectoryFormatException extends IOException {
     private static final long serialVersionUID = 1L;
 

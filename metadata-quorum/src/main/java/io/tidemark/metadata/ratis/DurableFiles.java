@@ -9,11 +9,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/** Small files that are on disk, name and content, when the method returns. */
+/** File operations whose content and directory entry are fsynced on return. */
 final class DurableFiles {
     private DurableFiles() {}
 
-    /** Writes a whole file under a temporary name, forces it, and renames it into place. */
+    /** Writes a file under a temporary name, fsyncs it, and renames it into place. */
     static void replace(Path target, byte[] content) throws IOException {
         Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
         try (FileChannel channel = FileChannel.open(
@@ -35,7 +35,7 @@ final class DurableFiles {
         }
     }
 
-    /** Forces the names in a directory. */
+    /** Fsyncs a directory. */
     static void forceDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);

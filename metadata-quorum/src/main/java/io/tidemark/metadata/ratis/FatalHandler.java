@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Told when the node must not go on: its metadata log failed or its state machine was closed under it. Called at most a
- * few times, on any thread.
+ * Notified when the node must stop, for example because its metadata log failed or its state machine closed
+ * unexpectedly. Called at most a few times, on any thread.
  */
 @FunctionalInterface
 public interface FatalHandler {

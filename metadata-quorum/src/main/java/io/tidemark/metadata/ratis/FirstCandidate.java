@@ -8,11 +8,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Which of those that found a quorum stands for election before the others do, so that the first leader is not waited for longer
- * than need be. Only a matter of time: whoever stands, the votes decide, and if it does not come the others stand soon after.
+ * Picks the initial voter that starts the first election early, to get a leader sooner. This affects only timing: the
+ * votes decide, and if that voter is absent the others start an election soon after.
  */
 final class FirstCandidate {
-    /** Long enough for an answer over connections that are new; the time is also that for which votes are waited for. */
+    /** Also the timeout for votes, so it must allow for a response over new connections. */
     static final int TIMEOUT_MIN_MS = 150;
 
     static final int TIMEOUT_MAX_MS = 250;
@@ -22,12 +22,12 @@ final class FirstCandidate {
 
     private FirstCandidate() {}
 
-    /** The one with the lowest id. */
+    /** Whether this voter has the lowest id among several initial voters. */
     static boolean is(VoterAddress self, List<QuorumMember> founders) {
         return founders.size() > 1 && founders.stream().noneMatch(other -> other.nodeId() < self.nodeId());
     }
 
-    /** Waits a little for the others to listen: a vote that is asked for too early is not asked for again soon. */
+    /** Waits briefly for the others to listen, since a failed vote request is not retried soon. */
     static void awaitOthers(VoterAddress self, List<QuorumMember> founders) {
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MS);
         for (QuorumMember other : founders) {

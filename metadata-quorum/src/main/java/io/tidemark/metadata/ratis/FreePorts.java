@@ -8,7 +8,7 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Ports of loopback that nobody listens on at the moment, for nodes that run on one machine. Any thread. */
+/** Finds unused loopback ports for nodes that run on one machine. Any thread. */
 public final class FreePorts {
     /** Below the ports that systems hand out to outgoing connections, so that a stopped node's port stays free. */
     private static final int LOWEST = 12_000;
@@ -23,16 +23,16 @@ public final class FreePorts {
 
     private FreePorts() {}
 
-    /** So many, no two alike; see {@link #take(int, RandomGenerator)}. */
+    /** Returns distinct free ports; see {@link #take(int, RandomGenerator)}. */
     public static List<Integer> take(int count) {
         return take(count, RandomGenerator.getDefault());
     }
 
     /**
-     * So many, no two alike.
+     * Returns distinct free ports.
      *
-     * @param random where to look first
-     * @throws IllegalStateException when there are not that many
+     * @param random picks the ports to try
+     * @throws IllegalStateException if too few are free
      */
     public static List<Integer> take(int count, RandomGenerator random) {
         Integer slice = Integer.getInteger(SLICE_PROPERTY);

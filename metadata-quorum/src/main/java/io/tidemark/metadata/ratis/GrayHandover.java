@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out the decisions of {@link ControllerHandover}. Used on the controller thread, except for {@link #enable}. */
+/**
+ * Carries out the decisions of {@link ControllerHandover}. Used on the controller thread, except for {@link #enable}.
+ */
 final class GrayHandover {
     private static final Logger LOG = LoggerFactory.getLogger(GrayHandover.class);
 

@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Snapshots of the image in the state machine directory: {@code snapshot.TERM_INDEX} beside its MD5 file, which Ratis
- * checks when it sends one to a lagging voter. The MD5 file is written last, so a snapshot without it does not count.
- * Written by the applying thread; the latest may be asked for by any.
+ * Stores snapshots of the image in the state machine directory. Each {@code snapshot.TERM_INDEX} has an MD5 file, which
+ * Ratis checks when it sends the snapshot to a lagging voter. The MD5 file is written last; a snapshot without one is
+ * ignored. The apply thread writes, and any thread may ask for the latest.
  */
 final class ImageSnapshots implements StateMachineStorage {
     private static final Logger LOG = LoggerFactory.getLogger(ImageSnapshots.class);
@@ -56,13 +56,13 @@ final class ImageSnapshots implements StateMachineStorage {
         return snapshots;
     }
 
-    /** Looks again at what is on disk: a snapshot from the leader replaces the whole directory. */
+    /** Lists the directory again, since installing a leader's snapshot replaces it. */
     void rescan() throws IOException {
         List<SingleFileSnapshotInfo> found = newestFirst(opened());
         latest = found.isEmpty() ? null : found.get(0);
     }
 
-    /** Writes a snapshot; it counts when this returns. */
+    /** Writes a snapshot, which is valid once this returns. */
     void save(TermIndex applied, ClusterImage image) throws IOException {
         Path file = opened().resolve("snapshot." + applied.getTerm() + "_" + applied.getIndex());
         byte[] content = SnapshotFile.encode(image);
@@ -124,8 +124,8 @@ final class ImageSnapshots implements StateMachineStorage {
     }
 
     /**
-     * Ratis installs a leader's snapshot by moving the directory aside and the new one into its place. A crash between the
-     * two leaves none; then the one that was moved aside is moved back, and the leader sends its snapshot again.
+     * Ratis installs a leader's snapshot by moving the directory aside and the new one into its place. A crash between
+     * the two leaves none; then the one that was moved aside is moved back, and the leader sends its snapshot again.
      */
     private static void restoreInterruptedInstall(Path directory) throws IOException {
         Path parent = directory.getParent();

@@ -4,11 +4,13 @@ package io.tidemark.metadata.ratis;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says when a leader that has something to do and gets nowhere should give up the lead. Ratis never learns that a follower
- * holds an entry when the acknowledgement was lost with the connection: its heartbeats say nothing about the log. The next
- * entry would tell, but a leader whose first entry is the one in question takes no other, and so it leads and is never
- * ready. A new term begins with a new entry. Patience doubles each time, for what takes long must get its time, a snapshot
- * on its way to a voter for example. Used by one thread.
+ * Decides when a leader that makes no progress should step down. Single-threaded.
+ *
+ * <p>If an acknowledgement is lost with its connection, Ratis never learns that the follower has the entry, since
+ * heartbeats carry no log position. The next entry would reveal it, but a leader accepts none until its first entry
+ * commits, so it never becomes ready. A new term starts with a new entry.
+ *
+ * <p>The timeout doubles with each step-down, so that slow work such as a snapshot transfer can finish.
  */
 final class LeadPatience {
     private static final int DOUBLINGS_MAX = 5;
@@ -23,10 +25,10 @@ final class LeadPatience {
     }
 
     /**
-     * Whether the leadership should be given up now.
+     * Whether the leader should step down now.
      *
-     * @param progress how far the leader is; null when this node does not lead
-     * @param waiting whether the leader waits for something: to be ready, or for an entry to be committed
+     * @param progress the leader's progress; null when this node does not lead
+     * @param waiting whether the leader is waiting to become ready or for a commit
      * @param nowMs monotonic time
      */
     boolean isOver(@Nullable LeadProgress progress, boolean waiting, long nowMs) {

@@ -4,7 +4,7 @@ package io.tidemark.metadata.ratis;
 import java.util.List;
 
 /**
- * How far a leader is.
+ * A leader's replication progress.
  *
  * @param term the term in which it leads
  * @param committedIndex index of the last entry that is committed

@@ -21,10 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hastens the election after the leader's process died. A follower keeps a plain connection to the leader's Raft listener;
- * when it breaks and a new one is refused, nobody listens there any more, and waiting for the election timeout gains
- * nothing. Then the followers stand for election one after the other, the one with the longest log first, so that they do not split the vote. An election that
- * was not needed costs a term and is safe. One thread.
+ * Speeds up the election after the leader's process has died. A follower keeps a plain connection to the leader's Raft
+ * port. If it breaks and a new one is refused, there is no need to wait for the election timeout. The followers then
+ * start elections in turn, longest log first, to avoid a split vote. An unnecessary election costs a term and is safe.
+ * Runs on its own thread.
  */
 final class LeaderWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderWatch.class);
@@ -55,7 +55,7 @@ final class LeaderWatch implements AutoCloseable {
         thread.start();
     }
 
-    /** Another node may lead. Any thread; does not block. */
+    /** Signals that the leader may have changed. Any thread; does not block. */
     void onLeaderChanged() {
         LockSupport.unpark(thread);
         Socket socket = held;
@@ -115,8 +115,8 @@ final class LeaderWatch implements AutoCloseable {
     }
 
     /**
-     * Opens once, ahead of its use, what an election needs. Not at once: the first second with a leader is that in which a whole
-     * cluster starts, and has more to do.
+     * Opens the connections for an election in advance, once. It is called only after a second with a leader, since a
+     * starting cluster is busy until then.
      */
     private void warmUp(int leaderId) {
         if (!warm) {
@@ -142,8 +142,8 @@ final class LeaderWatch implements AutoCloseable {
     }
 
     /**
-     * How many of the other followers should stand first: those whose logs are further, which would refuse this one, and
-     * among equals those with lower ids. Asking also opens the connections that an election needs.
+     * Counts the followers that should start an election first: those with newer logs, which would reject this one, and
+     * those with equal logs and lower ids. Asking also opens the connections that an election needs.
      */
     private int countAhead(int leaderId) {
         TermIndex own = division.lastEntry();
@@ -164,7 +164,7 @@ final class LeaderWatch implements AutoCloseable {
         return ahead;
     }
 
-    /** A voter that does not answer soon will not vote soon either. */
+    /** Uses a short timeout: a voter that is slow to respond will be slow to vote. */
     private CompletableFuture<@Nullable TermIndex> askForLastEntry(int nodeId) {
         CompletableFuture<@Nullable TermIndex> answer = new CompletableFuture<>();
         Thread asking = new Thread(() -> answer.complete(division.lastEntryOf(nodeId)), "leader-watch-ask-" + selfId);

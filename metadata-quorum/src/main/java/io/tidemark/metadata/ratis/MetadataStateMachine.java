@@ -40,9 +40,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries {@link ClusterController} in the Raft group: each entry of the log is a command, decided from the image as it is
- * when the entry's turn comes. The image's index moves only when the image changes. Entries are applied by one thread, in order and in the same way on every voter. Nothing is
- * thrown from applying: a division that throws is closed for good, on every voter.
+ * Runs {@link ClusterController} as the Raft state machine. Each log entry is a command, decided against the image at
+ * that point. The image's index advances only when the image changes. One thread applies the entries, in order and
+ * identically on every voter. Applying never throws, since that would permanently close the division on every voter.
  */
 final class MetadataStateMachine extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataStateMachine.class);

@@ -10,9 +10,9 @@ import org.apache.ratis.server.RaftServerRpcWithProxy;
 import org.apache.ratis.util.PeerProxyMap;
 
 /**
- * Points Ratis' connection to a peer at another address. Ratis has no API for this: {@code PeerProxyMap} keeps the first
- * address it sees for a peer id, and {@code setConfiguration} ignores a change of address. So this replaces the peer in the
- * map's entry by reflection. {@code VoterMoveTest} fails if a Ratis upgrade changes these fields.
+ * Points Ratis' connection to a peer at another address. Ratis has no API for this: {@code PeerProxyMap} keeps the
+ * first address it sees for a peer id, and {@code setConfiguration} ignores a change of address. So this replaces the
+ * peer in the map's entry by reflection. {@code VoterMoveTest} fails if a Ratis upgrade changes these fields.
  */
 final class PeerConnections {
     private PeerConnections() {}

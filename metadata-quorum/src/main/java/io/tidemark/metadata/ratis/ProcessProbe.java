@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks whether a process still listens, by connecting to it. Only a refused connection proves anything: the machine is
- * there and nobody listens. Connects on a few threads of its own that go when they are idle.
+ * Checks whether a process is still listening, by connecting to it. Only a refused connection is conclusive: the
+ * machine is up and nothing listens. Uses a small thread pool whose idle threads exit.
  */
 final class ProcessProbe implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessProbe.class);
@@ -37,7 +37,7 @@ final class ProcessProbe implements AutoCloseable {
         threads.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
     }
 
-    /** Looks, and then says true when nobody listens at the endpoint, false when someone does or it cannot be told. */
+    /** Probes in the background. The result is true if the connection was refused, and false otherwise. */
     void look(Endpoint endpoint, Consumer<Boolean> result) {
         threads.execute(() -> result.accept(isRefused(endpoint)));
     }

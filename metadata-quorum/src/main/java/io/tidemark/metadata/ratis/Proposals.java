@@ -23,8 +23,8 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands on their way through the Raft log. How many may be under way is bounded: a leader that is cut off must run dry,
- * or Ratis never looks whether it still leads. Thread-safe.
+ * Tracks the commands in flight in the Raft log. Their number is bounded, because Ratis checks whether a partitioned
+ * leader still leads only once it is idle. Thread-safe.
  */
 final class Proposals {
     private static final int OUTSTANDING_MAX = 256;
@@ -73,29 +73,29 @@ final class Proposals {
                 .copy();
     }
 
-    /** The request with this call id is about to enter the log: from here on its outcome is unknown until it is told. */
+    /** Records that the request is about to enter the log. From now on a failure leaves its outcome unknown. */
     void onLogging(long callId) {
         if (startedNanos.containsKey(callId)) {
             logged.add(callId);
         }
     }
 
-    /** Whether anything is under way. */
+    /** Whether any proposal is in flight. */
     boolean isBusy() {
         return !startedNanos.isEmpty();
     }
 
-    /** Whether something is under way and nothing has come back for the given time. */
+    /** Whether a proposal has been in flight, and none has finished, for the given time. */
     boolean isStalled(long limitNanos) {
         long now = System.nanoTime();
-        // An answer that never comes must not stop the controller for good.
+        // A response that never arrives must not deactivate the controller permanently.
         startedNanos.values().removeIf(started -> now - started > ABANDONED_NANOS);
         logged.retainAll(startedNanos.keySet());
         Long oldest = startedNanos.values().stream().findFirst().orElse(null);
         return oldest != null && now - oldest > limitNanos && now - finishedNanos > limitNanos;
     }
 
-    /** Whether it may be in the log: certain that it is not are we only if Ratis never got as far. */
+    /** Releases a proposal. Returns whether it may be in the log; false only if Ratis never started to append it. */
     private boolean finished(long id) {
         boolean abandoned = startedNanos.remove(id) == null;
         boolean mayBeLogged = logged.remove(id) || abandoned;

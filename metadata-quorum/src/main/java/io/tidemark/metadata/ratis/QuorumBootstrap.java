@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a voter may found its part of the quorum or must recover it. The bootstrap marker of
- * {@link DirectoryFormat} lives until the Raft storage is on disk and is gone before the voter answers anyone, so a marker
- * means that this voter has never voted, and no marker that its Raft storage must be there.
+ * Decides whether a voter may bootstrap its Raft storage or must recover it. The bootstrap marker of {@link
+ * DirectoryFormat} is deleted once the storage is on disk, before the voter responds to any peer. A marker thus means
+ * that the voter has never voted; without one, its Raft storage must exist.
  */
 final class QuorumBootstrap {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumBootstrap.class);
@@ -70,7 +70,10 @@ final class QuorumBootstrap {
         syncDirectories();
     }
 
-    /** The log and the snapshots hold password verifiers and replica secrets. Also restricts a directory of an older version. */
+    /**
+     * The log and the snapshots hold password verifiers and replica secrets. Also restricts a directory of an older
+     * version.
+     */
     private void createPrivateDirectory() throws IOException {
         Files.createDirectories(quorumDirectory);
         try {
@@ -117,7 +120,9 @@ final class QuorumBootstrap {
         return StartupOption.FORMAT;
     }
 
-    /** The Raft storage is there: from now on only recover. Called before the voter answers anyone. */
+    /**
+     * Deletes the bootstrap marker, so that later starts only recover. Called before the voter responds to any peer.
+     */
     void onStorageReady() throws IOException {
         if (Files.exists(marker)) {
             syncDirectories();
@@ -125,7 +130,7 @@ final class QuorumBootstrap {
         }
     }
 
-    /** A first start that was cut short before anything was voted for. */
+    /** Deletes what an interrupted first start left behind. No vote was cast in it. */
     private void clearHalfFounded() throws IOException {
         if (!Files.exists(quorumDirectory)) {
             return;

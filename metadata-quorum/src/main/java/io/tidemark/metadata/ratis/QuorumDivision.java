@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's part of the Raft group, as far as the node uses it. Until it is founded there is none. Thread-safe. */
+/** Wraps this node's Ratis division, its membership in the Raft group. There is none until bootstrap. Thread-safe. */
 final class QuorumDivision {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumDivision.class);
 
@@ -104,7 +104,7 @@ final class QuorumDivision {
         return server().getDivision(groupId);
     }
 
-    /** Whether this node leads, has applied all earlier terms, and is not on its way out. */
+    /** Whether this node leads, has applied all earlier terms, and is not shutting down. */
     boolean isLeaderReady() {
         DivisionInfo info = info();
         return info != null
@@ -119,7 +119,7 @@ final class QuorumDivision {
         return info != null && info.getLifeCycleState() == LifeCycle.State.RUNNING;
     }
 
-    /** Whether the division is closed for good and has let go of its files. */
+    /** Whether the division is permanently closed and has released its files. */
     boolean isClosed() {
         DivisionInfo info = info();
         return info != null && info.getLifeCycleState() == LifeCycle.State.CLOSED;
@@ -151,13 +151,15 @@ final class QuorumDivision {
         return matchIndices(info).stream().anyMatch(matchIndex -> matchIndex < last.getIndex());
     }
 
-    /** Ratis has none to tell, and says so with null, while a node becomes a leader or ceases to be one. */
+    /** The followers' match indices. Ratis returns null while a node gains or loses the leadership. */
     private static List<Long> matchIndices(DivisionInfo info) {
         long @Nullable [] known = info.getFollowerMatchIndices();
         return known == null ? List.of() : Arrays.stream(known).boxed().toList();
     }
 
-    /** Time since a majority of the voters answered this leader; {@code Long.MAX_VALUE} when this node does not lead. */
+    /**
+     * Time since a majority of the voters answered this leader; {@code Long.MAX_VALUE} when this node does not lead.
+     */
     long majoritySilenceMs() {
         DivisionInfo info = info();
         return info == null ? Long.MAX_VALUE : majoritySilenceMs(info::getRoleInfoProto);
@@ -192,7 +194,7 @@ final class QuorumDivision {
         return callIds.incrementAndGet();
     }
 
-    /** Submits an entry. No retries: a lost leadership is told at once. */
+    /** Submits an entry without retries, so that a lost leadership is reported at once. */
     CompletableFuture<RaftClientReply> submit(byte[] entry, long callId) throws IOException {
         RaftServer server = server();
         return server.submitClientRequestAsync(RaftClientRequest.newBuilder()
@@ -217,8 +219,8 @@ final class QuorumDivision {
     }
 
     /**
-     * The last entry of another voter's log; null when it has none or does not answer. Asks for a vote that the voter must
-     * refuse, before an election, in term 0 and for an empty log: the refusal names the entry and changes nothing.
+     * The last entry of another voter's log; null if it has none or does not respond. Sends a pre-vote request for term
+     * 0 and an empty log. The voter must reject it, which reveals its last entry and changes nothing.
      */
     @Nullable
     TermIndex lastEntryOf(int nodeId) {
@@ -252,8 +254,8 @@ final class QuorumDivision {
     }
 
     /**
-     * Starts an election at once, as if the given leader had asked this follower to take over. Ratis refuses when another
-     * leader or a newer term is known. Raft stays safe whatever the reason was: the others vote by their logs.
+     * Starts an election at once, as if the given leader had asked this follower to take over. Ratis refuses when
+     * another leader or a newer term is known. Raft stays safe whatever the reason was: the others vote by their logs.
      *
      * @return whether the election was started
      */
@@ -276,7 +278,10 @@ final class QuorumDivision {
         }
     }
 
-    /** Hands the leadership to the follower that is furthest, if this node leads. Waits for at most the time limit. */
+    /**
+     * Transfers the leadership, if this node has it, to the most up-to-date follower. Waits up to 500 ms beyond the
+     * timeout.
+     */
     void transferLeadership(long timeoutMs) {
         try {
             if (!isLeaderReady()) {
@@ -300,7 +305,7 @@ final class QuorumDivision {
         }
     }
 
-    /** How far this node is as a leader; null when it does not lead. */
+    /** This leader's replication progress; null if this node does not lead. */
     @Nullable
     LeadProgress leadProgress() {
         try {
@@ -315,7 +320,7 @@ final class QuorumDivision {
         }
     }
 
-    /** Gives up the lead, for anyone to take. Does not wait. */
+    /** Steps down without naming a successor. Does not wait. */
     void stepDown() {
         try {
             RaftServer server = server();
@@ -338,7 +343,7 @@ final class QuorumDivision {
         }
     }
 
-    /** Puts one set of voters in place of another; fails when the first is not the present one. */
+    /** Replaces the voters; fails unless {@code from} is the current set. */
     CompletableFuture<RaftClientReply> setVoters(List<QuorumMember> from, List<QuorumMember> to) {
         try {
             RaftServer server = server();

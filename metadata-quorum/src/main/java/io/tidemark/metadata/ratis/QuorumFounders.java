@@ -15,8 +15,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file that holds a data directory's {@link QuorumOrigin}. Raft starts with its voters and keeps later ones in its log.
- * Its generation selects the Raft storage, so replacing this file is the atomic step of a recovery.
+ * The file that holds a data directory's {@link QuorumOrigin}. Raft starts with its voters and keeps later ones in its
+ * log. Its generation selects the Raft storage, so replacing this file is the atomic step of a recovery.
  */
 final class QuorumFounders {
     static final String FILE = "quorum-founders";
@@ -30,7 +30,7 @@ final class QuorumFounders {
         this.file = directory.path().resolve(FILE);
     }
 
-    /** Writes the group; it is on disk when this returns. */
+    /** Writes the origin durably. */
     void write(QuorumOrigin origin) throws IOException {
         StringBuilder text = new StringBuilder(
                         origin.generation() == 0 ? HEADER : RECOVERED_HEADER + origin.generation())
@@ -49,9 +49,9 @@ final class QuorumFounders {
     }
 
     /**
-     * The group; null when the disk has not begun.
+     * Reads the origin; null if this directory has not entered a quorum yet.
      *
-     * @throws QuorumStartException when the file is damaged
+     * @throws QuorumStartException if the file is corrupt
      */
     @Nullable
     QuorumOrigin read() throws IOException, QuorumStartException {

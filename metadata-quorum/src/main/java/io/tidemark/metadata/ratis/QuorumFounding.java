@@ -21,12 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out with whom a freshly formatted disk begins. A quorum is founded by all its configured voters together: each must
- * say that its disk is fresh too, or that it has begun with exactly this disk among the voters. One that knows a quorum
- * without this disk proves that the quorum is there and that this disk is not the one that voted in it: then it joins
- * without a vote and waits to be added. While a voter is silent nothing is founded, because it may be the one that knows.
+ * Determines the initial voters for a freshly formatted disk. Bootstrapping needs all configured voters: each must
+ * report a fresh disk too, or a quorum that includes exactly this disk. If one reports a quorum without this disk, the
+ * node joins without a vote and waits to be added. Nothing is bootstrapped while a voter is unreachable, since that
+ * voter may know of an existing quorum.
  *
- * <p>So voters that lost their disks, were they the majority, cannot found an empty quorum beside the records of the rest.
+ * <p>So even a majority of voters that lost their disks cannot bootstrap an empty quorum beside the others' data.
  */
 final class QuorumFounding implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumFounding.class);
@@ -48,7 +48,9 @@ final class QuorumFounding implements AutoCloseable {
         this.peers = new QuorumPeers("quorum-founding-" + self.nodeId(), dialer);
     }
 
-    /** Asks until it is clear: the voters to begin with, nobody to join a quorum; null when closed before. */
+    /**
+     * Polls until the origin is decided. It has no members if this node joins an existing quorum. Null if closed first.
+     */
     @Nullable
     QuorumOrigin await() {
         long toldNanos = System.nanoTime();
@@ -77,7 +79,7 @@ final class QuorumFounding implements AutoCloseable {
         return null;
     }
 
-    /** What the answers come to: the voters to begin with, nobody to join a quorum, null when that is not clear yet. */
+    /** Returns the initial voters; empty to join an existing quorum; null if the responses do not decide it yet. */
     static @Nullable List<QuorumMember> decide(
             QuorumMember self,
             String clusterId,
@@ -100,7 +102,7 @@ final class QuorumFounding implements AutoCloseable {
             if (voters.stream().anyMatch(self::isSameVoter)) {
                 return voters;
             }
-            // One that waits to be added itself does not know who votes.
+            // A node that is itself waiting to be added does not know the voters.
             stranger |= !voters.isEmpty();
         }
         if (stranger) {

@@ -16,9 +16,9 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names in the Raft group: the group's id comes from the cluster's, a voter's from its node id and directory id, so that
- * nodes of other clusters and disks that came back empty are strangers. Each recovery starts a generation with a group
- * id of its own, so Ratis rejects every request between old and new voters.
+ * Derives the Raft ids: the group's from the cluster id, and a voter's from its node id and directory id. Nodes of
+ * other clusters and reformatted disks are therefore not members. Each recovery starts a generation with its own group
+ * id, so Ratis rejects every request between old and new voters.
  */
 final class QuorumIdentity {
     private final String clusterId;
@@ -52,7 +52,7 @@ final class QuorumIdentity {
         return RaftPeer.newBuilder()
                 .setId(peerId(member))
                 .setAddress(member.address().raft().toString())
-                // Ratis keeps it for us: where the node's own gRPC listener is.
+                // Ratis replicates this field, so it carries the address of the node's own gRPC listener.
                 .setClientAddress(member.address().grpc().toString())
                 .build();
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Changes who votes and who leads, on the leader. One change at a time; Ratis refuses a second. Thread-safe. */
+/** Changes the voters and transfers the leadership, on the leader. Ratis rejects concurrent changes. Thread-safe. */
 final class QuorumMembership implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumMembership.class);
     private static final long DESCRIBE_MS = 3000;
@@ -74,7 +74,7 @@ final class QuorumMembership implements AutoCloseable {
             return discovery.adopt(joining).thenCompose(routed -> confirmReplicating(joining));
         }
         List<QuorumMember> wanted = new ArrayList<>(now.voters());
-        // Another disk of the same node has no future: both would answer at one address.
+        // Drop the node's previous directory, or two voters would share one address.
         wanted.removeIf(voter -> voter.nodeId() == joining.nodeId());
         wanted.add(joining);
         return discovery.adopt(joining).thenCompose(routed -> change(now.voters(), wanted, timeoutMs));
@@ -126,8 +126,7 @@ final class QuorumMembership implements AutoCloseable {
                 .handle((reply, failure) -> failure != null ? failure : reply.isSuccess() ? null : reply.getException())
                 .thenCompose(failure -> {
                     long leftMs = timeoutMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-                    // Ratis gives a joining voter a few seconds; one that opens its part of the group anew may need
-                    // more.
+                    // Ratis gives a joining voter only a few seconds; one that reopens its division may need more.
                     return failure instanceof ReconfigurationTimeoutException && leftMs > 0
                             ? change(from, to, leftMs)
                             : CompletableFuture.completedFuture(answer(what, failure));

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A voter of the metadata quorum: its Raft server, the state machine, the controller's duties while it leads, and the gRPC
- * service, which the node's own server hosts. Thread-safe.
+ * A voter of the metadata quorum: its Raft server, the state machine, the controller's duties while it leads, and the
+ * gRPC service, which the node's own server hosts. Thread-safe.
  */
 public final class QuorumNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumNode.class);
@@ -69,9 +69,8 @@ public final class QuorumNode implements AutoCloseable {
     }
 
     /**
-     * Starts a voter. Returns when it takes part, or, on a freshly formatted disk, when it looks for the others: it takes
-     * part once all of them were reached through the services of this node and theirs. That a leader is elected is not
-     * waited for.
+     * Starts a voter, without waiting for a leader. On a freshly formatted disk it returns before it takes part: it
+     * bootstraps in the background, once this node and all others can reach each other's services.
      *
      * @throws QuorumStartException with a one-line message that says what to do
      */
@@ -114,7 +113,9 @@ public final class QuorumNode implements AutoCloseable {
         discovery.start(generation -> onSuperseded(generation, events));
     }
 
-    /** Permanently leaves this node's quorum for a recovered one, in which it has no vote. The old log stays on disk. */
+    /**
+     * Permanently leaves this node's quorum for a recovered one, in which it has no vote. The old log stays on disk.
+     */
     private QuorumOrigin retire(long generation) throws IOException {
         LOG.warn("The quorum was recovered without node {}; it abandons its metadata log", self().nodeId());
         QuorumOrigin joined = new QuorumOrigin(generation, List.of());
@@ -136,7 +137,7 @@ public final class QuorumNode implements AutoCloseable {
         }
     }
 
-    /** The services of this node must run for it, so it is not waited for. */
+    /** Bootstraps in the background, since that needs this node's services to be running. */
     private void findTheOthers(RaftEvents events) {
         QuorumFounding search =
                 new QuorumFounding(self(), config.directory().clusterId(), config.voters(), config.dialer());
@@ -202,7 +203,7 @@ public final class QuorumNode implements AutoCloseable {
         }
     }
 
-    /** Opens the part of the group that was closed because this voter was removed. */
+    /** Reopens the division that was closed because this voter was removed. */
     private void reopen(RaftEvents events) throws IOException, QuorumStartException {
         try {
             checkListen(config.raftListen());
@@ -239,7 +240,7 @@ public final class QuorumNode implements AutoCloseable {
         return List.of(service);
     }
 
-    /** What its services ask of it. */
+    /** The controller endpoint behind the gRPC services. */
     ControllerEndpoint endpoint() {
         return controller;
     }
@@ -305,22 +306,22 @@ public final class QuorumNode implements AutoCloseable {
         return stored.stream().map(discovery::locate).toList();
     }
 
-    /** A leader that is not active, not yet or not any more, is not the one to ask. */
+    /** The active controller's id; -1 if no leader is known, or if this node leads but its controller is not active. */
     private int controllerId() {
         int leader = QuorumIdentity.nodeId(division.leader());
         return leader == config.directory().nodeId() && !controller.isActive() ? -1 : leader;
     }
 
     /**
-     * Leaves in good order: hands over the leadership first. If that or closing hangs, the fatal handler is told after ten
-     * seconds.
+     * Stops gracefully, transferring the leadership first. If stopping takes over ten seconds, the fatal handler is
+     * called.
      */
     @Override
     public void close() {
         stop(true);
     }
 
-    /** Leaves without handing over, as a process that is killed does. */
+    /** Stops without transferring the leadership, as a killed process would. */
     void abandon() {
         stop(false);
     }
@@ -351,7 +352,7 @@ public final class QuorumNode implements AutoCloseable {
         return endpoints;
     }
 
-    /** Ratis ends the whole process without a word when its port is taken. */
+    /** Checks that the port is free, since Ratis silently exits the process otherwise. */
     private static void checkListen(Endpoint listen) throws IOException {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
@@ -359,7 +360,7 @@ public final class QuorumNode implements AutoCloseable {
         }
     }
 
-    /** Passes on what the state machine is told; it exists before the node does. */
+    /** Forwards the state machine's events to the node, which is created after this relay. */
     private static final class Relay implements RaftEvents {
         private final FatalHandler fatalHandler;
         private volatile @Nullable QuorumNode node;

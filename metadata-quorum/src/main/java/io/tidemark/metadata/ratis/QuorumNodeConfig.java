@@ -12,17 +12,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a quorum node needs to know. Immutable; made by {@link #of} and narrowed by the {@code with} methods.
+ * The settings of a quorum node. Immutable; created by {@link #of} and changed by the {@code with} methods.
  *
  * @param directory the node's data directory
  * @param voters all voters, this node among them; the same list on every node
  * @param raftListen where to listen for other voters
- * @param electionTimeoutMinMs shortest time without a leader's message after which a voter stands for election
+ * @param electionTimeoutMinMs shortest time without a leader's message after which a voter starts an election
  * @param electionTimeoutMaxMs longest such time
  * @param sessionTimeoutMs length of a broker's lease
- * @param snapshotEveryEntries a snapshot is taken after so many entries of the metadata log
- * @param reserveBytes space that is kept back for a disk that fills
- * @param fatalHandler told when the node must not go on
+ * @param snapshotEveryEntries number of metadata log entries between snapshots
+ * @param reserveBytes disk space reserved for when the disk fills up
+ * @param fatalHandler notified when the node must stop
  * @param logComparisonWaitMs longest wait for eligible leader replicas to report their logs after unclean stops
  * @param tls secures connections to and from other voters; null for plaintext
  */

@@ -13,11 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file of real blocks that keeps a voter running when something else fills its disk. It shrinks by quarters while space is
- * short and grows back afterwards.
+ * A file of real blocks that keeps a voter running when something else fills its disk. It shrinks by quarters while
+ * space is short and grows back afterwards.
  *
- * <p>Ratis loses the vote, and the voter with it, when it must write a term to a full disk. So the node stops if the released
- * space is taken too. It keeps the last quarter for its next start. Used by one thread at a time.
+ * <p>Ratis loses the vote, and the voter with it, when it must write a term to a full disk. So the node stops if the
+ * released space is taken too. It keeps the last quarter for its next start. Used by one thread at a time.
  */
 final class QuorumReserve {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumReserve.class);
@@ -124,7 +124,9 @@ final class QuorumReserve {
         return heldBytes < reserveBytes && usableBytes.getAsLong() - stepBytes >= leftBytes + FREE_MIN_BYTES;
     }
 
-    /** Without an fsync, which would hold up the controller's thread. The file system counts the blocks as used anyway. */
+    /**
+     * Without an fsync, which would hold up the controller's thread. The file system counts the blocks as used anyway.
+     */
     private void grow() throws IOException {
         long targetBytes = Math.min(reserveBytes, heldBytes + stepBytes);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {

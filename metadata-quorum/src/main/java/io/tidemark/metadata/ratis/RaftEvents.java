@@ -3,9 +3,11 @@ package io.tidemark.metadata.ratis;
 
 import org.jspecify.annotations.Nullable;
 
-/** What the state machine is told by Ratis. Called on Ratis' threads, some with its locks held: only take note. */
+/**
+ * Ratis' notifications to the state machine. Called on Ratis' threads, some under its locks, so they must not block.
+ */
 interface RaftEvents {
-    /** Another node leads, as far as known; -1 for none. */
+    /** The known leader changed; -1 for none. */
     void onLeaderChanged(int nodeId);
 
     /** This node leads and has applied everything of earlier terms. */
@@ -14,15 +16,15 @@ interface RaftEvents {
     /** This node does not lead any more; may come without a {@link #onLeaderReady} before. */
     void onNotLeader();
 
-    /** A request with this call id is about to enter the log; without this it has not. */
+    /** A request with this call id is about to enter the log. No request enters it without this call. */
     void onLogging(long callId);
 
-    /** The state machine was closed, by this node's own will or under it. */
+    /** The state machine was closed, by this node or by Ratis. */
     void onClosed();
 
-    /** The other voters told this one to shut down, because it is none of them; the state machine is closed by then. */
+    /** The other voters asked this node to shut down because it is not a voter. The state machine is already closed. */
     void onToldToLeave();
 
-    /** The node must not go on. */
+    /** The node must stop. */
     void onFatal(String reason, @Nullable Throwable cause);
 }

@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Holds a connection to the Raft port until its peer is a verified node, or plaintext that the mode admits; then starts gRPC. */
+/**
+ * Holds a connection to the Raft port until its peer is a verified node, or plaintext that the mode admits; then starts
+ * gRPC.
+ */
 // A failed channel operation closes its channel, and nothing else remains to be done.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class RaftHandshake extends ChannelInboundHandlerAdapter {

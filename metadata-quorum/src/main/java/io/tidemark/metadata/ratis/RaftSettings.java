@@ -13,7 +13,9 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** The Ratis settings of a metadata quorum: small logs, small buffers, everything forced, nothing dropped. */
+/**
+ * The Ratis settings of a metadata quorum: small logs and buffers, synchronous fsync, and no skipping of corruption.
+ */
 final class RaftSettings {
     private RaftSettings() {}
 

@@ -19,8 +19,9 @@ import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 import org.apache.ratis.thirdparty.io.netty.util.ReferenceCountUtil;
 
 /**
- * Mutual TLS for Ratis, which has its own shaded gRPC and Netty. Ratis has one TLS switch for both directions, so a rolling
- * migration needs this negotiator for incoming connections. It is gRPC's internal API; {@code TlsMigrationTest} pins it.
+ * Mutual TLS for Ratis, which has its own shaded gRPC and Netty. Ratis has one TLS switch for both directions, so a
+ * rolling migration needs this negotiator for incoming connections. It is gRPC's internal API; {@code TlsMigrationTest}
+ * pins it.
  */
 final class RaftTransport implements InternalProtocolNegotiator.ProtocolNegotiator {
     private static final int PENDING_HANDSHAKES_MAX = 256;

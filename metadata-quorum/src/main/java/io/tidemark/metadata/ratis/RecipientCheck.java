@@ -19,9 +19,10 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects Raft requests that are addressed to another node. Ratis does not check the recipient, so a node that took over
- * another voter's address would acknowledge entries for both and count twice towards a majority. With TLS, it also
- * rejects requests whose sender is not the certificate's node, and Ratis' client and admin services, which no node uses.
+ * Rejects Raft requests that are addressed to another node. Ratis does not check the recipient, so a node that took
+ * over another voter's address would acknowledge entries for both and count twice towards a majority. With TLS, it also
+ * rejects requests whose sender is not the certificate's node, and Ratis' client and admin services, which no node
+ * uses.
  */
 final class RecipientCheck implements ServerInterceptor {
     /** The node id in the peer's certificate; absent on a plaintext connection. */

@@ -16,8 +16,8 @@ import org.apache.ratis.server.protocol.TermIndex;
 
 /**
  * Finds out on the leader which voters replicate: it appends an empty command and waits for each follower to store it.
- * Heartbeats would not do, because a follower with a hung disk still responds to them. Concurrent callers share one check.
- * Thread-safe.
+ * Heartbeats would not do, because a follower with a hung disk still responds to them. Concurrent callers share one
+ * check. Thread-safe.
  */
 final class ReplicationCheck {
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);

@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * A snapshot's bytes, big endian: 8 bytes of magic, a 4-byte format version, the 4-byte length of the payload, the payload
- * (an {@link ImageRecord}), and the CRC-32C of everything before it.
+ * A snapshot's bytes, big endian: 8 bytes of magic, a 4-byte format version, the 4-byte length of the payload, the
+ * payload (an {@link ImageRecord}), and the CRC-32C of everything before it.
  */
 final class SnapshotFile {
     static final int FORMAT_VERSION = 1;
@@ -30,9 +30,9 @@ final class SnapshotFile {
     }
 
     /**
-     * The image in a snapshot.
+     * Decodes a snapshot.
      *
-     * @throws IOException with a one-line message when the bytes are damaged or of another version
+     * @throws IOException with a one-line message if the bytes are corrupt or of another version
      */
     static ClusterImage decode(byte[] bytes) throws IOException {
         ByteBuffer file = ByteBuffer.wrap(bytes);

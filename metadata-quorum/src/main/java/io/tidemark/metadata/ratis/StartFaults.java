@@ -31,7 +31,9 @@ final class StartFaults {
         return damaged(config, root, fault);
     }
 
-    /** What is wrong with a log comes in many forms: a wrong checksum, a gap between segments, a header that is none. */
+    /**
+     * The fallback, since log corruption takes many forms: a bad checksum, a gap between segments, an invalid header.
+     */
     private static QuorumStartException damaged(QuorumNodeConfig config, Throwable cause, Exception fault) {
         String line = cause.toString().lines().findFirst().orElse("");
         return new QuorumStartException(

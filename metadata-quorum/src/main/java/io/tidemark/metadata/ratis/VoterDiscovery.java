@@ -22,8 +22,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks where the other voters are. The Raft log decides who votes, but its addresses are only a starting point: each
- * voter's own configuration says where it is. This polls the known, configured and announced addresses, and adopts one when
- * the voter responds there with its node id and directory id. That needs no leader, so all voters can move at once.
+ * voter's own configuration says where it is. This polls the known, configured and announced addresses, and adopts one
+ * when the voter responds there with its node id and directory id. That needs no leader, so all voters can move at
+ * once.
  *
  * <p>The same polls reveal that the quorum has been recovered without this node. Thread-safe.
  */

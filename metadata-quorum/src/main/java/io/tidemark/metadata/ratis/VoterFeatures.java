@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the voters which feature level their software supports. A voter below the cluster's level could not read the log any
- * more, and one that does not answer may be such a one. Thread-safe.
+ * Asks the voters which feature level their software supports. A voter below the cluster's level could no longer read
+ * the log, and one that does not respond may be such a voter. Thread-safe.
  */
 final class VoterFeatures implements AutoCloseable {
     private static final long ANSWER_MS = 3000;
@@ -75,7 +75,7 @@ final class VoterFeatures implements AutoCloseable {
             return highest;
         }
 
-        /** One line that says why the level cannot be; null when it can. */
+        /** A one-line reason why the level cannot be enabled; null if it can. */
         @Nullable
         String problem(int level) {
             List<Integer> silent = new ArrayList<>();

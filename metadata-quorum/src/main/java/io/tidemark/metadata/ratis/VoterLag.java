@@ -9,7 +9,8 @@ import org.apache.ratis.protocol.RaftPeerId;
 /**
  * How far a voter trails the active controller.
  *
- * @param entries log entries that the controller has stored and the voter has not; -1 if it has confirmed none in this term
+ * @param entries log entries that the controller has stored and the voter has not; -1 if it has confirmed none in this
+ *     term
  * @param silenceMs time since its last response
  */
 public record VoterLag(int nodeId, long entries, long silenceMs) {

@@ -11,13 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a voter that was removed one that can be added again while its process runs. Ratis closes the division of a
- * removed voter for good, and one that is closed takes no entries; so the node's part of the group is opened anew from its
- * disk, without a vote, and waits. Any other closing under the node is a fault that must end it.
+ * Lets a removed voter be added again without a restart. Ratis permanently closes a removed voter's division, so this
+ * class reopens it from disk, without a vote. Any other unexpected close is fatal.
  *
- * <p>A voter that was away while it was removed learns it only from the others, who refuse its vote and tell it to shut
- * down. That word comes a moment after the closing. Thread-safe; works on a thread of its own, for it must not wait on one
- * of Ratis'.
+ * <p>A voter that was removed while offline learns of it only from the others, which reject its vote request and ask it
+ * to shut down. That notification arrives shortly after the close. Thread-safe; works on its own thread, since it must
+ * not block a Ratis thread.
  */
 final class VoterReentry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(VoterReentry.class);
@@ -35,11 +34,7 @@ final class VoterReentry implements AutoCloseable {
     private volatile boolean told;
     private volatile boolean closed;
 
-    /**
-     * Waits to be told.
-     *
-     * @param removed whether the last voters that the node knows of lack it
-     */
+    /** @param removed whether the node is missing from the last voter set that it knows */
     VoterReentry(
             int nodeId, QuorumDivision division, BooleanSupplier removed, Opening opening, FatalHandler fatalHandler) {
         this.nodeId = nodeId;
@@ -49,7 +44,7 @@ final class VoterReentry implements AutoCloseable {
         this.fatalHandler = fatalHandler;
     }
 
-    /** Opens the node's part of the group from its disk. */
+    /** Opens the node's division from disk. */
     interface Opening {
         /** Returns when it is open. */
         void open() throws IOException, QuorumStartException;
@@ -64,7 +59,7 @@ final class VoterReentry implements AutoCloseable {
         }
     }
 
-    /** The others told this voter to shut down: it is none of them. Any thread; does not block. */
+    /** The other voters asked this node to shut down because it is not a voter. Any thread; does not block. */
     void onToldToLeave() {
         told = true;
     }
@@ -85,7 +80,7 @@ final class VoterReentry implements AutoCloseable {
                 end("node " + nodeId + " was removed from the quorum, and closing its Raft server timed out", null);
                 return;
             }
-            // One that keeps being told to leave must not keep the machine busy with it.
+            // Pause, so that a node that is repeatedly asked to leave does not spin.
             await(PAUSE_MS, () -> false);
             if (closed) {
                 return;
@@ -106,7 +101,7 @@ final class VoterReentry implements AutoCloseable {
         }
     }
 
-    /** Whether it came true in time; ends early, and truly so, when the node is closed. */
+    /** Waits for the condition. Returns false on timeout, and true at once if the node is closed. */
     private boolean await(long limitMs, BooleanSupplier condition) {
         long start = System.nanoTime();
         while (!closed && !condition.getAsBoolean()) {

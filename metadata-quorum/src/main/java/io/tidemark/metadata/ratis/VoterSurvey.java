@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
 /**
  * What other quorum nodes of this cluster reported about themselves.
  *
- * @param responses by the address that was asked; no entry for a node that did not respond or belongs to another cluster
+ * @param responses by the address that was asked; no entry for a node that did not respond or belongs to another
+ *     cluster
  * @param refusals describes each node that is running but failed TLS or denied the request
  */
 record VoterSurvey(Map<Endpoint, DescribeQuorumResponse> responses, List<String> refusals) {
