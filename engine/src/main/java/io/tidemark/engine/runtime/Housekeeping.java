@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a broker does now and then: retention, and writing high watermarks down. One thread of its own. */
+/** A broker's periodic tasks, such as retention and high watermark checkpoints. Runs on its own thread. */
 final class Housekeeping {
     private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
     private static final RetentionPolicy KEEP_ALL = new RetentionPolicy(-1, -1);
@@ -100,7 +100,8 @@ final class Housekeeping {
                     host.retain(policy, wallMs, nowMs);
                     host.tend(layout, nowMs);
                     if (compaction != null) {
-                        host.compact(compaction.keepingTombstonesFrom(slowestFollower(host.state())), wallMs, cleaner);
+                        host.compact(
+                                compaction.keepingTombstonesFrom(firstKeptTombstone(host.state())), wallMs, cleaner);
                     }
                 });
             }
@@ -117,9 +118,13 @@ final class Housekeeping {
         return !isHeld(topic) && state != TopicState.TOPIC_STATE_MIRROR && state != TopicState.TOPIC_STATE_PROMOTING;
     }
 
-    /** The lowest log end among the followers that have fetched from this leader; no bound if there is none. */
-    private static long slowestFollower(ReplicaState state) {
-        return state.followerEndOffsets().stream().filter(offset -> offset >= 0).reduce(Long.MAX_VALUE, Math::min);
+    /**
+     * Tombstones stay for the followers that have fetched from this leader, and in the last committed batch. Some Kafka clients
+     * reach the end of a log only by reading a record there.
+     */
+    private static long firstKeptTombstone(ReplicaState state) {
+        long lastOffset = Math.max(0, state.highWatermark() - 1);
+        return state.followerEndOffsets().stream().filter(offset -> offset >= 0).reduce(lastOffset, Math::min);
     }
 
     void writeHints() {
@@ -130,7 +135,7 @@ final class Housekeeping {
         }
     }
 
-    /** Begins nothing new. Compaction may still be asked for by what waits at the shards. */
+    /** Stops the periodic tasks. Inputs that are queued at the shards may still start a compaction. */
     void stop() throws InterruptedException {
         thread.shutdown();
         if (!thread.awaitTermination(10, TimeUnit.SECONDS)) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
+import io.tidemark.config.DiskHeadroom;
 import io.tidemark.engine.log.LogConfig;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -13,13 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides how much of a file system the logs may fill. They leave a headroom free for the metadata quorum, for the node's
- * small files and for the writes that free space. Thread-safe.
+ * Decides how much of a file system the logs may fill. They leave a headroom free for the metadata quorum, for the
+ * node's small files and for the writes that free space. Thread-safe.
  */
 final class Volume {
     private static final Logger LOGGER = LoggerFactory.getLogger(Volume.class);
-    private static final long HEADROOM_MIN_BYTES = 32L << 20;
-    private static final long HEADROOM_MAX_BYTES = 256L << 20;
     private static final long SEGMENT_MIN_BYTES = 1 << 20;
     /** Neither one segment nor one preallocation takes more than this fraction of what there is. */
     private static final int SHARES = 64;
@@ -34,7 +33,9 @@ final class Volume {
         RECORDS(8),
         /** The directory and first files of a new log. */
         NEW_LOG(7),
-        /** Records from a leader. Brokers that fill together must still be able to commit what their leaders accepted. */
+        /**
+         * Records from a leader. Brokers that fill together must still be able to commit what their leaders accepted.
+         */
         REPLICATION(5),
         /** Consumer group state, truncation and compaction, which readers and failovers depend on. */
         UPKEEP(4),
@@ -105,10 +106,8 @@ final class Volume {
         }
     }
 
-    /** 1% of the volume, from 32 to 256 MiB, but at most a quarter of it. */
     long headroomBytes() {
-        long size = totalBytes;
-        return Math.min(size / 4, Math.max(HEADROOM_MIN_BYTES, Math.min(size / 100, HEADROOM_MAX_BYTES)));
+        return DiskHeadroom.bytes(totalBytes);
     }
 
     /** Whether records are refused or soon will be. Also notices a volume that was resized. */
@@ -153,7 +152,10 @@ final class Volume {
         return Long.highestOneBit(Math.max(0, spareBytes(Purpose.RECORDS)) / SHARES);
     }
 
-    /** Limits the segment size. Space is freed by the segment, so one that fills the volume could only be deleted entirely. */
+    /**
+     * Limits the segment size. Space is freed by the segment, so one that fills the volume could only be deleted
+     * entirely.
+     */
     LogConfig fit(LogConfig config) {
         long size = totalBytes;
         long limitBytes = Math.max(SEGMENT_MIN_BYTES, size / SHARES);
