@@ -4,7 +4,7 @@ package io.tidemark.engine.replication;
 /**
  * A write that waits for the log or for replicas.
  *
- * @param baseOffset offset to answer; -1 for a duplicate older than what is remembered
+ * @param baseOffset offset of the first record, for the response
  * @param endOffset offset that must be reached
  * @param duplicate whether another request appended the batch
  */
