@@ -88,7 +88,7 @@ final class LogScrub {
     /** Notified of corruption. */
     @FunctionalInterface
     interface FaultListener {
-        /** @param fault a one-line description */
+        /** Reports a fault, described in one line. */
         void onFault(String fault);
     }
 }
