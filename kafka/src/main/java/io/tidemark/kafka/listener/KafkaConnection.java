@@ -257,6 +257,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         }
         if (login != null) {
             login.admit(api.key());
+            // A connection that found no room when it arrived may have got its place just now.
+            anonymous = !login.isIdentified();
+            frames.setBudgeted(!anonymous);
         }
         ByteBuffer frame = isThrottled(api.key()) ? null : frames.read();
         if (frame == null) {
