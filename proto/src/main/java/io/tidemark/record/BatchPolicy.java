@@ -70,19 +70,21 @@ public record BatchPolicy(
     }
 
     private static ByteBuffer recompress(ByteBuffer batch, Compression from, Compression to, int maxBytes) {
-        ByteBuffer plain = BatchRecords.encodedRecords(batch);
-        if (from != Compression.NONE) {
-            plain = Decompressor.decompress(
-                    from, plain, to == Compression.NONE ? maxBytes : BatchRecords.DECOMPRESSED_MAX_BYTES);
-        }
+        ByteBuffer sent = BatchRecords.encodedRecords(batch);
         GrowingBytes stored = new GrowingBytes(FIRST_CAPACITY_BYTES);
         stored.write(batch.slice(batch.position(), RecordBatch.HEADER_BYTES));
-        Compressor.compress(to, plain.array(), plain.arrayOffset() + plain.position(), plain.remaining(), stored);
+        if (from == Compression.NONE) {
+            Compressor.compress(to, sent.array(), sent.arrayOffset() + sent.position(), sent.remaining(), stored);
+        } else {
+            // No budget covers this memory, and a small batch can expand to many times the limit.
+            try (Decompressor plain = Decompressor.open(from, sent, BatchRecords.DECOMPRESSED_MAX_BYTES)) {
+                Compressor.compress(to, plain, stored, maxBytes);
+            }
+        }
         if (stored.size() > maxBytes) {
             throw new CorruptBatchException(new BatchFault(
                     BatchFault.Kind.BATCH_TOO_LARGE,
-                    "with the topic's compression.type the batch has " + stored.size() + " bytes, the limit is "
-                            + maxBytes));
+                    "with the topic's compression.type the batch exceeds the limit of " + maxBytes + " bytes"));
         }
 
         ByteBuffer made = ByteBuffer.wrap(Arrays.copyOf(stored.array(), stored.size()));

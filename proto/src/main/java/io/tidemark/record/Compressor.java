@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.record;
 
+import com.github.luben.zstd.RecyclingBufferPool;
 import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -50,6 +52,67 @@ final class Compressor {
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot happen: memory is the target", e);
+        }
+    }
+
+    /** Appends the compressed form of the source, block by block. Stops early once the target exceeds {@code maxBytes}. */
+    static void compress(Compression codec, Decompressor source, GrowingBytes target, int maxBytes) {
+        byte[] block = new byte[LZ4_BLOCK_BYTES];
+        try (OutputStream out = stream(codec, target)) {
+            int count;
+            do {
+                count = fill(block, source);
+                out.write(block, 0, count);
+            } while (count == block.length && target.size() <= maxBytes);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot happen: memory is the target", e);
+        }
+    }
+
+    private static int fill(byte[] block, Decompressor source) {
+        int size = 0;
+        while (size < block.length) {
+            int count = source.read(block, size, block.length - size);
+            if (count < 0) {
+                break;
+            }
+            size += count;
+        }
+        return size;
+    }
+
+    private static OutputStream stream(Compression codec, GrowingBytes target) throws IOException {
+        return switch (codec) {
+            case NONE -> target;
+            case GZIP -> new GZIPOutputStream(target, GZIP_BUFFER_BYTES);
+            case SNAPPY -> new SnappyOutputStream(target);
+            case LZ4 -> new Lz4Output(target);
+            case ZSTD -> new ZstdOutputStreamNoFinalizer(target, RecyclingBufferPool.INSTANCE, ZSTD_LEVEL);
+        };
+    }
+
+    /** Each write becomes blocks of its own. */
+    private static final class Lz4Output extends OutputStream {
+        private final GrowingBytes target;
+
+        Lz4Output(GrowingBytes target) {
+            this.target = target;
+            beginLz4(target);
+        }
+
+        @Override
+        public void write(int value) {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] source, int from, int count) {
+            continueLz4(source, from, count, target);
+        }
+
+        @Override
+        public void close() {
+            endLz4(new byte[0], 0, 0, target);
         }
     }
 
