@@ -7,6 +7,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
@@ -60,15 +61,33 @@ record Authorities(X509ExtendedTrustManager verifier, Revocations revocations) {
         for (X509Certificate certificate : chain) {
             revocations.check(certificate);
         }
-        if (chain.length > 1 && !leadsToCa(chain)) {
+        List<X509Certificate> all = certificates();
+        if (chain.length > 1 && !leadsToCa(chain, all)) {
             throw new CertificateException(
                     "the chain has more intermediate CAs than the path length of its trusted CA allows");
         }
+        // A peer need not send an intermediate CA that is in the CA file.
+        List<X509Certificate> unrevoked = withoutRevoked(all);
+        if (unrevoked.size() < all.size() && !leadsToCa(chain, unrevoked)) {
+            throw new CertificateException("a CA of " + chain[0].getSubjectX500Principal() + " is revoked");
+        }
+    }
+
+    /** Leaves out the revoked CAs and those below them. */
+    private List<X509Certificate> withoutRevoked(List<X509Certificate> cas) {
+        List<X509Certificate> kept = new ArrayList<>(cas);
+        List<X509Certificate> level = cas.stream().filter(revocations::includes).toList();
+        while (kept.removeAll(level)) {
+            List<X509Certificate> above = level;
+            level = kept.stream()
+                    .filter(ca -> above.stream().anyMatch(issuer -> issued(issuer, ca)) && !issued(ca, ca))
+                    .toList();
+        }
+        return kept;
     }
 
     /** A breadth-first search, because peers send chains in any order and with surplus certificates. */
-    private boolean leadsToCa(X509Certificate[] chain) {
-        List<X509Certificate> trusted = certificates();
+    private static boolean leadsToCa(X509Certificate[] chain, List<X509Certificate> trusted) {
         List<X509Certificate> level = List.of(chain[0]);
         for (int intermediates = 0; intermediates < CHAIN_MAX; intermediates++) {
             for (X509Certificate ca : trusted) {

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 record Revocations(List<X509CRL> lists) {
     static final Revocations NONE = new Revocations(List.of());
 
-    /** Reads one list in DER, or any number in PEM. */
+    /** An editor may have appended a line end to a binary file. */
+    private static final int LINE_END_BYTES = 2;
+
+    /** Reads any number of lists, in DER or in PEM. */
     static Revocations load(@Nullable Path file) throws TlsException {
         if (file == null) {
             return NONE;
@@ -29,7 +32,10 @@ record Revocations(List<X509CRL> lists) {
         try {
             boolean isDer = bytes.length > 1 && bytes[0] == Der.SEQUENCE && bytes[1] < 0;
             for (byte[] der : isDer ? List.of(bytes) : Pem.contents(file, "X509 CRL")) {
-                lists.add((X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(der)));
+                ByteArrayInputStream rest = new ByteArrayInputStream(der);
+                do {
+                    lists.add((X509CRL) CertificateFactory.getInstance("X.509").generateCRL(rest));
+                } while (rest.available() > LINE_END_BYTES);
             }
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new TlsException("a revocation list in " + file + " is corrupt; copy it again", e);
@@ -37,8 +43,12 @@ record Revocations(List<X509CRL> lists) {
         return new Revocations(List.copyOf(lists));
     }
 
+    boolean includes(X509Certificate certificate) {
+        return lists.stream().anyMatch(list -> list.getRevokedCertificate(certificate) != null);
+    }
+
     void check(X509Certificate certificate) throws CertificateException {
-        if (lists.stream().anyMatch(list -> list.getRevokedCertificate(certificate) != null)) {
+        if (includes(certificate)) {
             throw new CertificateException(
                     "the certificate of " + certificate.getSubjectX500Principal() + " is revoked");
         }

@@ -14,6 +14,7 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -293,6 +294,35 @@ class NodeTlsTest {
         assertThat(identify(new CertifiedKey(alice.privateKey(), List.of(alice.certificate(), CLIENT_CA.certificate())))
                         .certificate())
                 .isEqualTo(alice.certificate());
+    }
+
+    @Test
+    void aRevokedCaInTheCaFileIsNotTrusted() throws Exception {
+        X509Certificate issuing = intermediate(CLIENT_CA);
+        CertifiedKey revoked = new CertifiedKey(FOREIGN_CA.key().privateKey(), List.of(issuing));
+        Path bundle = directory.resolve("bundle.crt");
+        new CertificateAuthority(revoked).writeCertificate(bundle);
+        Files.writeString(bundle, Files.readString(bundle) + Files.readString(directory.resolve("clients.crt")));
+        X509Certificate[] leaf = {FOREIGN_CA.issueUser("mallory").certificate()};
+        Authorities.load(bundle, null, Revocations.NONE).checkClient(leaf);
+
+        Authorities authorities = Authorities.load(bundle, null, Revocations.load(revoke(CLIENT_CA, revoked)));
+
+        assertThatThrownBy(() -> authorities.checkClient(leaf)).hasMessageContaining("is revoked");
+        authorities.checkClient(
+                new X509Certificate[] {CLIENT_CA.issueUser("alice").certificate()});
+    }
+
+    @Test
+    void everyListOfAConcatenatedDerFileApplies() throws Exception {
+        CertifiedKey alice = CLIENT_CA.issueUser("alice");
+        byte[] second = Files.readAllBytes(revoke(CLIENT_CA, alice));
+        Path both = Files.write(revoke(NODE_CA, NODE), second, StandardOpenOption.APPEND);
+
+        Revocations revocations = Revocations.load(both);
+
+        assertThatThrownBy(() -> revocations.check(NODE.certificate())).hasMessageContaining("is revoked");
+        assertThatThrownBy(() -> revocations.check(alice.certificate())).hasMessageContaining("is revoked");
     }
 
     @Test
