@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -170,7 +171,7 @@ final class Repairer {
     private Optional<Index> readIndex(String key) {
         Optional<Index> first = storage.readIfIntact(key, Index.class);
         Optional<Index> second = storage.readIfIntact(Layout.copyOf(key), Index.class);
-        Optional<Index> index = first.or(() -> second);
+        Optional<Index> index = first.or(() -> second).or(() -> confirm(() -> storage.findIndex(key)));
         if (index.isEmpty()) {
             lostHistory = true;
             lost.onLostIndex();
@@ -185,12 +186,32 @@ final class Repairer {
         return index;
     }
 
+    private PackRead readPack(Pack pack) {
+        PackRead read = PackRead.of(storage, pack);
+        return read.fault() == null ? read : confirm(() -> PackRead.of(storage, pack));
+    }
+
+    /** Repeats a failed read before its object is given up. On a volume that is unmounted for a while, every object is missing. */
+    private <T> T confirm(Supplier<T> read) {
+        requireMounted();
+        T result = read.get();
+        requireMounted();
+        return result;
+    }
+
+    /** A plan has not recreated a lost config. */
+    private void requireMounted() {
+        if (applies) {
+            storage.requireInPlace();
+        }
+    }
+
     /** Returns the index without the lost chunks. The intact chunks of a corrupt pack move to a new one. */
     private Index checkPacks(Index index, Coverage coverage) {
         List<Pack> packs = new ArrayList<>();
         try (Prefetch reads = new Prefetch()) {
             for (Pack pack : index.packs()) {
-                reads.add(PackRead.heapBytes(pack), () -> PackRead.of(storage, pack), read -> {
+                reads.add(PackRead.heapBytes(pack), () -> readPack(pack), read -> {
                     Set<Chunk> intact = new HashSet<>(read.intact());
                     pack.chunks().stream()
                             .filter(chunk -> !intact.contains(chunk))
@@ -220,6 +241,8 @@ final class Repairer {
     /** The gaps come first, so that no state lists a time as restorable and lacks its chunks. Returns the remaining problems. */
     private List<String> commit(RepositoryWriter pruner, RepositoryState before, List<String> indexes) {
         if (!lost.isEmpty()) {
+            // A later prune may have deleted the missing objects, after it moved their records.
+            pruner.requireRole();
             RepositoryWriter.begin(pruner.snapshot(), Author.Role.BACKUP, 0).commit(lost::toChange);
         }
         Set<String> kept = new HashSet<>(indexes);

@@ -148,6 +148,13 @@ public final class RepositoryWriter {
         summaries.flush();
     }
 
+    /** Fails if another process has taken the role. Commits nothing. */
+    void requireRole() {
+        if (ownAuthor(reload()).isEmpty()) {
+            throw takenOver();
+        }
+    }
+
     SummaryWriter summaries() {
         return summaries;
     }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -163,6 +164,45 @@ class RepairTest {
                 Stored.assertEquals(copy, source);
             }
         }
+    }
+
+    @Test
+    void packsThatALaterPruneHasMergedAreNotLost() {
+        String firstPack = Stored.keys(store, Layout.PACKS).get(0);
+        AtomicBoolean pruned = new AtomicBoolean();
+        ObjectStore overtaken = new HookedStore(store, call -> {
+            if (call.equals("get " + firstPack) && !pruned.getAndSet(true)) {
+                Prune.run(Repository.open(store, null), 0, Duration.ZERO);
+            }
+        });
+
+        Stored.assertFails(BackupException.Kind.FENCED, "taken over", () -> Repair.run(overtaken, null));
+
+        assertThat(Stored.catalog(store).timelines())
+                .allMatch(timeline -> timeline.gaps().isEmpty());
+        Stored.assertEquals(store, source);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {Layout.PACKS, Layout.INDEXES})
+    void objectsOfAVolumeThatWasBrieflyUnmountedAreNotLost(String prefix) {
+        String first = Stored.keys(store, prefix).get(0);
+        Map<String, byte[]> away = new TreeMap<>();
+        AtomicInteger reads = new AtomicInteger();
+        ObjectStore flapping = new HookedStore(store, call -> {
+            if (call.equals("get " + first) && reads.getAndIncrement() == 0) {
+                for (String key : prefix.equals(Layout.PACKS) ? List.of(first) : List.of(first, Layout.copyOf(first))) {
+                    away.put(key, store.get(key));
+                    store.delete(key);
+                }
+            } else if (call.equals("get " + Layout.CONFIG)) {
+                away.forEach(store::createIfAbsent);
+            }
+        });
+
+        assertThat(Repair.run(flapping, null)).matches(Repair::isComplete);
+
+        Stored.assertEquals(store, source);
     }
 
     @Test
