@@ -96,7 +96,10 @@ public final class MirrorAdmin {
         return call(
                 "describe mirror " + name,
                 MirrorServiceGrpc.getDescribeMirrorMethod(),
-                DescribeMirrorRequest.newBuilder().setName(name).build());
+                DescribeMirrorRequest.newBuilder()
+                        .setName(name)
+                        .setKnowsAbort(true)
+                        .build());
     }
 
     /** Stops copying records, topics and group offsets. */

@@ -24,6 +24,7 @@ import io.tidemark.mirror.sync.SwitchDecision;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.ChangeMirror;
+import io.tidemark.v1.DescribeMirrorRequest;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPhase;
@@ -45,6 +46,9 @@ final class LinkOperations {
 
     /** Shorter than the other cluster waits for the response. */
     private static final String REACH_TIMEOUT_MS = "3000";
+
+    /** Longer than a waiting client retries one request by default. */
+    private static final long ABORT_NOTICE_MS = 300_000;
 
     private final TargetCluster target;
     private final LinkDescriptions descriptions;
@@ -111,7 +115,19 @@ final class LinkOperations {
                 .toList();
     }
 
-    MirrorDescription describe(String name) {
+    /** Release 0.2.0 ends its wait for a switchover with this request, and reports success for any link that is mirroring. */
+    MirrorDescription describe(DescribeMirrorRequest request) {
+        MirrorDescription mirror = describe(request.getName());
+        MirrorLink link = mirror.getLink();
+        Links.require(
+                request.getKnowsAbort()
+                        || !link.getAborted()
+                        || target.broker().clock().wallMs() - link.getAbortedMs() >= ABORT_NOTICE_MS,
+                "the switchover was aborted, and writes stay on the source; for five minutes, only a client of release 0.3.0 or later can describe the mirror");
+        return mirror;
+    }
+
+    private MirrorDescription describe(String name) {
         ClusterImage image = target.image();
         return descriptions.describe(image, find(image, name));
     }
@@ -169,6 +185,9 @@ final class LinkOperations {
         if (next != mirror.getLink().getPhase()
                 && (next == MIRROR_PHASE_DRAINING || next == MIRROR_PHASE_FAILING_BACK)) {
             change.setLink(new SourceCheck(target, image, change.getLink(), plan).run());
+        }
+        if (change.getLink().getAborted() && !mirror.getLink().getAborted()) {
+            change.getLinkBuilder().setAbortedMs(target.broker().clock().wallMs());
         }
         if (request.getExecute()) {
             target.submit(change);

@@ -65,9 +65,7 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
                 request,
                 observer,
                 Permission.CLUSTER_DESCRIBE,
-                () -> request.getLocal()
-                        ? local(request.getName())
-                        : link(false, links -> links.describe(request.getName())));
+                () -> request.getLocal() ? local(request.getName()) : link(false, links -> links.describe(request)));
     }
 
     @Override
