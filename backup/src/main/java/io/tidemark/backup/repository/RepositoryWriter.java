@@ -48,6 +48,7 @@ public final class RepositoryWriter {
     private RepositoryState state;
     private long checkpointed;
     private long confirmations;
+    private boolean summariesListed;
     private @Nullable Inventory inventory;
 
     /** The size of the commit that led to the state, or 0 if unknown. */
@@ -164,6 +165,7 @@ public final class RepositoryWriter {
     }
 
     String writeIndex(Index index) {
+        skipSummarizedKeys();
         while (true) {
             String key = write(Layout.INDEXES, name -> storage.encode(name, index));
             String copy = Layout.copyOf(key);
@@ -171,6 +173,18 @@ public final class RepositoryWriter {
                 summaries.add(key, index);
                 return key;
             }
+        }
+    }
+
+    /**
+     * A copy of a repository that was in use can have summaries of an epoch whose commits and indexes it lacks. The epoch is
+     * then used again, and such a summary would make a restore skip the new index with that key.
+     */
+    private void skipSummarizedKeys() {
+        if (!summariesListed) {
+            storage.store().forEach(Layout.SUMMARIES + epoch + "/", object -> Summaries.Span.parse(object.key())
+                    .ifPresent(span -> nextSequence.accumulateAndGet(span.last() + 1, Math::max)));
+            summariesListed = true;
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.format.Author;
 import io.tidemark.backup.format.Layout;
@@ -21,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -203,6 +205,24 @@ class RepairTest {
         assertThat(Repair.run(flapping, null)).matches(Repair::isComplete);
 
         Stored.assertEquals(store, source);
+    }
+
+    @Test
+    void aCopyWithNewerSummariesThanIndexesCanBeContinued() {
+        ObjectStore copy = Stored.copy(store);
+        users.fill(1);
+        source.backUp(store);
+        Stored.keys(store, Layout.SUMMARIES).forEach(key -> copy.createIfAbsent(key, store.get(key)));
+        orders.fill(1);
+
+        source.backUp(copy);
+
+        assertThat(Repository.open(copy, null)
+                        .select(Set.of(0), source.nowMs(), Long.MAX_VALUE)
+                        .packs())
+                .flatMap(Pack::chunks)
+                .anyMatch(chunk -> chunk.endOffset() == 7);
+        assertThat(Repair.plan(copy, null).actions()).isEmpty();
     }
 
     @Test
