@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.format.Author;
 import io.tidemark.backup.format.Layout;
@@ -21,7 +22,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -163,6 +166,63 @@ class RepairTest {
                 Stored.assertEquals(copy, source);
             }
         }
+    }
+
+    @Test
+    void packsThatALaterPruneHasMergedAreNotLost() {
+        String firstPack = Stored.keys(store, Layout.PACKS).get(0);
+        AtomicBoolean pruned = new AtomicBoolean();
+        ObjectStore overtaken = new HookedStore(store, call -> {
+            if (call.equals("get " + firstPack) && !pruned.getAndSet(true)) {
+                Prune.run(Repository.open(store, null), 0, Duration.ZERO);
+            }
+        });
+
+        Stored.assertFails(BackupException.Kind.FENCED, "taken over", () -> Repair.run(overtaken, null));
+
+        assertThat(Stored.catalog(store).timelines())
+                .allMatch(timeline -> timeline.gaps().isEmpty());
+        Stored.assertEquals(store, source);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {Layout.PACKS, Layout.INDEXES})
+    void objectsOfAVolumeThatWasBrieflyUnmountedAreNotLost(String prefix) {
+        String first = Stored.keys(store, prefix).get(0);
+        Map<String, byte[]> away = new TreeMap<>();
+        AtomicInteger reads = new AtomicInteger();
+        ObjectStore flapping = new HookedStore(store, call -> {
+            if (call.equals("get " + first) && reads.getAndIncrement() == 0) {
+                for (String key : prefix.equals(Layout.PACKS) ? List.of(first) : List.of(first, Layout.copyOf(first))) {
+                    away.put(key, store.get(key));
+                    store.delete(key);
+                }
+            } else if (call.equals("get " + Layout.CONFIG)) {
+                away.forEach(store::createIfAbsent);
+            }
+        });
+
+        assertThat(Repair.run(flapping, null)).matches(Repair::isComplete);
+
+        Stored.assertEquals(store, source);
+    }
+
+    @Test
+    void aCopyWithNewerSummariesThanIndexesCanBeContinued() {
+        ObjectStore copy = Stored.copy(store);
+        users.fill(1);
+        source.backUp(store);
+        Stored.keys(store, Layout.SUMMARIES).forEach(key -> copy.createIfAbsent(key, store.get(key)));
+        orders.fill(1);
+
+        source.backUp(copy);
+
+        assertThat(Repository.open(copy, null)
+                        .select(Set.of(0), source.nowMs(), Long.MAX_VALUE)
+                        .packs())
+                .flatMap(Pack::chunks)
+                .anyMatch(chunk -> chunk.endOffset() == 7);
+        assertThat(Repair.plan(copy, null).actions()).isEmpty();
     }
 
     @Test
