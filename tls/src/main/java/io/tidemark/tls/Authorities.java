@@ -89,7 +89,8 @@ record Authorities(X509ExtendedTrustManager verifier, Revocations revocations) {
     /** A breadth-first search, because peers send chains in any order and with surplus certificates. */
     private static boolean leadsToCa(X509Certificate[] chain, List<X509Certificate> trusted) {
         List<X509Certificate> level = List.of(chain[0]);
-        for (int intermediates = 0; intermediates < CHAIN_MAX; intermediates++) {
+        int intermediates = 0;
+        for (int depth = 0; depth < CHAIN_MAX; depth++) {
             for (X509Certificate ca : trusted) {
                 // Version 1 roots and pinned certificates have no constraint.
                 int limit = ca.getBasicConstraints();
@@ -105,6 +106,10 @@ record Authorities(X509ExtendedTrustManager verifier, Revocations revocations) {
                             && !below.contains(each)
                             && issuedAny(each, below))
                     .toList();
+            // RFC 5280 does not count a CA's own new key, as in a rollover.
+            if (!level.stream().allMatch(ca -> ca.getSubjectX500Principal().equals(ca.getIssuerX500Principal()))) {
+                intermediates++;
+            }
         }
         return false;
     }

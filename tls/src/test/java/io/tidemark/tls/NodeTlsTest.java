@@ -270,7 +270,10 @@ class NodeTlsTest {
 
     /** A CA with the key of {@link #FOREIGN_CA}, signed by {@code parent}. */
     private static X509Certificate intermediate(CertificateAuthority parent) throws Exception {
-        X509Certificate model = FOREIGN_CA.certificate();
+        return intermediate(parent, FOREIGN_CA.certificate());
+    }
+
+    private static X509Certificate intermediate(CertificateAuthority parent, X509Certificate model) throws Exception {
         return new JcaX509CertificateConverter()
                 .getCertificate(new JcaX509v3CertificateBuilder(
                                 parent.certificate(),
@@ -281,6 +284,16 @@ class NodeTlsTest {
                                 model.getPublicKey())
                         .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
                         .build(signer(parent)));
+    }
+
+    @Test
+    void aCasNewKeyDoesNotCountAsAnIntermediate() throws Exception {
+        CertificateAuthority rolledOver = CertificateAuthority.create("clients");
+        CertifiedKey user = rolledOver.issueUser("dave");
+        List<X509Certificate> chain = List.of(user.certificate(), intermediate(CLIENT_CA, rolledOver.certificate()));
+
+        assertThat(identify(new CertifiedKey(user.privateKey(), chain)).certificate())
+                .isEqualTo(user.certificate());
     }
 
     @Test
