@@ -60,6 +60,8 @@ final class ScratchMirror implements AutoCloseable {
                             .addTopics(name)
                             .clearGroups()
                             .addGroups(name)
+                            .clearExcludeTopics()
+                            .clearExcludeGroups()
                             .setSkipGroups(false)
                             .clearSyncAcls()
                             .build());

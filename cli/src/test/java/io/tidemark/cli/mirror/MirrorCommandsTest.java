@@ -72,6 +72,7 @@ class MirrorCommandsTest {
     @Tag("full")
     void aDrillLeavesTheLinkUnchangedAndNothingBehind() {
         link("real", "real|tidemark-.*");
+        run(west, 0, "mirror alter real --exclude-topic tidemark-.* --exclude-group tidemark-.*");
 
         JsonObject report = json(run(west, 0, "drill failover real --partitions 2 --records 100 -o json"));
 
