@@ -11,7 +11,7 @@ import java.util.List;
  */
 public record RetentionPolicy(long retentionBytes, long retentionMs) {
     /**
-     * Where the log may start. Only whole segments go, oldest first; by size the last one, which takes appends, goes only with a size of 0.
+     * Where the log may start. Only whole segments go, oldest first; by size never the last one, which takes appends.
      *
      * @param segments all segments, oldest first
      * @param logStartOffset the current start
@@ -23,7 +23,7 @@ public record RetentionPolicy(long retentionBytes, long retentionMs) {
         for (int i = 0; i < segments.size(); i++) {
             RetainedSegment segment = segments.get(i);
             boolean last = i == segments.size() - 1;
-            boolean bySize = (!last || retentionBytes == 0) && excessBytes >= segment.sizeBytes() && excessBytes > 0;
+            boolean bySize = !last && excessBytes >= segment.sizeBytes() && excessBytes > 0;
             if (segment.endOffset() > upperOffset || !(bySize || isExpired(segment, nowMs))) {
                 break;
             }

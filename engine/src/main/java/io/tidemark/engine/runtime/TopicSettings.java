@@ -64,6 +64,10 @@ public final class TopicSettings {
         if (!cleanupPolicy(topic).contains("delete")) {
             return new RetentionPolicy(-1, -1);
         }
+        // In Kafka, a size of 0 deletes the active segment too. Here only retention by time does that.
+        if (number(topic, "retention.bytes", -1) == 0) {
+            return new RetentionPolicy(0, 0);
+        }
         return new RetentionPolicy(
                 number(topic, "retention.bytes", defaults.retentionBytes()),
                 number(topic, "retention.ms", defaults.retentionMs()));
