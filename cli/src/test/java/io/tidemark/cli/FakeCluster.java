@@ -66,6 +66,7 @@ public final class FakeCluster implements Clients {
     public final Map<Integer, Integer> clockAheadMs = new TreeMap<>();
     public final Map<Integer, String> racks = new TreeMap<>();
     public long diskTotalBytes = 100_000_000_000L;
+    public long diskHeadroomBytes;
     public long diskUsableBytes = 60_000_000_000L;
     public int brokerCount = 3;
     public int featureLevel = 1;
@@ -395,6 +396,7 @@ public final class FakeCluster implements Clients {
                     .setWallTimeMs(System.currentTimeMillis() + clockAheadMs.getOrDefault(broker.getBrokerId(), 0))
                     .setDiskUsableBytes(diskUsableBytes)
                     .setDiskTotalBytes(diskTotalBytes)
+                    .setDiskHeadroomBytes(diskHeadroomBytes)
                     .build();
         }
 

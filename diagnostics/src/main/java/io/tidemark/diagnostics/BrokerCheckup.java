@@ -3,7 +3,6 @@ package io.tidemark.diagnostics;
 
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
-import io.tidemark.config.DiskHeadroom;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeReplicasResponse;
@@ -57,11 +56,14 @@ final class BrokerCheckup {
             slackMs = Math.max(slackMs, afterMs - beforeMs);
         }
         weakWrites.add(report);
-        checkDisk(broker.getBrokerId(), report.getDiskUsableBytes(), report.getDiskTotalBytes());
+        checkDisk(
+                broker.getBrokerId(),
+                Math.max(0, report.getDiskUsableBytes() - report.getDiskHeadroomBytes()),
+                report.getDiskTotalBytes());
     }
 
     private void checkDisk(int brokerId, long usableBytes, long totalBytes) {
-        if (totalBytes > 0 && DiskHeadroom.bytesForRecords(usableBytes, totalBytes) < totalBytes * DISK_LEFT_LEAST) {
+        if (totalBytes > 0 && usableBytes < totalBytes * DISK_LEFT_LEAST) {
             findings.add(new Finding(
                     FindingCode.BROKER_DISK_LOW,
                     Resource.broker(brokerId),

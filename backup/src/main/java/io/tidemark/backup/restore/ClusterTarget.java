@@ -20,7 +20,6 @@ import io.tidemark.client.transfer.ReadPosition;
 import io.tidemark.client.transfer.ReadResult;
 import io.tidemark.client.transfer.TransferClient;
 import io.tidemark.client.transfer.TransferPartition;
-import io.tidemark.config.DiskHeadroom;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.ConfigEntry;
@@ -86,8 +85,7 @@ final class ClusterTarget implements RestoreTarget {
                     .toList();
             return disks.stream().allMatch(disk -> disk.getDiskTotalBytes() > 0)
                     ? OptionalLong.of(disks.stream()
-                            .mapToLong(disk ->
-                                    DiskHeadroom.bytesForRecords(disk.getDiskUsableBytes(), disk.getDiskTotalBytes()))
+                            .mapToLong(disk -> Math.max(0, disk.getDiskUsableBytes() - disk.getDiskHeadroomBytes()))
                             .sum())
                     : OptionalLong.empty();
         } catch (TidemarkException brokerIsDown) {

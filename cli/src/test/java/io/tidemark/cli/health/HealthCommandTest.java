@@ -125,6 +125,7 @@ class HealthCommandTest {
     void theDoctorWarnsOfASmallVolumeThatHasOnlyItsHeadroomLeft() {
         cluster.diskTotalBytes = 200L << 20;
         cluster.diskUsableBytes = 32L << 20;
+        cluster.diskHeadroomBytes = 32L << 20;
 
         assertThat(CommandRun.of(cluster, "doctor").out()).contains("disk space left");
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
-import io.tidemark.config.DiskHeadroom;
+import io.tidemark.engine.log.DiskHeadroom;
 import io.tidemark.engine.log.LogConfig;
 import java.io.IOException;
 import java.nio.file.FileStore;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request.admin;
 
+import io.tidemark.engine.log.DiskHeadroom;
 import io.tidemark.engine.observe.BrokerSnapshot;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.ControlLimits;
@@ -65,7 +66,8 @@ public final class ClusterRequests {
                 .setBrokerId(backend.identity().brokerId())
                 .setWallTimeMs(snapshot.wallMs())
                 .setDiskUsableBytes(snapshot.diskUsableBytes())
-                .setDiskTotalBytes(snapshot.diskTotalBytes());
+                .setDiskTotalBytes(snapshot.diskTotalBytes())
+                .setDiskHeadroomBytes(DiskHeadroom.bytes(Math.max(0, snapshot.diskTotalBytes())));
         snapshot.partitions().stream()
                 .filter(replica ->
                         request.getTopicsCount() == 0 || request.getTopicsList().contains(replica.topic()))
