@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.testkit.EmbeddedCluster;
+import io.tidemark.text.HostPort;
 import java.io.IOException;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -100,9 +102,13 @@ class ClientPortTest {
     @Test
     @Tag("full")
     void aClientMayStaySilentBeforeItsFirstRequest() throws Exception {
-        try (KafkaSocket socket = new KafkaSocket(CLUSTER.bootstrapServers())) {
-            // The silence is the input: it outlasts the wait for a connection's first frame.
-            TimeUnit.SECONDS.sleep(7);
+        HostPort address = HostPort.parse(CLUSTER.bootstrapServers());
+        try (Socket raw = new Socket(address.host(), address.port());
+                KafkaSocket socket = new KafkaSocket(raw)) {
+            // The node neither greets nor closes it, also after its wait for a first frame has ended.
+            raw.setSoTimeout(7_000);
+            assertThatThrownBy(raw.getInputStream()::read).isInstanceOf(SocketTimeoutException.class);
+            raw.setSoTimeout(60_000);
 
             assertThat(socket.describe("late").name()).isEqualTo("late");
         }
