@@ -46,7 +46,7 @@ class ReleasedDataTest {
     }
 
     @Test
-    void groupsAccessRulesBackupsAndTheMirrorLinkOpenAndContinue(@TempDir Path directory) throws IOException {
+    void groupsAccessRulesAndMirrorTopicsOpen(@TempDir Path directory) throws IOException {
         Release release = Release.V0_2_0;
         release.unpack("sites", directory);
 
@@ -54,7 +54,16 @@ class ReleasedDataTest {
             assertThat(SampleData.contents(sites.source())).isEqualTo(release.lines("records"));
             assertThat(SampleData.contents(sites.target())).isEqualTo(release.lines("records"));
             assertThat(sites.groupsAndAccess()).containsSubsequence(release.lines("groups-and-access"));
+        }
+    }
 
+    @Test
+    @Tag("full")
+    void backupsAndTheMirrorLinkContinueWithTheReleasedOutputs(@TempDir Path directory) throws IOException {
+        Release release = Release.V0_2_0;
+        release.unpack("sites", directory);
+
+        try (SampleSites sites = new SampleSites(HOME, directory)) {
             sites.append(3);
 
             assertThat(release.surface("outputs").breaksIn(SiteOutputs.of(sites)))
