@@ -17,12 +17,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -109,11 +110,12 @@ class NodeExampleTest {
     }
 
     private static void awaitText(Path log, String text) throws IOException {
-        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(FETCH_LIMIT_SECONDS);
-        while (!Distribution.text(log).contains(text)) {
-            assertThat(System.nanoTime()).as(Distribution.text(log)).isLessThan(endNanos);
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-        }
+        Awaitility.await()
+                .dontCatchUncaughtExceptions()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(20))
+                .atMost(Duration.ofSeconds(FETCH_LIMIT_SECONDS))
+                .untilAsserted(() -> assertThat(Distribution.text(log)).contains(text));
     }
 
     private boolean hasPackages() throws IOException, InterruptedException {

@@ -20,9 +20,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
 
 /** Debian's Prometheus on loopback with the shipped configuration and rules, in which a minute is shortened to three seconds. */
 final class Prometheus implements AutoCloseable {
@@ -93,13 +92,14 @@ final class Prometheus implements AutoCloseable {
 
     /** Waits until the query returns a series. */
     void await(String query) {
-        long deadlineNs = System.nanoTime() + LIMIT.toNanos();
-        while (query(query).isEmpty()) {
-            assertThat(deadlineNs - System.nanoTime())
-                    .as(() -> query + "; alerts: " + query("ALERTS"))
-                    .isPositive();
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(250));
-        }
+        Awaitility.await()
+                .dontCatchUncaughtExceptions()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(250))
+                .atMost(LIMIT)
+                .untilAsserted(() -> assertThat(query(query))
+                        .as(() -> query + "; alerts: " + query("ALERTS"))
+                        .isNotEmpty());
     }
 
     void awaitFiring(String... alerts) {

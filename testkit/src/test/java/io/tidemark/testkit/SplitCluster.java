@@ -23,9 +23,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 
 /** Real nodes in this JVM: brokers 1 and 2, a separate voter, and a topic with one partition on both brokers. */
 final class SplitCluster implements AutoCloseable {
@@ -82,11 +82,13 @@ final class SplitCluster implements AutoCloseable {
     }
 
     static void await(String what, BooleanSupplier condition) {
-        long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime() - endNs).as(what).isNegative();
-            LockSupport.parkNanos(20_000_000);
-        }
+        Awaitility.await(what)
+                .dontCatchUncaughtExceptions()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(20))
+                .atMost(Duration.ofMinutes(1))
+                .ignoreExceptionsInstanceOf(Exception.class)
+                .until(condition::getAsBoolean);
     }
 
     /** Writes the numbers of the range and waits for their acknowledgements. */

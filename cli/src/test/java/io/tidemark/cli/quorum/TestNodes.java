@@ -18,6 +18,7 @@ import io.tidemark.metadata.ratis.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +30,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 
 /** Nodes in this JVM: 1 to 3 are brokers and voters, 4 is only a broker. Commands go through node 4. */
 final class TestNodes implements AutoCloseable {
@@ -115,14 +117,14 @@ final class TestNodes implements AutoCloseable {
         return last;
     }
 
-    /** Repeats a command until it prints the text; the test's timeout ends the wait. */
+    /** Repeats a command until it prints the text. */
     void awaitOutput(String command, String text) {
-        for (String out = run(command).out();
-                !out.contains(text);
-                out = run(command).out()) {
-            assertThat(Thread.interrupted()).as("%s in %s", text, out).isFalse();
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-        }
+        Awaitility.await(command)
+                .dontCatchUncaughtExceptions()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(100))
+                .atMost(Duration.ofMinutes(2))
+                .untilAsserted(() -> assertThat(run(command).out()).contains(text));
     }
 
     String notReady(int id) {

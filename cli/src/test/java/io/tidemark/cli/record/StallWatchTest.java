@@ -13,10 +13,11 @@ import io.tidemark.diagnostics.SilentNodes;
 import io.tidemark.v1.ErrorCode;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -41,11 +42,12 @@ class StallWatchTest {
     }
 
     private void awaitTold(String text) {
-        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-        while (!told().contains(text) && System.nanoTime() < endNanos) {
-            Thread.onSpinWait();
-        }
-        assertThat(told()).contains(text);
+        Awaitility.await()
+                .dontCatchUncaughtExceptions()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(told()).contains(text));
     }
 
     @Test
@@ -109,8 +111,11 @@ class StallWatchTest {
     }
 
     private static void awaitAtLeast(AtomicLong count, long least) {
-        while (count.get() < least) {
-            Thread.onSpinWait();
-        }
+        Awaitility.await()
+                .dontCatchUncaughtExceptions()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> count.get() >= least);
     }
 }

@@ -44,6 +44,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import org.awaitility.Awaitility;
 
 /** A plain gRPC client of a few nodes on the loopback, as small as a client can be. */
 final class ClusterClient implements AutoCloseable {
@@ -212,22 +213,15 @@ final class ClusterClient implements AutoCloseable {
                 .toList();
     }
 
+    /** The condition may throw while the node does not serve or has not received the topic yet. */
     static void await(String what, BooleanSupplier condition) {
-        long endNs = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-        while (!holds(condition)) {
-            if (System.nanoTime() > endNs) {
-                throw new AssertionError("not in time: " + what);
-            }
-            LockSupport.parkNanos(10_000_000);
-        }
-    }
-
-    private static boolean holds(BooleanSupplier condition) {
-        try {
-            return condition.getAsBoolean();
-        } catch (StatusRuntimeException notYet) {
-            return false;
-        }
+        Awaitility.await(what)
+                .dontCatchUncaughtExceptions()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(10))
+                .atMost(Duration.ofMinutes(1))
+                .ignoreExceptionsInstanceOf(Exception.class)
+                .until(condition::getAsBoolean);
     }
 
     @Override

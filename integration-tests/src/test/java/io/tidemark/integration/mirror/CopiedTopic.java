@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.integration.mirror;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;
@@ -14,10 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.awaitility.Awaitility;
 
 /** A one-partition mirror topic with a link of the same name. */
 record CopiedTopic(EmbeddedCluster target, Admin admin, String name) implements AutoCloseable {
@@ -34,15 +31,13 @@ record CopiedTopic(EmbeddedCluster target, Admin admin, String name) implements 
     }
 
     static <T> T await(Supplier<T> value, Predicate<T> condition) {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        T last = value.get();
-        for (; !condition.test(last); last = value.get()) {
-            assertThat(System.nanoTime() - deadlineNs)
-                    .as("timed out at %s", last)
-                    .isNegative();
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(25));
-        }
-        return last;
+        return Awaitility.await()
+                .dontCatchUncaughtExceptions()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(25))
+                .atMost(Duration.ofMinutes(1))
+                .ignoreExceptionsInstanceOf(Exception.class)
+                .until(value::get, condition);
     }
 
     MirrorPartitionStatus await(Predicate<MirrorPartitionStatus> condition) {

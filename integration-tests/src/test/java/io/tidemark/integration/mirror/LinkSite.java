@@ -33,8 +33,8 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 
 /** One in-process cluster of a mirror test, with its clients. Records go to partition 0. */
 final class LinkSite implements AutoCloseable {
@@ -58,18 +58,13 @@ final class LinkSite implements AutoCloseable {
 
     /** Repeats the assertions until they hold. */
     static void eventually(Runnable assertions) {
-        long deadlineNs = System.nanoTime() + LIMIT.toNanos();
-        while (true) {
-            try {
-                assertions.run();
-                return;
-            } catch (AssertionError | TidemarkException notYet) {
-                if (System.nanoTime() - deadlineNs > 0) {
-                    throw notYet;
-                }
-                LockSupport.parkNanos(25_000_000);
-            }
-        }
+        Awaitility.await()
+                .dontCatchUncaughtExceptions()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(25))
+                .atMost(Duration.ofMinutes(1))
+                .ignoreExceptionsInstanceOf(RuntimeException.class)
+                .untilAsserted(assertions::run);
     }
 
     /** A link that copies from this site the topics and groups whose names contain the link's. */

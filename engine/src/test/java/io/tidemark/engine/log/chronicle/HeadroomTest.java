@@ -15,8 +15,9 @@ import io.tidemark.engine.runtime.OffsetsTopic;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.UUID;
-import java.util.concurrent.locks.LockSupport;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,10 +69,12 @@ class HeadroomTest {
     private void awaitFirstSegmentDeleted() {
         Path first = new SegmentFiles(directory.resolve(LogDirectory.name("orders", new LogIdentity(TOPIC_ID, 0))))
                 .segment(0);
-        while (Files.exists(first)) {
-            assertThat(Thread.interrupted()).as("timed out").isFalse();
-            LockSupport.parkNanos(2_000_000);
-        }
+        Awaitility.await()
+                .dontCatchUncaughtExceptions()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(2))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> Files.notExists(first));
     }
 
     @ParameterizedTest
