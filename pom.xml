@@ -15,7 +15,7 @@
     <module>proto</module>
     <module>pki</module>
     <module>tls</module>
-    <module>style</module>
+    <module>build/style</module>
     <module>metadata-quorum</module>
     <module>engine</module>
     <module>client</module>
