@@ -171,6 +171,30 @@
         <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version></plugin>
         <plugin><artifactId>maven-shade-plugin</artifactId><version>3.6.0</version></plugin>
         <plugin>
+          <!-- For the archive. Each library directory gets a bill of materials and a list of licences. -->
+          <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version>
+          <configuration>
+            <outputDirectory>${project.build.directory}/licenses</outputDirectory>
+            <outputName>${project.artifactId}.cdx</outputName>
+            <outputFormat>json</outputFormat>
+            <includeProvidedScope>false</includeProvidedScope>
+            <skipAttach>true</skipAttach>
+          </configuration>
+          <executions><execution><phase>prepare-package</phase><goals><goal>makeBom</goal></goals></execution></executions>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId><version>2.7.1</version>
+          <configuration>
+            <outputDirectory>${project.build.directory}/licenses</outputDirectory>
+            <thirdPartyFilename>${project.artifactId}.txt</thirdPartyFilename>
+            <excludedScopes>test,provided</excludedScopes>
+            <excludedGroups>io\.tidemark</excludedGroups>
+            <failOnMissing>true</failOnMissing>
+            <force>true</force>
+          </configuration>
+          <executions><execution><phase>prepare-package</phase><goals><goal>add-third-party</goal></goals></execution></executions>
+        </plugin>
+        <plugin>
           <groupId>org.xolstice.maven.plugins</groupId><artifactId>protobuf-maven-plugin</artifactId><version>0.6.1</version>
           <configuration>
             <protocArtifact>com.google.protobuf:protoc:${protoc.version}:exe:${os.detected.classifier}</protocArtifact>

@@ -81,6 +81,8 @@
 
   <build>
     <plugins>
+      <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId></plugin>
+      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId></plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>

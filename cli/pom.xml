@@ -47,6 +47,18 @@
       </resource>
     </resources>
     <plugins>
+      <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId></plugin>
+      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId></plugin>
+      <plugin>
+        <!-- The commit that the version option prints. It is unknown without git, as in a source archive. -->
+        <groupId>org.codehaus.mojo</groupId><artifactId>buildnumber-maven-plugin</artifactId><version>3.2.1</version>
+        <configuration>
+          <urlScm>scm:git:file://localhost/tidemark</urlScm>
+          <shortRevisionLength>8</shortRevisionLength>
+          <revisionOnScmFailure>unknown</revisionOnScmFailure>
+        </configuration>
+        <executions><execution><goals><goal>create</goal></goals></execution></executions>
+      </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
@@ -108,6 +120,8 @@
                 <resource><directory>${maven.multiModuleProjectDirectory}</directory><includes><include>tidemark</include><include>LICENSE</include><include>docs/operations/**</include><include>packaging/**</include></includes></resource>
                 <resource><directory>src/main/distribution</directory></resource>
                 <resource><directory>src/main/data</directory><targetPath>data</targetPath></resource>
+                <resource><directory>${project.build.directory}/licenses</directory><targetPath>licenses</targetPath></resource>
+                <resource><directory>../backup-stores/target/licenses</directory><targetPath>licenses</targetPath></resource>
               </resources>
             </configuration>
           </execution>

@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.util.Properties;
 import picocli.CommandLine.IVersionProvider;
 
-/** The version that the build wrote into the jar. */
+/** The version and commit that the build wrote into the jar. */
 final class Version implements IVersionProvider {
     private static final String FILE = "/tidemark-version.properties";
 
@@ -21,7 +21,8 @@ final class Version implements IVersionProvider {
         }
         return new String[] {
             "tidemark " + properties.getProperty("version"),
-            "Java " + Runtime.version() + " (" + System.getProperty("java.vm.vendor") + ")"
+            "Java " + Runtime.version() + " (" + System.getProperty("java.vm.vendor") + ")",
+            "commit " + properties.getProperty("commit")
         };
     }
 }

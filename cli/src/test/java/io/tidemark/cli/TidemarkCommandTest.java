@@ -117,7 +117,10 @@ class TidemarkCommandTest {
         CommandRun run = CommandRun.of(cluster, "--version");
 
         assertThat(run.exitCode()).isZero();
-        assertThat(run.out()).startsWith("tidemark ").doesNotContain("${");
+        assertThat(run.out())
+                .startsWith("tidemark ")
+                .containsPattern("(?m)^commit ([0-9a-f]{8,}|unknown)$")
+                .doesNotContain("${");
     }
 
     @Test
