@@ -14,7 +14,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 
-/** Kafka's Java clients with string records, and waits. The test's timeout ends a wait. */
+/** Kafka's Java clients with string records, and waits. */
 public final class DataClients {
     private DataClients() {}
 
@@ -60,7 +60,6 @@ public final class DataClients {
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(5))
                 .atMost(Duration.ofMinutes(2))
-                .ignoreExceptionsInstanceOf(Exception.class)
                 .until(condition);
     }
 }

@@ -162,7 +162,6 @@ final class AccessCluster implements AutoCloseable {
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(5))
                 .atMost(Duration.ofMinutes(1))
-                .ignoreExceptionsInstanceOf(Exception.class)
                 .until(condition);
     }
 
