@@ -163,13 +163,17 @@ public final class Consume implements Callable<Integer> {
                 String.valueOf(Math.max(1, recordsMax)));
         OutputStream out = new BufferedOutputStream(session.terminal().rawOut(), OUT_BUFFER_SIZE);
         try (GroupConsumer consumer = session.clients().groupConsumer(cluster.clientConfig(settings))) {
-            RecordWriter writer = new RecordWriter(
-                    out, output.isJson(), keySeparator, session.terminal().isInteractive());
+            RecordWriter writer = writer(out);
             new GroupReader(session.terminal(), writer, out).copy(consumer, topic, maxRecords);
         } finally {
             out.flush();
         }
         return ExitCode.OK;
+    }
+
+    private RecordWriter writer(OutputStream out) {
+        return new RecordWriter(
+                out, output.isJson(), keySeparator, session.terminal().isInteractive());
     }
 
     private ReadGoal seek(Consumer consumer, List<TopicPartition> partitions, Position start) {
@@ -205,8 +209,7 @@ public final class Consume implements Callable<Integer> {
     }
 
     private void copy(Consumer consumer, ReadGoal goal, OutputStream out) throws IOException {
-        RecordWriter writer = new RecordWriter(
-                out, output.isJson(), keySeparator, session.terminal().isInteractive());
+        RecordWriter writer = writer(out);
         while (!goal.isReached(consumer) && !session.terminal().isOutputGone()) {
             for (ConsumerRecord record : consumer.poll(POLL)) {
                 if (goal.takes(record)) {
