@@ -21,13 +21,13 @@ import io.tidemark.engine.runtime.BrokerIdentity;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.EngineThreads;
 import io.tidemark.engine.runtime.HintFile;
+import io.tidemark.engine.runtime.PartitionDirectory;
 import io.tidemark.engine.runtime.PartitionEngine;
 import io.tidemark.engine.runtime.PartitionShard;
 import io.tidemark.engine.runtime.ProducerIds;
 import io.tidemark.engine.runtime.TopicDefaults;
 import io.tidemark.engine.runtime.TopicSettings;
 import io.tidemark.engine.transport.ProduceService;
-import io.tidemark.engine.transport.ServiceParts;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.Acks;
 import io.tidemark.v1.ErrorCode;
@@ -110,8 +110,10 @@ public class LoneBroker {
         engine.activate();
         engine.directory().onLease(Long.MAX_VALUE);
         shard = engine.directory().shardFor(KEY);
+        PartitionDirectory partitions = engine.directory();
+        NodeMemory memory = NodeMemory.of(MemoryLimits.ofJvm(), INBOUND_BYTES);
         serve(
-                new ServiceParts(engine.directory(), metadata::image, metrics, logs, INBOUND_BYTES),
+                authorizer -> new DataPath(partitions, metadata::image, authorizer, memory, metrics, logs),
                 topics,
                 new ProducerIds(metadata));
         request = ProduceRequest.newBuilder()
@@ -123,14 +125,9 @@ public class LoneBroker {
         awaitLeader();
     }
 
-    private void serve(ServiceParts parts, TopicSettings topics, ProducerIds ids) {
-        service = new ProduceService(parts, topics, ids, Clock.system());
-        NodeMemory memory = NodeMemory.of(MemoryLimits.ofJvm(), INBOUND_BYTES);
-        authorized = authorizer -> new ProduceRequests(
-                new DataPath(parts.directory(), parts.image(), authorizer, memory, parts.metrics(), parts.decoding()),
-                topics,
-                ids,
-                Clock.system());
+    private void serve(Function<Authorizer, DataPath> paths, TopicSettings topics, ProducerIds ids) {
+        service = new ProduceService(paths.apply(Authorizer.ALLOW_ALL), topics, ids, Clock.system());
+        authorized = authorizer -> new ProduceRequests(paths.apply(authorizer), topics, ids, Clock.system());
     }
 
     /** Another entry to the same log, behind the given authorizer. */

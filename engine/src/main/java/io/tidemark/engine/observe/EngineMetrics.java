@@ -62,7 +62,12 @@ public final class EngineMetrics {
         return registry;
     }
 
-    /** Shows how many partitions of the cluster have their replicas in fewer racks than they could. */
+    /**
+     * Shows how many partitions of the cluster have their replicas in fewer racks than they could.
+     *
+     * @deprecated every node reports {@link Metric#PARTITIONS_RACK_BROKEN} without this call
+     */
+    @Deprecated(since = "0.3.0")
     public static void countRackBroken(MeterRegistry registry, Supplier<Number> count) {
         Metric.PARTITIONS_RACK_BROKEN.gauge(registry, () -> count.get().doubleValue());
     }

@@ -183,7 +183,12 @@ public final class PartitionShard implements Rounds {
         return mailbox.isEmpty();
     }
 
-    /** Requests that wait. */
+    /**
+     * The number of queued requests.
+     *
+     * @deprecated use {@link #isIdle} to find out whether anything is queued
+     */
+    @Deprecated(since = "0.3.0")
     public int waitingRequests() {
         return mailbox.requestCount();
     }

@@ -48,7 +48,12 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
         this.requests = requests;
     }
 
-    /** Serves every caller, without authorization. */
+    /**
+     * Serves every caller, without authorization.
+     *
+     * @deprecated use {@link #AdminService(AdminRequests)}
+     */
+    @Deprecated(since = "0.3.0")
     public AdminService(AdminParts parts) {
         this(new AdminRequests(parts.toBackend()));
     }

@@ -17,7 +17,12 @@ public final class FetchService extends FetchServiceGrpc.FetchServiceImplBase {
     private final FetchRequests fetches;
     private final OffsetRequests offsets;
 
-    /** With budgets of its own. */
+    /**
+     * Serves every caller, without authorization and with budgets of its own.
+     *
+     * @deprecated use {@link #FetchService(DataPath)}
+     */
+    @Deprecated(since = "0.3.0")
     public FetchService(ServiceParts parts) {
         this(parts.dataPath());
     }

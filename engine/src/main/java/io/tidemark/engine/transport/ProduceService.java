@@ -24,7 +24,12 @@ public final class ProduceService extends ProduceServiceGrpc.ProduceServiceImplB
     private final ProduceRequests writes;
     private final OffsetRequests offsets;
 
-    /** With budgets of its own. */
+    /**
+     * Serves every caller, without authorization and with budgets of its own.
+     *
+     * @deprecated use {@link #ProduceService(DataPath, TopicSettings, ProducerIds, Clock)}
+     */
+    @Deprecated(since = "0.3.0")
     public ProduceService(ServiceParts parts, TopicSettings settings, ProducerIds producerIds, Clock clock) {
         this(parts.dataPath(), settings, producerIds, clock);
     }

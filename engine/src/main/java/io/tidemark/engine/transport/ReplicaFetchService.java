@@ -13,7 +13,12 @@ import io.tidemark.v1.ReplicaServiceGrpc;
 public final class ReplicaFetchService extends ReplicaServiceGrpc.ReplicaServiceImplBase {
     private final ReplicaRequests requests;
 
-    /** With budgets of its own. */
+    /**
+     * Serves every caller, without authorization and with budgets of its own.
+     *
+     * @deprecated use {@link #ReplicaFetchService(DataPath)}
+     */
+    @Deprecated(since = "0.3.0")
     public ReplicaFetchService(ServiceParts parts) {
         this(parts.dataPath());
     }

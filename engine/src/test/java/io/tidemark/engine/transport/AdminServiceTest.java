@@ -36,6 +36,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
+@SuppressWarnings("deprecation") // Released API stays tested.
 class AdminServiceTest {
     private static final long REGISTERED_AT = 40;
     private static final CreateTopicRequest ORDERS =

@@ -7,7 +7,12 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A change of the image in words, one line for each change of state, for logs that people read. */
+/**
+ * A change of the image in words, one line for each change of state, for logs that people read.
+ *
+ * @deprecated nodes do not log these lines; read the {@link ClusterDelta} instead
+ */
+@Deprecated(since = "0.3.0")
 public final class ChangeLines {
     private final ClusterImage before;
     private final List<String> lines = new ArrayList<>();

@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation") // Released API stays tested.
 class TablesTest {
     private static final Table<String, Endpoint> HOSTS = Table.of("hosts", Endpoint.parser(), Endpoint::getHost);
     private static final Table<Integer, Endpoint> PORTS = Table.of("ports", Endpoint.parser(), Endpoint::getPort);

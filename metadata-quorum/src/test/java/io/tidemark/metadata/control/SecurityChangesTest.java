@@ -36,6 +36,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
+@SuppressWarnings("deprecation") // Released API stays tested.
 class SecurityChangesTest {
     private static final Acl ACL = Acls.allow(
             "User:alice", AclOperation.ACL_OPERATION_READ, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, "orders");

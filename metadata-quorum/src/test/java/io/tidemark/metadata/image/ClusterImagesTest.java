@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
+@SuppressWarnings("deprecation") // Released API stays tested.
 class ClusterImagesTest {
     private static final UUID TOPIC = new UUID(1, 1);
 
