@@ -1,28 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.admin;
 
-import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
-import io.tidemark.client.Outcome;
-import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.metadata.AnyNodeCalls;
 import io.tidemark.client.metadata.AnyNodeCalls.Answer;
 import io.tidemark.client.metadata.AnyNodeCalls.Question;
-import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.ClusterMetadata;
 import io.tidemark.client.metadata.Connections;
 import io.tidemark.client.metadata.NodeAddress;
-import io.tidemark.client.metadata.Pause;
 import io.tidemark.v1.AdminServiceGrpc;
-import io.tidemark.v1.AlterConfigsRequest;
-import io.tidemark.v1.AlterConfigsResponse;
 import io.tidemark.v1.AlterReassignmentsRequest;
 import io.tidemark.v1.AlterReassignmentsResponse;
-import io.tidemark.v1.AlterTopicsRequest;
-import io.tidemark.v1.AlterTopicsResponse;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.ChangeDrillRequest;
@@ -30,33 +21,20 @@ import io.tidemark.v1.ChangeQuorumRequest;
 import io.tidemark.v1.ChangeQuorumResponse;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.ControllerServiceGrpc;
-import io.tidemark.v1.CreatePartitionsRequest;
-import io.tidemark.v1.CreatePartitionsResponse;
-import io.tidemark.v1.CreateTopicInStateRequest;
 import io.tidemark.v1.CreateTopicRequest;
-import io.tidemark.v1.CreateTopicResponse;
-import io.tidemark.v1.DeleteTopicRequest;
-import io.tidemark.v1.DeleteTopicResponse;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.DescribeClusterRequest;
 import io.tidemark.v1.DescribeClusterResponse;
-import io.tidemark.v1.DescribeConfigsRequest;
-import io.tidemark.v1.DescribeConfigsResponse;
-import io.tidemark.v1.DescribeNodeSecurityRequest;
 import io.tidemark.v1.DescribeNodeSecurityResponse;
 import io.tidemark.v1.DescribeQuorumRequest;
 import io.tidemark.v1.DescribeQuorumResponse;
-import io.tidemark.v1.DescribeReplicasRequest;
 import io.tidemark.v1.DescribeReplicasResponse;
-import io.tidemark.v1.DescribeTopicsRequest;
 import io.tidemark.v1.DrainBrokerRequest;
 import io.tidemark.v1.DrainBrokerResponse;
 import io.tidemark.v1.ElectLeadersRequest;
 import io.tidemark.v1.ElectLeadersResponse;
 import io.tidemark.v1.ElectionKind;
 import io.tidemark.v1.ErrorCode;
-import io.tidemark.v1.ListTopicsRequest;
-import io.tidemark.v1.NodeServiceGrpc;
 import io.tidemark.v1.PartitionOutcome;
 import io.tidemark.v1.PlanReassignmentsRequest;
 import io.tidemark.v1.QuorumVoter;
@@ -64,88 +42,46 @@ import io.tidemark.v1.Reassignment;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicListing;
-import io.tidemark.v1.TopicStateServiceGrpc;
 import io.tidemark.v1.TopicStatus;
-import io.tidemark.v1.UndeleteTopicRequest;
-import io.tidemark.v1.UndeleteTopicResponse;
 import io.tidemark.v1.UnregisterBrokerRequest;
 import io.tidemark.v1.UnregisterBrokerResponse;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 
 /** {@link Admin} over the wire. */
 final class GrpcAdmin implements Admin {
-    /** How long one certain node is waited for. */
-    private static final int ONE_NODE_TIMEOUT_MS = 2_000;
-
-    private static final DescribeQuorumRequest OWN_VIEW =
-            DescribeQuorumRequest.newBuilder().setDirect(true).build();
-
     private final Connections connections;
     private final ClusterMetadata metadata;
     private final AnyNodeCalls calls;
     private final int timeoutMs;
+    private final TopicCalls topics;
+    private final NodeCalls nodes;
 
     GrpcAdmin(ClientConfig config) {
         this.connections = Connections.of(config);
         this.metadata = new ClusterMetadata(config, connections);
         this.calls = new AnyNodeCalls(metadata, connections);
         this.timeoutMs = config.get(ClientKeys.DEFAULT_API_TIMEOUT_MS);
+        this.topics = new TopicCalls(calls, timeoutMs);
+        this.nodes = new NodeCalls(connections);
     }
 
     @Override
     public TopicDescription createTopic(
             String name, int partitionCount, int replicationFactor, Map<String, String> configs) {
-        String what = "create topic " + name;
-        CreateTopicRequest request = CreateTopicRequest.newBuilder()
-                .setName(name)
-                .setPartitionCount(partitionCount)
-                .setReplicationFactor(replicationFactor)
-                .putAllConfigs(configs)
-                .build();
-        Answer<CreateTopicResponse> answer =
-                ask(what, AdminServiceGrpc.getCreateTopicMethod(), request, CreateTopicResponse::getError);
-        CreateTopicResponse created = answer.value();
-        if (created.getError() == ErrorCode.ERROR_CODE_TOPIC_ALREADY_EXISTS && answer.isRepetition()) {
-            return createdBefore(request, created);
-        }
-        AdminErrors.check(what, created.getError(), created.getErrorMessage());
-        return created.getTopic();
+        return topics.createTopic(name, partitionCount, replicationFactor, configs);
     }
 
     @Override
     public TopicDescription createTopic(CreateTopicRequest topic, TopicStatus status) {
-        String what = "create topic " + topic.getName();
-        byte[] token = new byte[16];
-        new SecureRandom().nextBytes(token);
-        CreateTopicInStateRequest request = CreateTopicInStateRequest.newBuilder()
-                .setTopic(topic)
-                .setStatus(status)
-                .setRetryToken(ByteString.copyFrom(token))
-                .build();
-        CreateTopicResponse response = ask(
-                        what,
-                        TopicStateServiceGrpc.getCreateTopicInStateMethod(),
-                        request,
-                        CreateTopicResponse::getError)
-                .value();
-        AdminErrors.check(what, response.getError(), response.getErrorMessage());
-        return response.getTopic();
+        return topics.createTopic(topic, status);
     }
 
     @Override
     public void alterTopics(List<TopicAlteration> alterations) {
-        String what = "alter topics";
-        AlterTopicsRequest request =
-                AlterTopicsRequest.newBuilder().addAllTopics(alterations).build();
-        AlterTopicsResponse response = ask(
-                        what, TopicStateServiceGrpc.getAlterTopicsMethod(), request, AlterTopicsResponse::getError)
-                .value();
-        AdminErrors.check(what, response.getError(), response.getErrorMessage());
+        topics.alterTopics(alterations);
     }
 
     @Override
@@ -158,67 +94,24 @@ final class GrpcAdmin implements Admin {
         return new SecurityAdmin(calls, timeoutMs);
     }
 
-    /** An earlier attempt, whose answer was lost, may have made the topic; what is there decides. */
-    private TopicDescription createdBefore(CreateTopicRequest request, CreateTopicResponse refusal) {
-        TopicDescription found = describeTopics(List.of(request.getName())).get(0);
-        int replicas =
-                found.getPartitionsCount() == 0 ? 0 : found.getPartitions(0).getReplicasCount();
-        boolean isAsAsked = found.getPartitionsCount() == Math.max(1, request.getPartitionCount())
-                && (request.getReplicationFactor() == 0 || replicas == request.getReplicationFactor())
-                && found.getConfigsMap().equals(request.getConfigsMap());
-        if (!isAsAsked) {
-            AdminErrors.check("create topic " + request.getName(), refusal.getError(), refusal.getErrorMessage());
-        }
-        return found;
-    }
-
     @Override
     public void deleteTopic(String name) {
-        String what = "delete topic " + name;
-        DeleteTopicRequest request =
-                DeleteTopicRequest.newBuilder().setName(name).build();
-        Answer<DeleteTopicResponse> answer =
-                ask(what, AdminServiceGrpc.getDeleteTopicMethod(), request, DeleteTopicResponse::getError);
-        boolean isDeletedBefore =
-                answer.isRepetition() && answer.value().getError() == ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION;
-        if (!isDeletedBefore) {
-            AdminErrors.check(what, answer.value().getError(), answer.value().getErrorMessage());
-        }
+        topics.deleteTopic(name);
     }
 
     @Override
     public List<TopicListing> listTopics() {
-        return listTopics(ListTopicsRequest.getDefaultInstance());
+        return topics.listTopics();
     }
 
     @Override
     public List<TopicListing> listDeletedTopics() {
-        return listTopics(ListTopicsRequest.newBuilder().setDeleted(true).build());
-    }
-
-    private List<TopicListing> listTopics(ListTopicsRequest request) {
-        return ask(
-                        "list topics",
-                        AdminServiceGrpc.getListTopicsMethod(),
-                        request,
-                        answer -> ErrorCode.ERROR_CODE_UNSPECIFIED)
-                .value()
-                .getTopicsList();
+        return topics.listDeletedTopics();
     }
 
     @Override
     public List<TopicDescription> describeTopics(List<String> names) {
-        DescribeTopicsRequest request =
-                DescribeTopicsRequest.newBuilder().addAllNames(names).build();
-        List<TopicDescription> topics = ask(
-                        "describe topics",
-                        AdminServiceGrpc.getDescribeTopicsMethod(),
-                        request,
-                        answer -> ErrorCode.ERROR_CODE_UNSPECIFIED)
-                .value()
-                .getTopicsList();
-        topics.forEach(topic -> AdminErrors.check("describe topic " + topic.getName(), topic.getError(), ""));
-        return topics;
+        return topics.describeTopics(names);
     }
 
     @Override
@@ -233,86 +126,32 @@ final class GrpcAdmin implements Admin {
 
     @Override
     public DescribeReplicasResponse describeReplicas(BrokerDescription broker, List<String> topics) {
-        NodeAddress node = NodeAddress.of(broker.getEndpoint());
-        String what = "describe the replicas of broker " + broker.getBrokerId();
-        DescribeReplicasRequest request =
-                DescribeReplicasRequest.newBuilder().addAllTopics(topics).build();
-        try {
-            return askOne(what, node, AdminServiceGrpc.getDescribeReplicasMethod(), request);
-        } catch (ExecutionException e) {
-            CallFault fault = CallFault.of(e);
-            throw new TidemarkException(fault.code(), what + ": " + fault.message(), Outcome.NOT_WRITTEN);
-        }
+        return nodes.describeReplicas(broker, topics);
     }
 
     @Override
     public Optional<DescribeNodeSecurityResponse> describeNodeSecurity(NodeAddress node) {
-        var request = DescribeNodeSecurityRequest.getDefaultInstance();
-        String what = "describe the security of " + node;
-        return askIfServed(what, node, NodeServiceGrpc.getDescribeNodeSecurityMethod(), request);
+        return nodes.describeNodeSecurity(node);
     }
 
     @Override
     public boolean hasQuorumRole(NodeAddress node) {
-        return askIfServed("probe " + node, node, ControllerServiceGrpc.getDescribeQuorumMethod(), OWN_VIEW)
-                .isPresent();
-    }
-
-    private <Q, R> Optional<R> askIfServed(String what, NodeAddress node, MethodDescriptor<Q, R> method, Q request) {
-        try {
-            return Optional.of(askOne(what, node, method, request));
-        } catch (ExecutionException e) {
-            CallFault fault = CallFault.of(e);
-            if (fault.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST) {
-                return Optional.empty();
-            }
-            throw new TidemarkException(fault.code(), what + ": " + fault.message(), Outcome.NOT_WRITTEN);
-        }
+        return nodes.hasQuorumRole(node);
     }
 
     @Override
     public boolean answers(NodeAddress node) {
-        try {
-            askOne("ask " + node, node, ControllerServiceGrpc.getDescribeQuorumMethod(), OWN_VIEW);
-            return true;
-        } catch (ExecutionException e) {
-            CallFault fault = CallFault.of(e);
-            // Any other refusal is an answer.
-            return !fault.isConnectionFault() && fault.code() != ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT;
-        }
-    }
-
-    /** Asks one certain node, once. */
-    private <Q, R> R askOne(String what, NodeAddress node, MethodDescriptor<Q, R> method, Q request)
-            throws ExecutionException {
-        return connections.ask(node, method, request, ONE_NODE_TIMEOUT_MS, new Pause(what, Outcome.NOT_WRITTEN));
+        return nodes.answers(node);
     }
 
     @Override
     public void alterConfigs(String topic, Map<String, String> set, List<String> remove) {
-        String what = topic.isEmpty() ? "alter the cluster's configs" : "alter configs of topic " + topic;
-        AlterConfigsRequest request = AlterConfigsRequest.newBuilder()
-                .setTopic(topic)
-                .putAllSet(set)
-                .addAllRemove(remove)
-                .build();
-        AlterConfigsResponse answer = ask(
-                        what, AdminServiceGrpc.getAlterConfigsMethod(), request, AlterConfigsResponse::getError)
-                .value();
-        AdminErrors.check(what, answer.getError(), answer.getErrorMessage());
+        topics.alterConfigs(topic, set, remove);
     }
 
     @Override
     public List<ConfigEntry> describeConfigs(String topic) {
-        String what = topic.isEmpty() ? "describe the cluster's configs" : "describe configs of topic " + topic;
-        DescribeConfigsResponse answer = ask(
-                        what,
-                        AdminServiceGrpc.getDescribeConfigsMethod(),
-                        DescribeConfigsRequest.newBuilder().setTopic(topic).build(),
-                        DescribeConfigsResponse::getError)
-                .value();
-        AdminErrors.check(what, answer.getError(), answer.getErrorMessage());
-        return answer.getEntriesList();
+        return topics.describeConfigs(topic);
     }
 
     @Override
@@ -339,32 +178,12 @@ final class GrpcAdmin implements Admin {
 
     @Override
     public void undeleteTopic(String name) {
-        String what = "undelete topic " + name;
-        UndeleteTopicResponse answer = ask(
-                        what,
-                        AdminServiceGrpc.getUndeleteTopicMethod(),
-                        UndeleteTopicRequest.newBuilder().setName(name).build(),
-                        UndeleteTopicResponse::getError)
-                .value();
-        AdminErrors.check(what, answer.getError(), answer.getErrorMessage());
+        topics.undeleteTopic(name);
     }
 
     @Override
     public void addPartitions(String topic, int partitionCount) {
-        String what = "add partitions to topic " + topic;
-        Answer<CreatePartitionsResponse> answer = ask(
-                what,
-                AdminServiceGrpc.getCreatePartitionsMethod(),
-                CreatePartitionsRequest.newBuilder()
-                        .setTopic(topic)
-                        .setPartitionCount(partitionCount)
-                        .build(),
-                CreatePartitionsResponse::getError);
-        boolean doneBefore =
-                answer.isRepetition() && describeTopics(List.of(topic)).get(0).getPartitionsCount() == partitionCount;
-        if (!doneBefore) {
-            AdminErrors.check(what, answer.value().getError(), answer.value().getErrorMessage());
-        }
+        topics.addPartitions(topic, partitionCount);
     }
 
     @Override
