@@ -134,6 +134,9 @@ class KafkaProducersTest {
                 .all()
                 .get();
         leader(replicas[0]).close();
+        try (KafkaSocket first = connect(1)) {
+            await(() -> first.describe(topic).errorCode() == 0);
+        }
     }
 
     private void moveTo(int brokerId) throws Exception {
