@@ -8,7 +8,6 @@ import io.tidemark.engine.log.RetentionPolicy;
 import io.tidemark.engine.observe.PartitionSnapshot;
 import io.tidemark.engine.replication.DeleteInput;
 import io.tidemark.engine.replication.Effect;
-import io.tidemark.engine.replication.EffectHandler;
 import io.tidemark.engine.replication.FetchInput;
 import io.tidemark.engine.replication.ImportInput;
 import io.tidemark.engine.replication.OffsetInput;
@@ -18,7 +17,6 @@ import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.metadata.image.PartitionKey;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -28,33 +26,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes the effects of one partition's replica in order. Results become new inputs only after all effects of the
- * current input are done, never reentrantly. Owned by the shard's thread.
+ * Feeds one partition's replica its inputs, and has {@link HostEffects} execute its effects in order. Results become
+ * new inputs only after all effects of the current input are done, never reentrantly. Owned by the shard's thread.
  *
  * <p>A broken invariant takes this partition offline, not the broker.
  */
-public final class PartitionHost implements EffectHandler {
+public final class PartitionHost extends HostEffects {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionHost.class);
 
     private static final long NEVER_MS = Long.MAX_VALUE;
 
-    private final PartitionKey key;
-
-    private final PartitionReplica replica;
-    private final HostLog log;
-    private final HostPorts ports;
-    private final PartitionShard shard;
-    private final ReplyTable replies = new ReplyTable();
-    private final ArrayDeque<ReplicaInput> inputs = new ArrayDeque<>();
     private final List<Effect> effects = new ArrayList<>();
     private volatile String topic;
     private long heldFetchDueMs = NEVER_MS;
     private long weakWriteMs = NEVER_MS;
     private boolean draining;
     /** Log corruption only once: readers keep hitting it when no other replica can take over. */
-    private boolean damageIsTold;
+    private boolean damageLogged;
     /** The lease state last passed to the replica, which initially assumes a valid lease. */
-    private boolean leaseTold = true;
+    private boolean replicaLease = true;
 
     private @Nullable String offlineReason;
 
@@ -65,13 +55,8 @@ public final class PartitionHost implements EffectHandler {
             PartitionLog log,
             HostPorts ports,
             PartitionShard shard) {
-        this.key = key;
+        super(key, replica, log, ports, shard);
         this.topic = topic;
-
-        this.replica = replica;
-        this.log = new HostLog(key, log, ports, shard, replica.producerExpiryMs());
-        this.ports = ports;
-        this.shard = shard;
     }
 
     /** Which partition. */
@@ -85,6 +70,7 @@ public final class PartitionHost implements EffectHandler {
     }
 
     /** Topic name and partition number, for people. */
+    @Override
     public String label() {
         return topic + "-" + key.partition();
     }
@@ -168,8 +154,8 @@ public final class PartitionHost implements EffectHandler {
     /** Queues a lease change ahead of any input that arrived after it. */
     private void tellLease(long nowMs) {
         boolean valid = ports.isLeased(key, replica.leaderEpoch(), nowMs);
-        if (valid != leaseTold) {
-            leaseTold = valid;
+        if (valid != replicaLease) {
+            replicaLease = valid;
             inputs.add((r, now, out) -> r.onLease(valid, now, out));
         }
     }
@@ -250,8 +236,8 @@ public final class PartitionHost implements EffectHandler {
         if (offlineReason != null) {
             return true;
         }
-        if (!damageIsTold) {
-            damageIsTold = true;
+        if (!damageLogged) {
+            damageLogged = true;
             LOG.warn("The local replica of {} is corrupt: {}", label(), detail);
             ports.metrics().damageFound();
         }
@@ -334,7 +320,8 @@ public final class PartitionHost implements EffectHandler {
         replies.takeAll().forEach(reply -> reply.rejected(new Rejection(error, true, -1, -1, -1, -1)));
     }
 
-    private void goOffline(String reason) {
+    @Override
+    void goOffline(String reason) {
         offlineReason = reason;
         effects.clear();
         inputs.clear();
@@ -346,153 +333,9 @@ public final class PartitionHost implements EffectHandler {
         ports.metrics().partitionWentOffline();
     }
 
-    // ---- effects on the log
-
-    @Override
-    public void appendBatch(Effect.AppendBatch effect) {
-        addIfAny(log.append(effect));
-    }
-
-    @Override
-    public void appendEpoch(Effect.AppendEpoch effect) {
-        addIfAny(log.appendEpoch(effect.leaderEpoch()));
-    }
-
-    @Override
-    public void truncateLog(Effect.TruncateLog effect) {
-        addIfAny(log.truncate(effect));
-    }
-
-    @Override
-    public void restartLog(Effect.RestartLog effect) {
-        addIfAny(log.restart(effect));
-    }
-
-    @Override
-    public void trimLog(Effect.TrimLog effect) {
-        addIfAny(log.trim(effect.logStartOffset()));
-    }
-
-    @Override
-    public void flushLog(Effect.FlushLog effect) {
-        log.requestFlush();
-    }
-
     private void acceptIfAny(@Nullable ReplicaInput input, long nowMs) {
         if (input != null) {
             accept(input, nowMs);
         }
-    }
-
-    private void addIfAny(@Nullable ReplicaInput input) {
-        if (input != null) {
-            inputs.add(input);
-        }
-    }
-
-    // ---- answers
-
-    @Override
-    public void serveFetch(Effect.ServeFetch effect) {
-        ReadReply reply = replies.take(effect.replyToken(), ReadReply.class);
-        if (reply != null) {
-            log.reads().serve(effect, reply);
-        }
-    }
-
-    @Override
-    public void lookUpTime(Effect.LookUpTime effect) {
-        OffsetReply reply = replies.take(effect.replyToken(), OffsetReply.class);
-        if (reply != null) {
-            log.reads().lookUp(effect, reply);
-        }
-    }
-
-    @Override
-    public void answerDiverging(Effect.AnswerDiverging effect) {
-        ReadReply reply = replies.take(effect.replyToken(), ReadReply.class);
-        if (reply != null) {
-            reply.diverging(effect);
-        }
-    }
-
-    @Override
-    public void answerOutOfRange(Effect.AnswerOutOfRange effect) {
-        ReadReply reply = replies.take(effect.replyToken(), ReadReply.class);
-        if (reply != null) {
-            log.reads().answerOutOfRange(effect, reply);
-        }
-    }
-
-    @Override
-    public void redirectRead(Effect.RedirectRead effect) {
-        ReadReply reply = replies.take(effect.replyToken(), ReadReply.class);
-        if (reply != null) {
-            reply.redirected(effect);
-        }
-    }
-
-    @Override
-    public void answerOffset(Effect.AnswerOffset effect) {
-        OffsetReply reply = replies.take(effect.replyToken(), OffsetReply.class);
-        if (reply != null) {
-            reply.found(effect.offset(), -1, effect.leaderEpoch());
-        }
-    }
-
-    @Override
-    public void completeProduce(Effect.CompleteProduce effect) {
-        ProduceReply reply = replies.take(effect.replyToken(), ProduceReply.class);
-        if (reply != null) {
-            log.duplicates().complete(effect, reply, replica.leaderEpoch());
-        }
-    }
-
-    @Override
-    public void rejectRequest(Effect.RejectRequest effect) {
-        Reply reply = replies.take(effect.replyToken(), Reply.class);
-        if (reply != null) {
-            reply.rejected(Rejection.of(effect));
-        }
-    }
-
-    // ---- effects on others
-
-    @Override
-    public void sendFetch(Effect.SendFetch effect) {
-        ports.fetchers().fetch(key, effect);
-        shard.atRoundEnd(ports.fetchers());
-    }
-
-    @Override
-    public void stopFetching(Effect.StopFetching effect) {
-        ports.fetchers().drop(key);
-    }
-
-    @Override
-    public void proposeIsr(Effect.ProposeIsr effect) {
-        ports.isrProposer().propose(key, effect);
-        shard.atRoundEnd(ports.isrProposer());
-    }
-
-    @Override
-    public void publishHighWatermark(Effect.PublishHighWatermark effect) {
-        ports.highWatermarks().publish(key, effect.highWatermark());
-    }
-
-    @Override
-    public void giveUpLeadership(Effect.GiveUpLeadership effect) {
-        ports.failures().giveUpLeadership(key, effect.leaderEpoch(), effect.reason());
-        shard.atRoundEnd(ports.failures());
-    }
-
-    @Override
-    public void takeOffline(Effect.TakeOffline effect) {
-        goOffline(effect.reason());
-    }
-
-    @Override
-    public void announce(Effect.Announce effect) {
-        LOG.info("{}: {}", label(), effect.line());
     }
 }

@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.runtime;
+
+import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.replication.Effect;
+import io.tidemark.engine.replication.EffectHandler;
+import io.tidemark.engine.replication.PartitionReplica;
+import io.tidemark.metadata.image.PartitionKey;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Executes each effect of a replica: on its log, on a pending reply, or on the broker's ports. A result is queued in
+ * {@link #inputs}. It is a superclass because the handler methods are part of {@link PartitionHost}'s public API.
+ */
+abstract sealed class HostEffects implements EffectHandler permits PartitionHost {
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionHost.class);
+
+    final PartitionKey key;
+    final PartitionReplica replica;
+    final HostLog log;
+    final HostPorts ports;
+    final PartitionShard shard;
+    final ReplyTable replies = new ReplyTable();
+    final ArrayDeque<ReplicaInput> inputs = new ArrayDeque<>();
+
+    HostEffects(PartitionKey key, PartitionReplica replica, PartitionLog log, HostPorts ports, PartitionShard shard) {
+        this.key = key;
+        this.replica = replica;
+        this.log = new HostLog(key, log, ports, shard, replica.producerExpiryMs());
+        this.ports = ports;
+        this.shard = shard;
+    }
+
+    abstract String label();
+
+    /** Stops the replica and rejects its pending requests. */
+    abstract void goOffline(String reason);
+
+    // ---- effects on the log
+
+    @Override
+    public void appendBatch(Effect.AppendBatch effect) {
+        addIfAny(log.append(effect));
+    }
+
+    @Override
+    public void appendEpoch(Effect.AppendEpoch effect) {
+        addIfAny(log.appendEpoch(effect.leaderEpoch()));
+    }
+
+    @Override
+    public void truncateLog(Effect.TruncateLog effect) {
+        addIfAny(log.truncate(effect));
+    }
+
+    @Override
+    public void restartLog(Effect.RestartLog effect) {
+        addIfAny(log.restart(effect));
+    }
+
+    @Override
+    public void trimLog(Effect.TrimLog effect) {
+        addIfAny(log.trim(effect.logStartOffset()));
+    }
+
+    @Override
+    public void flushLog(Effect.FlushLog effect) {
+        log.requestFlush();
+    }
+
+    private void addIfAny(@Nullable ReplicaInput input) {
+        if (input != null) {
+            inputs.add(input);
+        }
+    }
+
+    // ---- answers
+
+    @Override
+    public void serveFetch(Effect.ServeFetch effect) {
+        ReadReply reply = replies.take(effect.replyToken(), ReadReply.class);
+        if (reply != null) {
+            log.reads().serve(effect, reply);
+        }
+    }
+
+    @Override
+    public void lookUpTime(Effect.LookUpTime effect) {
+        OffsetReply reply = replies.take(effect.replyToken(), OffsetReply.class);
+        if (reply != null) {
+            log.reads().lookUp(effect, reply);
+        }
+    }
+
+    @Override
+    public void answerDiverging(Effect.AnswerDiverging effect) {
+        ReadReply reply = replies.take(effect.replyToken(), ReadReply.class);
+        if (reply != null) {
+            reply.diverging(effect);
+        }
+    }
+
+    @Override
+    public void answerOutOfRange(Effect.AnswerOutOfRange effect) {
+        ReadReply reply = replies.take(effect.replyToken(), ReadReply.class);
+        if (reply != null) {
+            log.reads().answerOutOfRange(effect, reply);
+        }
+    }
+
+    @Override
+    public void redirectRead(Effect.RedirectRead effect) {
+        ReadReply reply = replies.take(effect.replyToken(), ReadReply.class);
+        if (reply != null) {
+            reply.redirected(effect);
+        }
+    }
+
+    @Override
+    public void answerOffset(Effect.AnswerOffset effect) {
+        OffsetReply reply = replies.take(effect.replyToken(), OffsetReply.class);
+        if (reply != null) {
+            reply.found(effect.offset(), -1, effect.leaderEpoch());
+        }
+    }
+
+    @Override
+    public void completeProduce(Effect.CompleteProduce effect) {
+        ProduceReply reply = replies.take(effect.replyToken(), ProduceReply.class);
+        if (reply != null) {
+            log.duplicates().complete(effect, reply, replica.leaderEpoch());
+        }
+    }
+
+    @Override
+    public void rejectRequest(Effect.RejectRequest effect) {
+        Reply reply = replies.take(effect.replyToken(), Reply.class);
+        if (reply != null) {
+            reply.rejected(Rejection.of(effect));
+        }
+    }
+
+    // ---- effects on others
+
+    @Override
+    public void sendFetch(Effect.SendFetch effect) {
+        ports.fetchers().fetch(key, effect);
+        shard.atRoundEnd(ports.fetchers());
+    }
+
+    @Override
+    public void stopFetching(Effect.StopFetching effect) {
+        ports.fetchers().drop(key);
+    }
+
+    @Override
+    public void proposeIsr(Effect.ProposeIsr effect) {
+        ports.isrProposer().propose(key, effect);
+        shard.atRoundEnd(ports.isrProposer());
+    }
+
+    @Override
+    public void publishHighWatermark(Effect.PublishHighWatermark effect) {
+        ports.highWatermarks().publish(key, effect.highWatermark());
+    }
+
+    @Override
+    public void giveUpLeadership(Effect.GiveUpLeadership effect) {
+        ports.failures().giveUpLeadership(key, effect.leaderEpoch(), effect.reason());
+        shard.atRoundEnd(ports.failures());
+    }
+
+    @Override
+    public void takeOffline(Effect.TakeOffline effect) {
+        goOffline(effect.reason());
+    }
+
+    @Override
+    public void announce(Effect.Announce effect) {
+        LOG.info("{}: {}", label(), effect.line());
+    }
+}
