@@ -6,6 +6,7 @@ import com.azure.core.http.rest.PagedResponse;
 import com.azure.core.util.BinaryData;
 import com.azure.core.util.Context;
 import com.azure.identity.CredentialUnavailableException;
+import com.azure.storage.blob.BlobClient;
 import com.azure.storage.blob.BlobContainerClient;
 import com.azure.storage.blob.models.BlobItem;
 import com.azure.storage.blob.models.BlobListDetails;
@@ -15,20 +16,25 @@ import com.azure.storage.blob.models.BlobStorageException;
 import com.azure.storage.blob.models.DownloadRetryOptions;
 import com.azure.storage.blob.models.ListBlobsOptions;
 import com.azure.storage.blob.options.BlockBlobSimpleUploadOptions;
+import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.ObjectStore.Entry;
 import io.tidemark.backup.store.ObjectStore.Page;
 import io.tidemark.backup.store.StoreException.Kind;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A container of Azure Blob Storage. */
 final class AzureBucket implements Bucket {
     private static final HttpHeaderName PERMANENT = HttpHeaderName.fromString("x-ms-delete-type-permanent");
+    private static final long SAME_WRITE_MS = 2_000;
 
     private final BlobContainerClient container;
     private volatile boolean versioned;
@@ -75,6 +81,17 @@ final class AzureBucket implements Bucket {
 
     @Override
     public byte[] read(String name, @Nullable Range range) throws IOException {
+        return read(container.getBlobClient(name), range);
+    }
+
+    @Override
+    public byte[] read(Version version, @Nullable Range range) throws IOException {
+        return version.id().isEmpty()
+                ? read(version.name(), range)
+                : read(container.getBlobVersionClient(version.name(), version.id()), range);
+    }
+
+    private byte[] read(BlobClient blob, @Nullable Range range) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream() {
             @Override
             public synchronized void write(byte[] bytes, int offset, int length) {
@@ -84,10 +101,9 @@ final class AzureBucket implements Bucket {
         };
         BlobRange part = range == null ? null : new BlobRange(range.offset(), (long) range.length());
         var noRetries = new DownloadRetryOptions().setMaxRetryRequests(0);
-        var headers = request(() -> container
-                .getBlobClient(name)
-                .downloadStreamWithResponse(body, part, noRetries, null, false, null, Context.NONE)
-                .getDeserializedHeaders());
+        var headers =
+                request(() -> blob.downloadStreamWithResponse(body, part, noRetries, null, false, null, Context.NONE)
+                        .getDeserializedHeaders());
         ResponseBody.checkRange(range, headers.getContentRange());
         if (headers.getContentLength() != null && body.size() < headers.getContentLength()) {
             throw new EOFException("the connection closed after " + body.size() + " bytes");
@@ -97,22 +113,58 @@ final class AzureBucket implements Bucket {
 
     @Override
     public Page list(String prefix, @Nullable String token, int limit) {
+        PagedResponse<BlobItem> page = page(prefix, token, limit, false);
+        return new Page(files(page).map(AzureBucket::entry).toList(), page.getContinuationToken());
+    }
+
+    /** Azure does not record when a blob was deleted, so its last version has no end. */
+    @Override
+    public Versions listVersions(String prefix, @Nullable String token) {
+        PagedResponse<BlobItem> page = page(prefix, token, ObjectStore.PAGE_MAX, true);
+        List<Version> versions = files(page)
+                .map(blob -> new Version(
+                        blob.getName(),
+                        Objects.requireNonNullElse(blob.getVersionId(), ""),
+                        blob.getProperties().getContentLength(),
+                        writtenMs(blob),
+                        Long.MAX_VALUE,
+                        false))
+                .toList();
+        return new Versions(versions, page.getContinuationToken());
+    }
+
+    private PagedResponse<BlobItem> page(String prefix, @Nullable String token, int limit, boolean versions) {
         var options = new ListBlobsOptions()
                 .setPrefix(prefix)
                 .setMaxResultsPerPage(limit)
-                .setDetails(new BlobListDetails().setRetrieveMetadata(true));
-        PagedResponse<BlobItem> page = request(() -> container
+                .setDetails(new BlobListDetails().setRetrieveMetadata(true).setRetrieveVersions(versions));
+        return request(() -> container
                 .listBlobs(options, token, null)
                 .iterableByPage()
                 .iterator()
                 .next());
-        // Accounts with a hierarchical namespace list directories as blobs.
-        List<Entry> entries = page.getValue().stream()
+    }
+
+    /** Accounts with a hierarchical namespace list directories as blobs. */
+    private static Stream<BlobItem> files(PagedResponse<BlobItem> page) {
+        return page.getValue().stream()
                 .filter(blob ->
-                        blob.getMetadata() == null || !blob.getMetadata().containsKey("hdi_isfolder"))
-                .map(AzureBucket::entry)
-                .toList();
-        return new Page(entries, page.getContinuationToken());
+                        blob.getMetadata() == null || !blob.getMetadata().containsKey("hdi_isfolder"));
+    }
+
+    /**
+     * The modification time has whole seconds. A version id is a finer time, but may be later for a blob that was written
+     * before versioning was enabled.
+     */
+    private static long writtenMs(BlobItem blob) {
+        long modifiedMs = entry(blob).modifiedMs();
+        try {
+            long versionMs = Instant.parse(Objects.requireNonNullElse(blob.getVersionId(), ""))
+                    .toEpochMilli();
+            return Math.abs(versionMs - modifiedMs) < SAME_WRITE_MS ? versionMs : modifiedMs;
+        } catch (DateTimeParseException noTime) {
+            return modifiedMs;
+        }
     }
 
     @Override

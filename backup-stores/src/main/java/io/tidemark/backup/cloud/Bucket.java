@@ -2,7 +2,6 @@
 package io.tidemark.backup.cloud;
 
 import io.tidemark.backup.store.ObjectStore.Page;
-import io.tidemark.backup.store.StoreException;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,21 +35,10 @@ interface Bucket extends AutoCloseable {
     void replace(String name, byte[] content, byte[] md5) throws IOException;
 
     /** Lists the versions of the objects with a prefix, in ascending order of their names. */
-    default Versions listVersions(String prefix, @Nullable String token) throws IOException {
-        throw noVersions();
-    }
+    Versions listVersions(String prefix, @Nullable String token) throws IOException;
 
     /** Like {@link #read(String, Range)}, for one version. */
-    default byte[] read(Version version, @Nullable Range range) throws IOException {
-        throw noVersions();
-    }
-
-    private static RequestFailure noVersions() {
-        return new RequestFailure(
-                StoreException.Kind.MISCONFIGURED,
-                "only s3:// and gs:// can be read as of a time; use this store's own point-in-time restore",
-                null);
-    }
+    byte[] read(Version version, @Nullable Range range) throws IOException;
 
     /** Reads an object, or as much of the range as it has. */
     byte[] read(String name, @Nullable Range range) throws IOException;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.cloud;
 
+import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.ObjectStore.Entry;
 import io.tidemark.backup.store.ObjectStore.Page;
 import io.tidemark.backup.store.StoreException.Kind;
@@ -40,6 +41,16 @@ final class PastBucket implements Bucket {
                     .orElseThrow(() -> new RequestFailure(Kind.NOT_FOUND, "it did not exist at that time", null));
         }
         return bucket.read(version, range);
+    }
+
+    @Override
+    public byte[] read(Version version, @Nullable Range range) throws IOException {
+        return bucket.read(version, range);
+    }
+
+    @Override
+    public Versions listVersions(String prefix, @Nullable String token) throws IOException {
+        return scan(prefix, token, ObjectStore.PAGE_MAX);
     }
 
     @Override

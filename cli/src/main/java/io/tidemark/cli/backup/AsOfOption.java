@@ -11,8 +11,7 @@ final class AsOfOption {
     @Option(
             names = "--as-of",
             paramLabel = "TIME",
-            description =
-                    "Read a versioned S3 or Google Cloud bucket as it was at this time, before objects were deleted or overwritten.")
+            description = "Read a versioned bucket as it was at this time, before objects were deleted or overwritten.")
     private @Nullable String time;
 
     /** Takes over the store. The caller closes the result. */
