@@ -22,6 +22,7 @@ import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -187,10 +188,17 @@ public final class ClusterSource implements BackupSource {
     @Override
     public Map<UUID, Long> reported(String location) {
         ByteString id = locationId(location);
-        return admin.describeBackups().getStatusesList().stream()
-                .filter(status -> status.getLocationId().equals(id))
-                .collect(Collectors.toMap(
-                        status -> TopicIds.of(status.getTopicId()), BackupStatus::getRestorableUntilMs));
+        Map<UUID, Long> untilMs = new HashMap<>();
+        for (BackupStatus status : admin.describeBackups().getStatusesList()) {
+            UUID topicId = TopicIds.of(status.getTopicId());
+            if (status.getLocationId().equals(id)) {
+                untilMs.put(topicId, status.getRestorableUntilMs());
+            }
+            status.getOtherLocationsList().stream()
+                    .filter(other -> other.getLocationId().equals(id))
+                    .forEach(other -> untilMs.put(topicId, other.getRestorableUntilMs()));
+        }
+        return untilMs;
     }
 
     private void record(ByteString locationId, Map<UUID, Long> restorableUntilMs) {

@@ -3,15 +3,22 @@ package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.BackupCommands;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.v1.BackupLocation;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.MirrorReceipt;
 import io.tidemark.v1.RestoreDrillResult;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Keeps the newest restorable point, the last drills and the best mirror of each topic. */
 final class BackupRecording {
+    private static final int OTHER_LOCATIONS_MAX = 7;
+
     private BackupRecording() {}
 
     static Decision decide(ClusterDraft cluster, BackupCommands.RecordBackups command) {
@@ -65,7 +72,26 @@ final class BackupRecording {
             row.setLocationId(reported.getLocationId())
                     .setRestorableUntilMs(Math.max(0, Math.min(nowMs, reported.getRestorableUntilMs())));
         }
-        return row.build();
+        // A backup recognizes an unmounted repository by its location's earlier report.
+        List<BackupLocation> others = Stream.concat(
+                        Stream.of(locationOf(reported, nowMs), locationOf(before, nowMs)),
+                        before.getOtherLocationsList().stream())
+                .filter(other -> !other.getLocationId().isEmpty()
+                        && !other.getLocationId().equals(row.getLocationId()))
+                .collect(Collectors.toMap(
+                        BackupLocation::getLocationId, other -> other, (newer, older) -> newer, LinkedHashMap::new))
+                .values()
+                .stream()
+                .limit(OTHER_LOCATIONS_MAX)
+                .toList();
+        return row.clearOtherLocations().addAllOtherLocations(others).build();
+    }
+
+    private static BackupLocation locationOf(BackupStatus status, long nowMs) {
+        return BackupLocation.newBuilder()
+                .setLocationId(status.getLocationId())
+                .setRestorableUntilMs(Math.max(0, Math.min(nowMs, status.getRestorableUntilMs())))
+                .build();
     }
 
     private static BackupStatus withDrillHistory(

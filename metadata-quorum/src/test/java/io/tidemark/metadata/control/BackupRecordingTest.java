@@ -12,6 +12,7 @@ import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.v1.BackupLocation;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.RecordBackupsRequest;
 import java.util.List;
@@ -79,6 +80,25 @@ class BackupRecordingTest {
         recordFrom(2, 200);
         recordFrom(1, 0);
         assertThat(row().getRestorableUntilMs()).isEqualTo(200);
+    }
+
+    @Test
+    void theLastReportsOfEightLocationsAreKept() {
+        recordFrom(1, 300);
+        recordFrom(2, 200);
+        recordFrom(3, 400);
+        recordFrom(2, 0);
+        assertThat(row().getOtherLocationsList())
+                .extracting(BackupLocation::getRestorableUntilMs)
+                .containsExactly(0L, 300L);
+
+        for (int location = 1; location <= 9; location++) {
+            recordFrom(location, 400 + location);
+        }
+        assertThat(row().getRestorableUntilMs()).isEqualTo(409);
+        assertThat(row().getOtherLocationsList())
+                .extracting(BackupLocation::getRestorableUntilMs)
+                .containsExactly(408L, 407L, 406L, 405L, 404L, 403L, 402L);
     }
 
     @Test
