@@ -61,9 +61,9 @@ final class ErrorCodes {
         if (code == ErrorCode.ERROR_CODE_IMPORT_FENCED) {
             return name + ": the topic's state or owner does not allow this import; describe the topic to see them";
         }
-        if (code == ErrorCode.ERROR_CODE_DISK_FULL && !appended) {
-            return name + ": the leader's disk is full and nothing was written; trim or delete a topic, lower its"
-                    + " retention, or grow the volume";
+        if (code == ErrorCode.ERROR_CODE_DISK_FULL) {
+            return name + ": the leader's disk is full and " + (appended ? "some records may be" : "nothing was")
+                    + " written; trim or delete a topic, lower its retention, or grow the volume";
         }
         return appended ? name + ": the records are in the leader's log, their outcome is unknown" : name;
     }

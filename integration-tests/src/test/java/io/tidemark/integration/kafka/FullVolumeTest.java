@@ -9,6 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.tidemark.backup.repository.Repository;
+import io.tidemark.backup.restore.Restore;
+import io.tidemark.backup.restore.RestoreTarget;
+import io.tidemark.backup.restore.plan.RestoreOptions;
+import io.tidemark.backup.run.Backup;
+import io.tidemark.backup.run.BackupOptions;
+import io.tidemark.backup.store.MemoryStore;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.ClientConfig;
@@ -16,6 +23,7 @@ import io.tidemark.engine.broker.Node;
 import io.tidemark.engine.broker.NodeConfig;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import io.tidemark.metadata.ratis.FreePorts;
+import io.tidemark.v1.TopicState;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -214,5 +222,46 @@ class FullVolumeTest {
 
         trim(-1);
         write(TOPIC);
+    }
+
+    @Test
+    @Tag("full")
+    void aRestoreFailsWithTheCauseAndResumesOnceThereIsRoom() throws Exception {
+        int records = 20;
+        for (int i = 0; i < records; i++) {
+            write(TOPIC);
+        }
+        MemoryStore store = new MemoryStore();
+        try (Backup backup = Backup.create(ClientConfig.of(grpc), store, BackupOptions.defaults())) {
+            backup.runOnce();
+        }
+        Repository repository = Repository.open(store, null);
+        RestoreOptions options = RestoreOptions.defaults().withRename(TOPIC, "copy");
+        Path other = volume.resolve("other");
+        ClientConfig impatient =
+                ClientConfig.of(grpc).with("request.timeout.ms", "5000").with("delivery.timeout.ms", "10000");
+        try (RestoreTarget target = RestoreTarget.connect(impatient)) {
+            Restore restore = Restore.prepare(repository, target, options);
+            assertThat(restore.plan().problems()).isEmpty();
+            // Another program takes half of the planned room.
+            long roomBytes = target.describe(false).usableBytes().orElseThrow();
+            Files.write(other, new byte[(int) roomBytes - records * PADDING.length() / 2]);
+
+            assertThatThrownBy(restore::run).hasMessageContaining("DISK_FULL").hasMessageContaining("grow the volume");
+        }
+        assertThat(admin.describeTopics(List.of("copy")).get(0).getStatus().getState())
+                .isEqualTo(TopicState.TOPIC_STATE_RESTORING);
+
+        Files.delete(other);
+        try (RestoreTarget target = RestoreTarget.connect(ClientConfig.of(grpc))) {
+            assertThat(Restore.prepare(repository, target, options).run().records())
+                    .isEqualTo(records);
+        }
+        try (var consumer = consumer(kafka, "copy", Map.of())) {
+            assertThat(values(consumer, records).stream()
+                            .filter(PADDING::equals)
+                            .count())
+                    .isEqualTo(records);
+        }
     }
 }
