@@ -8,6 +8,7 @@ import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.client.TopicPartition;
+import io.tidemark.client.transfer.BatchMark;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.text.Times;
 import java.util.ArrayList;
@@ -76,6 +77,9 @@ final class RangeScan {
         private long missingChunks;
         private boolean ended;
 
+        /** The end of the last index entry that was accepted. */
+        private long indexedEnd = -1;
+
         Scan(Source source, Timeline timeline, long startOffset) {
             this.timeline = timeline;
             this.partition = new TopicPartition(source.settings().name(), timeline.partition());
@@ -95,6 +99,10 @@ final class RangeScan {
                 findings.omission("Partition " + partition + " has records that arrived while a clock was ahead, at "
                         + Times.format(chunk.arrival().lastMs())
                         + ". To include them, pass a later --to-time with --allow-gaps.");
+            }
+            // Indexes after the chosen time are skipped, so a later chunk may follow a hole.
+            if (options.timeMs().isEmpty() || chunk.arrival().firstMs() <= untilMs) {
+                checkContinues(chunk);
             }
             ended = chunk.arrival().lastMs() > untilMs || chunk.endOffset() >= limitOffset;
             if (chunk.arrival().firstMs() > untilMs) {
@@ -116,6 +124,42 @@ final class RangeScan {
             return false;
         }
 
+        private void checkContinues(Chunk chunk) {
+            if (chunk.startOffset() < indexedEnd) {
+                findings.problem("The indexes list offset " + chunk.startOffset() + " of " + partition
+                        + " twice or out of order. Choose an earlier time, or use a copy of the repository.");
+            }
+            checkIndexedUpTo(chunk.startOffset());
+            indexedEnd = Math.max(indexedEnd, chunk.endOffset());
+        }
+
+        /** The restorable windows already account for recorded gaps. */
+        private void checkIndexedUpTo(long offset) {
+            long from = Math.max(startOffset, indexedEnd);
+            long to = Math.min(offset, limitOffset);
+            for (Gap gap : timeline.gaps()) {
+                if (gap.cause() == Gap.Cause.DELETED && gap.startOffset() < to) {
+                    reportUnindexed(from, gap.startOffset());
+                    from = Math.max(from, gap.endOffset());
+                }
+            }
+            reportUnindexed(from, to);
+        }
+
+        private void reportUnindexed(long from, long to) {
+            if (from < to) {
+                findings.loss(
+                        "Offsets " + from + " to " + (to - 1) + " of " + partition + " are lost: no index lists them",
+                        "Run 'tidemark backup verify'");
+            }
+        }
+
+        /** Whether every index of the timeline from the range's start on was read. */
+        private boolean reachesTimelineEnd() {
+            BatchMark last = timeline.resume().lastBatch();
+            return options.timeMs().isEmpty() || (last != null && last.arrivalMs() >= 0 && last.arrivalMs() <= untilMs);
+        }
+
         void addBoundary(List<ArrivedBatch> batches) {
             for (ArrivedBatch next : batches) {
                 if (next.arrivalMs() > untilMs || endOffset >= limitOffset) {
@@ -128,6 +172,9 @@ final class RangeScan {
         }
 
         LogRange finish() {
+            if (!ended && reachesTimelineEnd()) {
+                checkIndexedUpTo(timeline.endOffset());
+            }
             boolean filtered = options.byRecordTime() && options.selects(partition.topic());
             if (options.endOffsets().containsKey(partition)) {
                 applyLimit();
