@@ -3,6 +3,8 @@ package io.tidemark.backup.format;
 
 import io.tidemark.backup.catalog.Pack;
 import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /** A stretch of the repository's history: packs and log start changes, each in the order in which they were read. */
@@ -23,6 +25,28 @@ public record Index(List<Pack> packs, List<LogStart> logStarts) {
     public int entries() {
         return logStarts.size()
                 + packs.stream().mapToInt(pack -> pack.chunks().size()).sum();
+    }
+
+    /** Passes the timeline of each entry. */
+    public void forEachTimelineId(IntConsumer action) {
+        packs.forEach(pack -> pack.chunks().forEach(chunk -> action.accept(chunk.timelineId())));
+        logStarts.forEach(start -> action.accept(start.timelineId()));
+    }
+
+    /** The entries of some timelines, without the packs that have none. */
+    public Index only(IntPredicate timelineIds) {
+        return new Index(
+                packs.stream()
+                        .map(pack -> new Pack(
+                                pack.key(),
+                                pack.chunks().stream()
+                                        .filter(chunk -> timelineIds.test(chunk.timelineId()))
+                                        .toList()))
+                        .filter(pack -> !pack.chunks().isEmpty())
+                        .toList(),
+                logStarts.stream()
+                        .filter(start -> timelineIds.test(start.timelineId()))
+                        .toList());
     }
 
     public Index plus(Index later) {

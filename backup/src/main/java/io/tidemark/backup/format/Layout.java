@@ -18,6 +18,7 @@ public final class Layout {
     public static final String INDEX_COPIES = "index_copies/";
     public static final String SUMMARIES = "summaries/";
     public static final String ACLS = "acls/";
+    public static final String GROUPS = "groups/";
 
     private static final Pattern NUMBERED = Pattern.compile("\\w+/00(\\d{18})");
     private static final Pattern OWNED = Pattern.compile("\\w+/(\\d{1,18})/(\\d{1,6})/(\\d{3})");
@@ -60,7 +61,11 @@ public final class Layout {
         return String.format(Locale.ROOT, "%s%020d", ACLS, seenMs);
     }
 
-    /** The number of a commit, checkpoint or ACL snapshot; nothing for a key that Tidemark did not write. */
+    public static String groups(long takenMs) {
+        return String.format(Locale.ROOT, "%s%020d", GROUPS, takenMs);
+    }
+
+    /** The number of a commit, checkpoint or snapshot; nothing for a key that Tidemark did not write. */
     public static OptionalLong number(String key) {
         Matcher parts = NUMBERED.matcher(key);
         return parts.matches() ? OptionalLong.of(Long.parseLong(parts.group(1))) : OptionalLong.empty();

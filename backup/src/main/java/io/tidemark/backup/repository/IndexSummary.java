@@ -10,9 +10,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What an index object refers to, in a small fraction of its size. The component names are part of the format.
@@ -20,8 +22,19 @@ import java.util.function.BiConsumer;
  * @param index the key of the index
  * @param periods each timeline of the index, in the period of its earliest entry
  * @param packs three numbers per pack: its epoch, its sequence and its size
+ * @param sparse all entries of the timelines that have very few, so that their restore need not read the index; null if none
  */
-record IndexSummary(String index, int entries, List<Period> periods, List<Long> packs) {
+record IndexSummary(
+        String index,
+        int entries,
+        List<Period> periods,
+        List<Long> packs,
+        @Nullable Index sparse) {
+    private static final int SPARSE_ENTRIES_MAX = 8;
+
+    /** Every restore reads all summaries, so they repeat at most one in this many entries. */
+    private static final int SPARSE_RATIO = 256;
+
     private static final long PERIOD_MS = 600_000;
 
     /**
@@ -59,7 +72,30 @@ record IndexSummary(String index, int entries, List<Period> periods, List<Long> 
         });
         List<Period> periods = new ArrayList<>();
         fromMs.forEach((period, timeMs) -> periods.add(new Period(timeMs, Objects.requireNonNull(ranges.get(period)))));
-        return new IndexSummary(key, index.entries(), periods, packs);
+        return new IndexSummary(key, index.entries(), periods, packs, sparseOf(index));
+    }
+
+    private static @Nullable Index sparseOf(Index index) {
+        SortedMap<Integer, Integer> counts = new TreeMap<>();
+        index.forEachTimelineId(id -> counts.merge(id, 1, Integer::sum));
+        List<Map.Entry<Integer, Integer>> fewestFirst = counts.entrySet().stream()
+                .filter(timeline -> timeline.getValue() <= SPARSE_ENTRIES_MAX)
+                .sorted(Map.Entry.comparingByValue())
+                .toList();
+        BitSet chosen = new BitSet();
+        int room = index.entries() / SPARSE_RATIO;
+        for (Map.Entry<Integer, Integer> timeline : fewestFirst) {
+            room -= timeline.getValue();
+            chosen.set(timeline.getKey(), room >= 0);
+        }
+        return chosen.isEmpty() ? null : index.only(chosen::get);
+    }
+
+    /** The index's entries of these timelines and perhaps of others, if the summary has them all. */
+    Optional<Index> entriesOf(BitSet timelines) {
+        BitSet lacking = (BitSet) timelines.clone();
+        Optional.ofNullable(sparse).ifPresent(known -> known.forEachTimelineId(lacking::clear));
+        return lacking.isEmpty() ? Optional.ofNullable(sparse) : Optional.empty();
     }
 
     /** The timelines that may have an entry from this time or earlier. */

@@ -97,7 +97,8 @@ public final class Prune {
         writer.commit(
                 state -> retention.toChange(state, snapshot.state().indexes().size(), rewritten.indexes(), retired));
         writer.finish();
-        long refusedAcls = writer.acls().prune(retention.cutoffMs());
+        long refusedSnapshots = writer.acls().prune(retention.cutoffMs())
+                + new GroupSnapshots(snapshot.storage()).prune(retention.cutoffMs());
         Result swept = new Sweep(writer.snapshot())
                 .run(new Plan(retention.cutoffMs(), retention.removedTopics(), rewritten.freedBytes()));
         snapshot.storage().requireInPlace();
@@ -106,7 +107,7 @@ public final class Prune {
                 swept.deletedObjects(),
                 swept.deletedBytes(),
                 swept.waitingBytes(),
-                swept.refusedObjects() + refusedAcls,
+                swept.refusedObjects() + refusedSnapshots,
                 snapshot.storage().store().keepsDeletedVersions() ? swept.deletedBytes() : 0,
                 rewritten.unreadablePacks());
     }

@@ -4,6 +4,7 @@ package io.tidemark.backup.repository;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Chunk;
+import io.tidemark.backup.catalog.GroupSnapshot;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.format.Author;
 import io.tidemark.backup.format.Change;
@@ -47,6 +48,7 @@ final class Repairer {
         RepositoryState state = readJournal();
         dropCorrupt(Layout.CHECKPOINTS, RepositoryState.class);
         dropCorrupt(Layout.COMMITS, Commit.class);
+        dropCorrupt(Layout.GROUPS, GroupSnapshot.class);
         dropCorrupt(Layout.SUMMARIES, IndexSummary.Batch.class);
         if (applies) {
             writer = RepositoryWriter.begin(new Repository(storage, state), Author.Role.PRUNE, 0);
@@ -149,8 +151,8 @@ final class Repairer {
         try (Prefetch reads = new Prefetch()) {
             store.forEach(prefix, entry -> {
                 String key = entry.key();
-                boolean isSummary = Summaries.Span.parse(key).isPresent();
-                if (isSummary || Layout.number(key).isPresent()) {
+                boolean isDerived = prefix.equals(Layout.SUMMARIES) || prefix.equals(Layout.GROUPS);
+                if (Summaries.Span.parse(key).isPresent() || Layout.number(key).isPresent()) {
                     reads.add(
                             Verifier.DECODED_FACTOR * entry.sizeBytes(),
                             () -> storage.readIfIntact(key, type).isEmpty()
@@ -159,7 +161,7 @@ final class Repairer {
                                 if (corrupt) {
                                     act(
                                             "Delete the corrupt object " + key + ".",
-                                            isSummary ? () -> storage.tryDelete(key) : () -> {});
+                                            isDerived ? () -> storage.tryDelete(key) : () -> {});
                                 }
                             });
                 }

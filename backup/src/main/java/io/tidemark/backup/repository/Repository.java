@@ -5,6 +5,7 @@ import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Chunk;
+import io.tidemark.backup.catalog.GroupSnapshot;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.format.ChunkDecoder;
@@ -161,7 +162,17 @@ public final class Repository {
      * @param untilMs nor are those that arrived after this time, which is not before {@code startMs}
      */
     public Selection select(Set<Integer> timelineIds, long startMs, long untilMs) {
-        return new Selection(this, timelineIds, startMs, untilMs);
+        return select(timelineIds, startMs, untilMs, GroupSnapshot.EMPTY);
+    }
+
+    /** Also leaves out what a snapshot covers. The log start of such a timeline is then the end of its part. */
+    public Selection select(Set<Integer> timelineIds, long startMs, long untilMs, GroupSnapshot groups) {
+        return new Selection(this, timelineIds, startMs, untilMs, groups);
+    }
+
+    /** The newest snapshot of the group offsets that has no record from after a time; it may be empty. */
+    public GroupSnapshot groupsAt(long timeMs) {
+        return new GroupSnapshots(storage).at(timeMs);
     }
 
     /** Reads and verifies one chunk. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.repository;
 
+import io.tidemark.backup.catalog.Chunk;
+import io.tidemark.backup.catalog.GroupSnapshot;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.format.Index;
 import java.util.ArrayDeque;
@@ -16,11 +18,14 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * The index entries that a restore of some timelines needs. It reads the indexes from the newest to the oldest, skipping
- * those without the timelines, those after the restored time, and those before the records that the cluster then held.
+ * those without the timelines, those after the restored time, and those before the records that the cluster then held
+ * or that a snapshot covers.
  * Up to 32 MiB of entries are kept, compressed; the indexes of the others are read again by each pass over the packs.
  */
 public final class Selection {
@@ -41,10 +46,12 @@ public final class Selection {
     private final BitSet startFound = new BitSet();
     private final Map<Integer, Long> starts = new TreeMap<>();
     private final Map<Integer, Long> lowestOffsets = new HashMap<>();
+    private final Map<Integer, GroupSnapshot.Part> covered = new HashMap<>();
+    private final Set<String> directories = new TreeSet<>();
     private final Deque<Supplier<Index>> parts = new ArrayDeque<>();
     private long keptBytes;
 
-    Selection(Repository repository, Set<Integer> timelines, long startMs, long untilMs) {
+    Selection(Repository repository, Set<Integer> timelines, long startMs, long untilMs, GroupSnapshot groups) {
         this.repository = repository;
         this.storage = repository.storage();
         this.startMs = startMs;
@@ -52,6 +59,20 @@ public final class Selection {
         for (int id : timelines) {
             wanted.set(id);
             starts.put(id, repository.catalog().timeline(id).orElseThrow().startOffset());
+        }
+        for (GroupSnapshot.Part part : groups.parts()) {
+            repository
+                    .catalog()
+                    .timeline(part.timelineId())
+                    .filter(timeline -> wanted.get(timeline.id()) && part.beginsWith(timeline))
+                    .ifPresent(timeline -> {
+                        if (part.endsWith(timeline)) {
+                            starts.put(timeline.id(), part.endOffset());
+                            wanted.clear(timeline.id());
+                        } else {
+                            covered.put(timeline.id(), part);
+                        }
+                    });
         }
         open.or(wanted);
         if (!open.isEmpty()) {
@@ -88,6 +109,23 @@ public final class Selection {
         return Collections.unmodifiableMap(starts);
     }
 
+    /** Lists the directories of {@link #packs} in parallel, and returns a test for whether a pack was in the listing. */
+    public Predicate<Pack> listPresentPacks() {
+        ObjectSet present = new ObjectSet();
+        try (Prefetch listings = new Prefetch()) {
+            directories.forEach(
+                    directory -> listings.add(0, () -> keysIn(directory), keys -> keys.forEach(present::add)));
+            listings.finish();
+        }
+        return pack -> present.contains(pack.key());
+    }
+
+    private List<String> keysIn(String directory) {
+        List<String> keys = new ArrayList<>();
+        storage.store().forEach(directory, entry -> keys.add(entry.key()));
+        return keys;
+    }
+
     private void scan() {
         Index tail = filter(repository.state().tail());
         tail.packs().forEach(pack -> pack.chunks().forEach(chunk -> {
@@ -101,11 +139,15 @@ public final class Selection {
         Collections.reverse(newestFirst);
         try (Prefetch reads = new Prefetch()) {
             new Summaries(storage).forEach(newestFirst, (key, summary) -> {
-                if (needs(summary)) {
-                    long entries = summary.map(IndexSummary::entries).orElse(Index.ENTRIES_TARGET);
+                BitSet needed = neededIn(summary);
+                Optional<Index> known = summary.flatMap(found -> found.entriesOf(needed));
+                if (!needed.isEmpty()) {
+                    long entries = known.map(Index::entries)
+                            .or(() -> summary.map(IndexSummary::entries))
+                            .orElse(Index.ENTRIES_TARGET);
                     reads.add(
                             entries * Prefetch.ENTRY_BYTES,
-                            () -> filter(repository.index(key)),
+                            () -> filter(known.orElseGet(() -> repository.index(key))),
                             index -> keep(key, index));
                 }
             });
@@ -114,12 +156,13 @@ public final class Selection {
     }
 
     /** Once a timeline has begun, none of its indexes is skipped, even if a clock made its entries look late. */
-    private boolean needs(Optional<IndexSummary> summary) {
+    private BitSet neededIn(Optional<IndexSummary> summary) {
         begun.or(summary.map(known -> known.timelinesBy(untilMs)).orElse(wanted));
         BitSet needed =
                 summary.map(known -> known.timelinesBy(Long.MAX_VALUE)).orElseGet(() -> (BitSet) wanted.clone());
         needed.and(begun);
-        return needed.intersects(open);
+        needed.and(open);
+        return needed;
     }
 
     private void keep(String key, Index index) {
@@ -132,7 +175,9 @@ public final class Selection {
             keptBytes += kept.length;
             parts.addFirst(() -> storage.decode(key, kept, Index.class));
         } else {
-            parts.addFirst(() -> filter(repository.index(key)));
+            BitSet timelines = new BitSet();
+            index.forEachTimelineId(timelines::set);
+            parts.addFirst(() -> repository.index(key).only(timelines::get));
         }
     }
 
@@ -143,26 +188,26 @@ public final class Selection {
                 startFound.set(start.timelineId());
             }
         }
-        index.packs().forEach(pack -> pack.chunks()
-                .forEach(chunk -> lowestOffsets.merge(chunk.timelineId(), chunk.startOffset(), Math::min)));
+        for (Pack pack : index.packs()) {
+            directories.add(pack.key().substring(0, pack.key().lastIndexOf('/') + 1));
+            pack.chunks().forEach(this::note);
+        }
         // Log starts only rise, so the newest one is final.
         startFound.stream()
                 .filter(id -> lowestOffsets.getOrDefault(id, Long.MAX_VALUE) <= starts.getOrDefault(id, 0L))
                 .forEach(open::clear);
     }
 
+    private void note(Chunk chunk) {
+        lowestOffsets.merge(chunk.timelineId(), chunk.startOffset(), Math::min);
+        GroupSnapshot.Part part = covered.get(chunk.timelineId());
+        if (part != null && part.endsWith(chunk)) {
+            starts.merge(chunk.timelineId(), part.endOffset(), Math::max);
+            open.clear(chunk.timelineId());
+        }
+    }
+
     private Index filter(Index index) {
-        return new Index(
-                index.packs().stream()
-                        .map(pack -> new Pack(
-                                pack.key(),
-                                pack.chunks().stream()
-                                        .filter(chunk -> wanted.get(chunk.timelineId()))
-                                        .toList()))
-                        .filter(pack -> !pack.chunks().isEmpty())
-                        .toList(),
-                index.logStarts().stream()
-                        .filter(start -> wanted.get(start.timelineId()))
-                        .toList());
+        return index.only(wanted::get);
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 final class SummaryWriter {
     private static final int INDEXES_MAX = 64;
     private static final int NUMBERS_MAX = 64_000;
+    private static final int NUMBERS_PER_ENTRY = 8;
 
     private final Storage storage;
     private final List<IndexSummary> batch = new ArrayList<>();
@@ -32,6 +33,9 @@ final class SummaryWriter {
         write(List.of(summary));
         batch.add(summary);
         numbers += summary.packs().size()
+                + (summary.sparse() == null
+                        ? 0
+                        : NUMBERS_PER_ENTRY * summary.sparse().entries())
                 + summary.periods().stream()
                         .mapToInt(period -> period.timelines().size())
                         .sum();

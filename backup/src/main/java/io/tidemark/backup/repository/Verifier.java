@@ -4,6 +4,7 @@ package io.tidemark.backup.repository;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Chunk;
+import io.tidemark.backup.catalog.GroupSnapshot;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.format.AclSnapshot;
@@ -72,6 +73,7 @@ final class Verifier {
             checkDocuments(Layout.CHECKPOINTS, RepositoryState.class, documents);
             checkDocuments(Layout.COMMITS, Commit.class, documents);
             checkDocuments(Layout.ACLS, AclSnapshot.class, documents);
+            checkDocuments(Layout.GROUPS, GroupSnapshot.class, documents);
             checkDocuments(Layout.SUMMARIES, IndexSummary.Batch.class, documents);
             Summaries summaries = new Summaries(storage);
             summaries.forEach(

@@ -4,6 +4,7 @@ package io.tidemark.backup.restore;
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Chunk;
+import io.tidemark.backup.catalog.GroupSnapshot;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.repository.Selection;
@@ -49,8 +50,19 @@ final class RepositoryContents implements BackupContents {
 
     @Override
     public BackupContents select(Set<Integer> timelineIds, long startMs, long untilMs) {
-        lastSelected = new RepositoryContents(repository, present, repository.select(timelineIds, startMs, untilMs));
+        return select(timelineIds, startMs, untilMs, GroupSnapshot.EMPTY);
+    }
+
+    @Override
+    public BackupContents select(Set<Integer> timelineIds, long startMs, long untilMs, GroupSnapshot groups) {
+        Selection selected = repository.select(timelineIds, startMs, untilMs, groups);
+        lastSelected = new RepositoryContents(repository, selected.listPresentPacks(), selected);
         return lastSelected;
+    }
+
+    @Override
+    public GroupSnapshot groupsAt(long timeMs) {
+        return repository.groupsAt(timeMs);
     }
 
     /** The latest result of {@link #select}. A planner's last selection is that of the plan that it returns. */

@@ -68,6 +68,7 @@ final class BackupLoop implements AutoCloseable {
             complete = reach(capture.lastEventMs());
         }
         finish();
+        recorder.awaitSnapshot(stop);
         if (!complete) {
             throw new BackupException(
                     BackupException.Kind.INTERRUPTED,

@@ -6,14 +6,19 @@ import io.tidemark.backup.capture.PartitionCapture;
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.format.Index;
+import io.tidemark.backup.repository.GroupSnapshotWriter;
 import io.tidemark.backup.repository.RepositoryWriter;
+import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.record.RecordBatch;
 import java.util.List;
 
 /** Passes captured batches to the packs, commits them, and keeps the counters. */
 final class Recorder implements Capture.Output, AutoCloseable {
+    private static final long SNAPSHOT_POLL_MS = 10;
+
     private final RepositoryWriter writer;
     private final PackPipeline pipeline;
+    private final GroupSnapshotWriter groups;
     private final BackupListener listener;
     private final Outages outages;
     private int uncommittedChunks;
@@ -27,6 +32,7 @@ final class Recorder implements Capture.Output, AutoCloseable {
     Recorder(RepositoryWriter writer, BackupOptions options, Outages outages) {
         this.writer = writer;
         this.pipeline = new PackPipeline(writer, options.compression, outages::deliver);
+        this.groups = new GroupSnapshotWriter(writer, options.listener::onWarning);
         this.listener = options.listener;
         this.outages = outages;
         this.lastRestorableMs = writer.state().toCatalog().lastRestorableMs().orElse(-1);
@@ -41,6 +47,7 @@ final class Recorder implements Capture.Output, AutoCloseable {
         }
         readBytes += sizeBytes;
         uncommittedChunks++;
+        groups.add(timelineId, batches);
         pipeline.add(timelineId, batches, sizeBytes);
     }
 
@@ -68,10 +75,21 @@ final class Recorder implements Capture.Output, AutoCloseable {
         writer.checkpointIfDue();
         writer.confirm();
         capture.onCommitted(writer.state());
+        groups.onCommitted(capture.catalog());
         uncommittedChunks = 0;
         storedBytes += packs.stream().mapToLong(Pack::sizeBytes).sum();
         commits++;
         lastRestorableMs = capture.catalog().lastRestorableMs().orElse(-1);
+    }
+
+    /** Lets a snapshot of the group offsets complete, unless the run is stopped. */
+    void awaitSnapshot(StopSignal stop) {
+        while (!groups.isIdle()) {
+            if (!stop.pauseUntil(MonotonicClock.nowMs() + SNAPSHOT_POLL_MS)) {
+                return;
+            }
+        }
+        groups.await();
     }
 
     RepositoryWriter writer() {
@@ -91,6 +109,7 @@ final class Recorder implements Capture.Output, AutoCloseable {
 
     @Override
     public void close() {
+        groups.close();
         pipeline.close();
     }
 }

@@ -9,11 +9,13 @@ import io.tidemark.backup.model.Stored;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.store.ObjectStore;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A restore reads only the indexes that it needs, once. Each backup run here writes one index. */
@@ -38,6 +40,29 @@ class RestoreCostTest {
 
         assertThat(indexReads).hasSize(1);
         assertThat(target.views()).isEqualTo(Map.of("small", small.view()));
+    }
+
+    @Test
+    void aFewEntriesInLargeIndexesComeFromTheSummaries() {
+        SourceModel.Topic wide = source.create("wide", 520);
+        List<Long> timesMs = new ArrayList<>();
+        List<SourceModel.View> views = new ArrayList<>();
+        for (int run = 0; run < 3; run++) {
+            IntStream.range(0, wide.logs.size()).forEach(partition -> wide.write(partition, 1));
+            small.write(0, 1, 2);
+            small.logs.get(0).start = run;
+            timesMs.add(source.backUp());
+            views.add(small.view());
+        }
+        small.write(0, 3);
+        source.backUp();
+
+        restore(SMALL.withTime(timesMs.get(0)).withRename("small", "first"));
+        assertThat(indexReads).isEmpty();
+        restore(SMALL.withTime(timesMs.get(2)));
+
+        assertThat(target.views()).isEqualTo(Map.of("first", views.get(0), "small", views.get(2)));
+        assertThat(Stored.verify(source.store).isIntact()).isTrue();
     }
 
     @Test

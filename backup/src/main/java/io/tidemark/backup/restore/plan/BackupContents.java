@@ -4,6 +4,7 @@ package io.tidemark.backup.restore.plan;
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Chunk;
+import io.tidemark.backup.catalog.GroupSnapshot;
 import io.tidemark.backup.catalog.Pack;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,16 @@ public interface BackupContents {
      */
     default BackupContents select(Set<Integer> timelineIds, long startMs, long untilMs) {
         return this;
+    }
+
+    /** Also may leave out what a snapshot covers. The log start of such a timeline is then the end of its part. */
+    default BackupContents select(Set<Integer> timelineIds, long startMs, long untilMs, GroupSnapshot groups) {
+        return select(timelineIds, startMs, untilMs);
+    }
+
+    /** A snapshot of the group offsets that has no record from after a time; it may be empty. */
+    default GroupSnapshot groupsAt(long timeMs) {
+        return GroupSnapshot.EMPTY;
     }
 
     /** Whether the store had the pack when this was first asked. */

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.GroupSnapshot;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.source.TopicIds;
 import io.tidemark.client.TopicPartition;
@@ -15,6 +16,7 @@ import io.tidemark.v1.GroupOffsetKey;
 import io.tidemark.v1.GroupOffsetValue;
 import io.tidemark.v1.GroupRecordKey;
 import java.nio.ByteBuffer;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +26,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Replays the log of group offsets, and maps the result to the restored topics. Members and leader epochs are dropped. */
+/** Replays the log of group offsets from a snapshot on, and maps the result to the restored topics. Members and leader epochs are dropped. */
 final class GroupReplay {
     /** About half a million offsets without metadata. */
     private static final long BYTES_MAX = 64 << 20;
@@ -41,12 +43,24 @@ final class GroupReplay {
         this.groupPrefix = groupPrefix;
     }
 
-    SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> run(BackupContents backup, List<LogRange> log) {
+    SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> run(
+            BackupContents backup, GroupSnapshot snapshot, List<LogRange> log) {
         if (topics.isEmpty() || log.isEmpty()) {
             return groups;
         }
         Map<Integer, LogRange> ranges = new TreeMap<>();
         log.forEach(range -> ranges.put(range.timelineId(), range));
+        for (GroupSnapshot.Part part : snapshot.parts()) {
+            LogRange rest = ranges.get(part.timelineId());
+            if (rest != null
+                    && rest.startOffset() == part.endOffset()
+                    && backup.catalog()
+                            .timeline(part.timelineId())
+                            .filter(part::beginsWith)
+                            .isPresent()) {
+                replay(part);
+            }
+        }
         backup.read(
                 backup.packs(),
                 chunk -> ranges.containsKey(chunk.timelineId())
@@ -65,11 +79,22 @@ final class GroupReplay {
     }
 
     private void replay(RecordView record) {
-        ByteBuffer keyBytes = record.key();
-        ByteBuffer value = record.value();
-        if (keyBytes == null) {
-            return;
+        ByteBuffer key = record.key();
+        if (key != null) {
+            replay(key, record.value(), record.offset());
         }
+    }
+
+    private void replay(GroupSnapshot.Part part) {
+        Base64.Decoder base64 = Base64.getDecoder();
+        part.offsets()
+                .forEach((key, value) -> replay(
+                        ByteBuffer.wrap(base64.decode(key)),
+                        ByteBuffer.wrap(base64.decode(value)),
+                        part.endOffset() - 1));
+    }
+
+    private void replay(ByteBuffer keyBytes, @Nullable ByteBuffer value, long offset) {
         try {
             // Other kinds of record yield the default key, which names no topic.
             GroupOffsetKey key = GroupRecordKey.parseFrom(keyBytes).getOffset();
@@ -82,7 +107,7 @@ final class GroupReplay {
         } catch (InvalidProtocolBufferException e) {
             throw new BackupException(
                     BackupException.Kind.CORRUPT,
-                    "Cannot decode the record at offset " + record.offset() + " of " + TopicSettings.GROUP_OFFSETS
+                    "Cannot decode a record at or before offset " + offset + " of " + TopicSettings.GROUP_OFFSETS
                             + ". Pass --skip-groups to restore only the topics.",
                     e);
         }

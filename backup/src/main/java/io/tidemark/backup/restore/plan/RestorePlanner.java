@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.restore.plan;
 
+import io.tidemark.backup.catalog.GroupSnapshot;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.client.TopicPartition;
@@ -63,7 +64,8 @@ public final class RestorePlanner {
             checkNamesInOptions(sources);
         }
         List<Source> all = Stream.concat(sources.stream(), groupLog.stream()).toList();
-        BackupContents selected = select(all, timeMs);
+        GroupSnapshot snapshot = groupLog.isEmpty() ? GroupSnapshot.EMPTY : backup.groupsAt(timeMs);
+        BackupContents selected = select(all, timeMs, snapshot);
         Map<Integer, LogRange> ranges = new RangeScan(selected, options, findings, timeMs).run(all);
 
         Placement placement = new Placement(target, options, findings);
@@ -84,7 +86,10 @@ public final class RestorePlanner {
                 .toList();
         SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = new GroupReplay(
                         pending, options.scratchPrefix())
-                .run(selected, groupLog.map(log -> rangesOf(log, ranges)).orElse(List.of()));
+                .run(
+                        selected,
+                        snapshot,
+                        groupLog.map(log -> rangesOf(log, ranges)).orElse(List.of()));
         groups.keySet().stream()
                 .filter(target.activeGroups()::contains)
                 .forEach(group -> findings.problem("Group " + group
@@ -99,7 +104,7 @@ public final class RestorePlanner {
     }
 
     /** Without a chosen time, later records are included so that those from a clock that was ahead can be reported. */
-    private BackupContents select(List<Source> sources, long timeMs) {
+    private BackupContents select(List<Source> sources, long timeMs, GroupSnapshot snapshot) {
         return backup.select(
                 sources.stream()
                         .flatMap(source -> source.timelines().stream())
@@ -108,7 +113,8 @@ public final class RestorePlanner {
                 timeMs,
                 options.timeMs().isEmpty()
                         ? Long.MAX_VALUE
-                        : sources.stream().mapToLong(Source::untilMs).max().orElse(timeMs));
+                        : sources.stream().mapToLong(Source::untilMs).max().orElse(timeMs),
+                snapshot);
     }
 
     private static List<LogRange> rangesOf(Source source, Map<Integer, LogRange> ranges) {
