@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.benchmarks;
 
+import io.tidemark.benchmarks.aged.RestoreCostBenchmark;
 import io.tidemark.benchmarks.backup.BackupBenchmark;
 import io.tidemark.benchmarks.micro.AclCost;
 import java.util.List;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Command;
             ReportCommand.class,
             LimitsCommand.class,
             BackupBenchmark.class,
+            RestoreCostBenchmark.class,
             LogCommand.class,
             LogFillCommand.class,
             MirrorCommand.class,
