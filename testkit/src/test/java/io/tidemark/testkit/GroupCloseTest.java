@@ -39,10 +39,32 @@ class GroupCloseTest {
         }
     }
 
+    @Test
+    void automaticCommitsDoNotQueueUpBehindASlowOne() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.of(1, Map.of("offsets.topic.num.partitions", "1"));
+                Admin admin = Admin.create(cluster.clientConfig())) {
+            admin.createTopic("orders", 1, 1, Map.of());
+            GroupConsumer member = join(cluster, "0");
+            cluster.kill(1);
+            for (int poll = 0; poll < 50; poll++) {
+                member.poll(Duration.ZERO);
+            }
+            member.close(Duration.ofMillis(50));
+
+            // The commit that never finished, and that of the close.
+            assertThat(member.metrics()).hasEntrySatisfying("commit-error-total", total -> assertThat(total.longValue())
+                    .isLessThanOrEqualTo(2));
+        }
+    }
+
     private static GroupConsumer join(EmbeddedCluster cluster) {
+        return join(cluster, "3600000");
+    }
+
+    private static GroupConsumer join(EmbeddedCluster cluster, String commitIntervalMs) {
         GroupConsumer member = GroupConsumer.create(cluster.clientConfig()
                 .with("group.id", "readers")
-                .with("auto.commit.interval.ms", "3600000")
+                .with("auto.commit.interval.ms", commitIntervalMs)
                 .with("default.api.timeout.ms", "3600000"));
         member.subscribe(List.of("orders"));
         while (member.assignment().isEmpty()) {

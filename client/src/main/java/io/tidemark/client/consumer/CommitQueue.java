@@ -16,6 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -31,6 +32,7 @@ final class CommitQueue implements AutoCloseable {
     private final CloseDeadline closing;
     private final ConsumerMetrics metrics;
     private final Queue<Runnable> callbacks = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger unfinished = new AtomicInteger();
     private final ExecutorService thread = Executors.newSingleThreadExecutor(work -> {
         Thread made = new Thread(work, "tidemark-commit");
         made.setDaemon(true);
@@ -57,6 +59,7 @@ final class CommitQueue implements AutoCloseable {
             Map<TopicPartition, OffsetAndMetadata> positions,
             BiConsumer<Map<TopicPartition, OffsetAndMetadata>, @Nullable RuntimeException> callback) {
         Runnable commit = prepare(positions);
+        unfinished.incrementAndGet();
         thread.execute(() -> {
             RuntimeException failure = null;
             try {
@@ -65,8 +68,14 @@ final class CommitQueue implements AutoCloseable {
                 failure = e;
             }
             RuntimeException outcome = failure;
+            unfinished.decrementAndGet();
             callbacks.add(() -> callback.accept(positions, outcome));
         });
+    }
+
+    /** Whether an asynchronous commit is queued or in flight. */
+    boolean isBusy() {
+        return unfinished.get() > 0;
     }
 
     /** Binds a commit to the current member and topics, which may change before it runs. */

@@ -264,9 +264,10 @@ final class SubscribedConsumer implements GroupConsumer {
                 .forEach((partition, offset) -> consumer.seek(partition, offset.offset()));
     }
 
+    /** Commits that take longer than the interval must not queue up, or each would be further behind than the last. */
     private void autoCommit() {
         long nowMs = MonotonicClock.nowMs();
-        if (autoCommits && nowMs >= nextCommitMs) {
+        if (autoCommits && nowMs >= nextCommitMs && !commits.isBusy()) {
             nextCommitMs = nowMs + autoCommitIntervalMs;
             commitAsync((positions, failure) -> {
                 if (failure != null) {
