@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -48,11 +49,17 @@ final class GroupFollower {
     private final TargetCluster target;
     private final MirrorSource source;
     private final ExecutorService pool;
+    private final ExecutorService refreshPool;
     private final Set<String> followed = new ConcurrentSkipListSet<>();
     private final Map<String, Long> movedAtMs = new ConcurrentHashMap<>();
 
-    /** Held from reading offsets until they are committed, so that older ones never overwrite newer ones. */
+    /** Held from comparing offsets until they are committed. Reading the source is slow, and must not hold it. */
     private final Lock copying = new ReentrantLock(true);
+
+    /** Numbers the reads, so that older offsets never overwrite newer ones. */
+    private final AtomicLong rounds = new AtomicLong();
+
+    private final Map<String, Long> copiedRounds = new ConcurrentHashMap<>();
 
     private volatile @Nullable Scope latest;
 
@@ -66,7 +73,9 @@ final class GroupFollower {
 
     private record Read(String groupId, List<SourceOffset> offsets, String failure) {}
 
-    GroupFollower(TargetCluster target, MirrorSource source, ExecutorService pool) {
+    /** A refresh has its own pool, so that it does not wait for the reads of idle groups. */
+    GroupFollower(TargetCluster target, MirrorSource source, ExecutorService pool, ExecutorService refreshPool) {
+        this.refreshPool = refreshPool;
         this.target = target;
         this.source = source;
         this.pool = pool;
@@ -92,9 +101,11 @@ final class GroupFollower {
         latest = link.getPhase() == MIRROR_PHASE_MIRRORING ? scope : null;
         LinkFilter filter = new LinkFilter(link);
         boolean complete = true;
-        for (List<String> chunk : Tasks.chunks(
-                source.groups().stream().filter(filter::selectsGroup).toList(), TopicFollower.CHUNK)) {
-            for (Work work : copy(scope, chunk)) {
+        List<String> groupIds =
+                source.groups().stream().filter(filter::selectsGroup).toList();
+        copiedRounds.keySet().retainAll(Set.copyOf(groupIds));
+        for (List<String> chunk : Tasks.chunks(groupIds, TopicFollower.CHUNK)) {
+            for (Work work : copy(scope, chunk, pool)) {
                 if (!work.failure().isEmpty()) {
                     complete = false;
                     report.addProblems(
@@ -121,30 +132,31 @@ final class GroupFollower {
         try {
             if (scope != null) {
                 Tasks.chunks(List.copyOf(movedAtMs.keySet()), TopicFollower.CHUNK)
-                        .forEach(chunk -> copy(scope, chunk));
+                        .forEach(chunk -> copy(scope, chunk, refreshPool));
             }
         } catch (RuntimeException failure) {
             LOG.debug("Failed to refresh group offsets", failure);
         }
     }
 
-    private List<Work> copy(Scope scope, List<String> groupIds) {
+    private List<Work> copy(Scope scope, List<String> groupIds, ExecutorService calls) {
+        long round = rounds.incrementAndGet();
+        List<Read> reads = Tasks.map(calls, groupIds, groupId -> read(scope.link(), groupId));
         copying.lock();
         try {
-            List<Read> reads = Tasks.map(pool, groupIds, groupId -> read(scope.link(), groupId));
             // The partitions are described afterwards. One that is still copying then has the history that the offsets
             // refer to.
             GroupSync sync = new GroupSync(
                     scope.topics(),
                     scope.partitions().get(),
                     target.broker().clock().wallMs() - REFRESH_MS);
-            List<Work> pending = Tasks.map(pool, reads, read -> compare(sync, read));
+            List<Work> pending = Tasks.map(calls, reads, read -> compare(sync, read, round));
             if (pending.stream()
                     .anyMatch(
                             work -> !work.offsets().isEmpty() || !work.failure().isEmpty())) {
                 TopicFollower.requireUnchanged(source, scope.topics());
             }
-            return Tasks.map(pool, pending, this::commit);
+            return Tasks.map(calls, pending, this::commit);
         } finally {
             copying.unlock();
         }
@@ -161,7 +173,7 @@ final class GroupFollower {
         }
     }
 
-    private Work compare(GroupSync sync, Read read) {
+    private Work compare(GroupSync sync, Read read, long round) {
         String groupId = read.groupId();
         if (!sync.concerns(read.offsets())) {
             return new Work(groupId, List.of(), false, false, read.failure());
@@ -169,6 +181,9 @@ final class GroupFollower {
         try {
             DescribeGroupResponse local = target.describeGroup(groupId);
             GroupSync.Commits commits = sync.decide(read.offsets(), local);
+            if (copiedRounds.merge(groupId, round, Math::max) > round) {
+                return new Work(groupId, List.of(), true, commits.usedLocally(), "");
+            }
             if (commits.moves(local)) {
                 movedAtMs.put(groupId, target.broker().clock().monotonicMs());
             }

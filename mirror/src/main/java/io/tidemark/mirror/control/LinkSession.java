@@ -50,6 +50,7 @@ final class LinkSession implements AutoCloseable {
     /** Separate, so that slow topic and config requests do not hold up group offsets. */
     private final ExecutorService groupPool = Tasks.pool("mirror-groups", PARALLEL_CALLS, 2 * TopicFollower.CHUNK);
 
+    private final ExecutorService refreshPool = Tasks.pool("mirror-refresh", PARALLEL_CALLS, 2 * TopicFollower.CHUNK);
     private final ScheduledExecutorService refresher =
             Executors.newSingleThreadScheduledExecutor(new NamedThreads("mirror-offsets"));
     private final TopicFollower topics;
@@ -67,7 +68,7 @@ final class LinkSession implements AutoCloseable {
         this.source = MirrorSource.open(address);
         this.acls = new AclFollower(target, source);
         this.topics = new TopicFollower(target, source, pool);
-        this.groups = new GroupFollower(target, source, groupPool);
+        this.groups = new GroupFollower(target, source, groupPool, refreshPool);
         long pauseMs = Math.max(ACTIVE_GROUPS_MS, Links.syncIntervalMs(link.getSpec()) / 5);
         var unused = refresher.scheduleWithFixedDelay(groups::refresh, pauseMs, pauseMs, TimeUnit.MILLISECONDS);
     }
@@ -248,7 +249,7 @@ final class LinkSession implements AutoCloseable {
 
     @Override
     public void close() {
-        List.of(refresher, groupPool, pool).forEach(Tasks::stop);
+        List.of(refresher, refreshPool, groupPool, pool).forEach(Tasks::stop);
         source.close();
         if (control != null) {
             control.close();
