@@ -117,6 +117,23 @@ class SwitchSafetyTest {
     }
 
     @Test
+    void theTargetOfAPausedLinkIsBackedUpAndTheLinkResumes() {
+        mirror("mails");
+        west.pause("mails");
+        east.write("mails", "b");
+        long writtenMs = System.currentTimeMillis();
+        try (Backup backup = Backup.create(
+                west.cluster.clientConfig(),
+                new MemoryStore(),
+                BackupOptions.defaults().withTopics(Pattern.compile("mails")))) {
+            assertThat(backup.runOnce().lastRestorableMs()).isGreaterThanOrEqualTo(writtenMs);
+        }
+
+        west.mirrors.resume("mails");
+        west.awaitRecords("mails", "a", "b");
+    }
+
+    @Test
     void anAbortMakesWritableWhatTheSwitchoverMadeReadOnly() {
         mirror("jobs");
         east.create("jobs-frozen", "a");

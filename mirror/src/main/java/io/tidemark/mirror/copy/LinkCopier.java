@@ -64,7 +64,7 @@ final class LinkCopier {
 
     List<CopyStatus> statuses() {
         return copiers.values().stream()
-                .map(copier -> copier.status(plan.name(), plan.pauses(copier.task())))
+                .map(copier -> copier.status(plan.name()))
                 .toList();
     }
 

@@ -42,6 +42,7 @@ final class PartitionCopier {
     private long sourceEndOffset;
     private long respondedMs;
     private boolean behind = true;
+    private boolean paused;
 
     /** A new source leader can report a high watermark below acknowledged records, so the recovery point uses the highest. */
     private long highestSourceEndOffset;
@@ -81,9 +82,10 @@ final class PartitionCopier {
         return task;
     }
 
-    /** Takes new settings within the same leader epoch. */
+    /** Takes new settings within the same leader epoch, and ends a pause. */
     void update(CopyTask changed) {
         task = changed;
+        paused = false;
     }
 
     Checkpoint checkpoint() {
@@ -127,13 +129,10 @@ final class PartitionCopier {
         return last >= 0 && last < task.fork().offset() && checkpoint.epochAt(last) == Checkpoint.NO_EPOCH;
     }
 
-    private void abandonFetch() {
-        flight = null;
-    }
-
     /** Anything can happen to the source during a pause, so the partition counts as copying again only once it responds. */
     void pause() {
-        abandonFetch();
+        paused = true;
+        flight = null;
         source.doubt();
     }
 
@@ -388,11 +387,11 @@ final class PartitionCopier {
                 : null;
     }
 
-    /** A copy that will not grow is complete at any time, so that backups of this cluster do not wait for it. */
+    /** A copy that does not grow is complete at any time, so that backups of this cluster do not wait for it. */
     private boolean isFinal(long nowMs) {
         boolean gone = source.state() == CopyState.SOURCE_DELETED || source.state() == CopyState.SOURCE_RECREATED;
         return queue.committedOffset() == queue.endOffset()
-                && (isStopped() ? !checkpoint.isPending() : gone && nowMs - source.sinceMs() >= GONE_MS);
+                && (isStopped() ? !checkpoint.isPending() : paused || (gone && nowMs - source.sinceMs() >= GONE_MS));
     }
 
     void onImported(ImportRequest request, ImportResponse response) {
@@ -421,7 +420,7 @@ final class PartitionCopier {
                         clock.monotonicMs());
         }
         if (!queue.isPositioned()) {
-            abandonFetch();
+            flight = null;
             behind = true;
         }
     }
@@ -458,7 +457,7 @@ final class PartitionCopier {
         return !checkpoint.row().getStopReason().isEmpty();
     }
 
-    CopyStatus status(String link, boolean paused) {
+    CopyStatus status(String link) {
         if (isStopped()) {
             String reason = checkpoint.row().getStopReason();
             return status(link, StopReasons.stateOf(reason), reason);
@@ -493,7 +492,7 @@ final class PartitionCopier {
 
     /** Releases queued batches. Responses that are still in flight release their own. */
     void close() {
-        abandonFetch();
+        flight = null;
         queue.clear();
     }
 }

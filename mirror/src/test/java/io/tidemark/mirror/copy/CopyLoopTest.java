@@ -104,6 +104,22 @@ class CopyLoopTest {
     }
 
     @Test
+    void aPausedCopyCountsAsCompleteUntilItIsResumed() {
+        copy(10);
+        rig.configure(true, 0);
+        long pausedMs = rig.wallMs();
+        rig.run(5_000);
+        assertThat(target.completeUntilMs).isGreaterThan(pausedMs + 3_000);
+        assertThat(rig.recoveryPointMs()).isGreaterThanOrEqualTo(5_000);
+
+        rig.sourceFailure = SourceRead.Cause.UNAVAILABLE;
+        rig.configure(false, 0);
+        long resumedMs = rig.wallMs();
+        rig.run(5_000);
+        assertThat(target.completeUntilMs).isLessThanOrEqualTo(resumedMs);
+    }
+
+    @Test
     void aRecreatedSourceIsNotRead() {
         copy(10);
         rig.sourceFailure = SourceRead.Cause.RECREATED;
