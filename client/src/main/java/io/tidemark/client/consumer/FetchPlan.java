@@ -127,13 +127,16 @@ final class FetchPlan {
                 .setRack(shunsNear ? "" : settings.rack());
         for (Asked each : asked) {
             ByteString topicId = each.state().topicId();
-            request.addPartitions(FetchPartition.newBuilder()
+            FetchPartition.Builder partition = request.addPartitionsBuilder()
                     .setTopic(each.state().partition.topic())
                     .setTopicId(topicId == null ? ByteString.EMPTY : topicId)
                     .setPartition(each.state().partition.partition())
                     .setCurrentLeaderEpoch(each.leaderEpoch())
                     .setFetchOffset(each.fetchOffset())
-                    .setMaxBytes(settings.partitionMaxBytes()));
+                    .setMaxBytes(settings.partitionMaxBytes());
+            if (each.state().lastFetchedEpoch() >= 0) {
+                partition.setLastFetchedEpoch(each.state().lastFetchedEpoch());
+            }
         }
         return request.build();
     }

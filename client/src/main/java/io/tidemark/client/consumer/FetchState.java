@@ -38,6 +38,7 @@ final class FetchState {
     private long pausedUntilMs = Long.MIN_VALUE;
     private long failingSinceMs = NOT_FAILING;
     private int fetchEpoch = -1;
+    private int lastFetchedEpoch = -1;
     private @Nullable OffsetReset reset;
     private @Nullable ByteString topicId;
     private @Nullable ByteString refusedTopicId;
@@ -96,6 +97,7 @@ final class FetchState {
         chunks.clear();
         position = NO_POSITION;
         fetchOffset = NO_POSITION;
+        lastFetchedEpoch = -1;
         seekCount++;
         endBackoff();
         reset = nextReset;
@@ -160,6 +162,11 @@ final class FetchState {
 
     long fetchOffset() {
         return fetchOffset;
+    }
+
+    /** Leader epoch of the last batch that was fetched since the last seek; -1 if none was. */
+    int lastFetchedEpoch() {
+        return lastFetchedEpoch;
     }
 
     /** Tells fetches of before a seek from those after. */
@@ -244,6 +251,7 @@ final class FetchState {
     void onChunk(RecordChunk chunk) {
         chunks.addLast(isHeld ? chunk.apart() : chunk);
         fetchOffset = Math.max(fetchOffset, chunk.endOffset());
+        lastFetchedEpoch = chunk.lastEpoch();
     }
 
     /** Moves up to so many records to {@code target}. */

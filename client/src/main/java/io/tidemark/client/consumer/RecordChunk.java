@@ -68,6 +68,11 @@ final class RecordChunk {
         return new RecordChunk(partition, left, true);
     }
 
+    /** Leader epoch of the last batch. */
+    int lastEpoch() {
+        return RecordBatch.leaderEpoch(batches.get(batches.size() - 1));
+    }
+
     /** Offset after the last batch. */
     long endOffset() {
         return endOffset;

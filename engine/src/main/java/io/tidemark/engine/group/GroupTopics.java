@@ -15,12 +15,26 @@ import java.util.UUID;
  * @param known ids of all topics, also those that are deleted and can be had back
  * @param held ids of the topics whose offsets must not expire, because their mirror cannot refresh them
  * @param forks the fork offsets of promoted partitions, which no mirrored offset may exceed
+ * @param truncations the partitions that a failback has truncated
  */
 public record GroupTopics(
         SortedMap<String, GroupTopic> byName,
         SortedSet<UUID> known,
         SortedSet<UUID> held,
-        SortedMap<PartitionKey, Long> forks) {
+        SortedMap<PartitionKey, Long> forks,
+        SortedMap<PartitionKey, Truncation> truncations) {
+    /** A commit above the offset that is no later than the time refers to records that are gone. */
+    public record Truncation(long offset, long timeMs) {}
+
+    /** Topics without truncations. */
+    public GroupTopics(
+            SortedMap<String, GroupTopic> byName,
+            SortedSet<UUID> known,
+            SortedSet<UUID> held,
+            SortedMap<PartitionKey, Long> forks) {
+        this(byName, known, held, forks, new TreeMap<>());
+    }
+
     /** Topics without mirrors. */
     public GroupTopics(SortedMap<String, GroupTopic> byName, SortedSet<UUID> known) {
         this(byName, known, new TreeSet<>(), new TreeMap<>());

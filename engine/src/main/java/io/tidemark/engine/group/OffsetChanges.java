@@ -40,20 +40,27 @@ final class OffsetChanges {
         return new PerPartition(errors);
     }
 
-    /** Lowers mirrored offsets to the fork. An unclean election can leave them above it, where they would skip new records. */
+    /**
+     * Lowers the offsets that would skip the records after a fork: mirrored ones that an unclean election has left above it,
+     * and any in a tail that a failback has truncated.
+     */
     static void clampToForks(GroupDraft draft, GroupTopics topics) {
-        if (topics.forks().isEmpty()) {
+        if (topics.forks().isEmpty() && topics.truncations().isEmpty()) {
             return;
         }
         Group group = draft.group();
         group.offsets().forEach((key, offset) -> {
-            long fork = topics.forks().getOrDefault(key, Long.MAX_VALUE);
-            if (offset.isMirrored() && offset.offset() > fork) {
+            long fork = offset.isMirrored() ? topics.forks().getOrDefault(key, Long.MAX_VALUE) : Long.MAX_VALUE;
+            GroupTopics.Truncation truncation = topics.truncations().get(key);
+            if (truncation != null && offset.commitTimestampMs() <= truncation.timeMs()) {
+                fork = Math.min(fork, truncation.offset());
+            }
+            if (offset.offset() > fork) {
+                int leaderEpoch = offset.isMirrored() ? CommittedOffset.MIRRORED : -1;
                 draft.emit(new GroupRecord.Offset(
                         group.groupId(),
                         key,
-                        new CommittedOffset(
-                                fork, offset.leaderEpoch(), offset.metadata(), offset.commitTimestampMs())));
+                        new CommittedOffset(fork, leaderEpoch, offset.metadata(), offset.commitTimestampMs())));
             }
         });
     }

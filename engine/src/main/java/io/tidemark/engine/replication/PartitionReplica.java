@@ -428,7 +428,7 @@ public final class PartitionReplica {
 
     private void takeRoleWhenSettled(long nowMs, Effects out) {
         PartitionAssignment next = assignment;
-        if (hasRole || offline || next == null || !mayTakeRole()) {
+        if (hasRole || offline || next == null || !mayTakeRole() || log.dropsVoided(next, out)) {
             return;
         }
         hasRole = true;

@@ -195,6 +195,26 @@ final class ReplicaLog {
         out.emit(new Effect.TruncateLog(endOffset, leaderEpoch));
     }
 
+    /**
+     * Starts to remove the records that a failback has voided, and returns whether there are any. Every replica does so before
+     * it takes a role, so a log that has a later epoch has none. A crash that undoes the truncation also repeats it.
+     */
+    boolean dropsVoided(PartitionAssignment assignment, Effects out) {
+        WriteAccess.Truncation voided = assignment.access().truncation();
+        if (logEndOffset <= voided.offset() || lastEpoch().orElse(Integer.MAX_VALUE) >= voided.leaderEpoch()) {
+            return false;
+        }
+        out.emit(new Effect.StopFetching());
+        out.emit(new Effect.Announce(
+                "truncates its log from " + logEndOffset + " to " + voided.offset() + " for a failback"));
+        if (voided.offset() < logStartOffset) {
+            restart(voided.offset(), null, out);
+        } else {
+            truncate(voided.offset(), assignment.leaderEpoch(), true, out);
+        }
+        return true;
+    }
+
     /** @param producers the producer state below the offset; null if unknown */
     void restart(long offset, @Nullable List<ProducerStates.Snapshot> producers, Effects out) {
         truncating = true;

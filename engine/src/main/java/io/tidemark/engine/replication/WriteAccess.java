@@ -6,8 +6,20 @@ package io.tidemark.engine.replication;
  *
  * @param owner the only importer that is accepted
  * @param exactArrivals whether every broker replicates arrival times
+ * @param truncation the records that a failback has voided
  */
-public record WriteAccess(Mode mode, String owner, boolean exactArrivals) {
+public record WriteAccess(Mode mode, String owner, boolean exactArrivals, Truncation truncation) {
+    /** For a partition that no failback has truncated. */
+    public WriteAccess(Mode mode, String owner, boolean exactArrivals) {
+        this(mode, owner, exactArrivals, Truncation.NONE);
+    }
+
+    /** The records from the offset on are void if their leader epoch is lower than this one. */
+    public record Truncation(long offset, int leaderEpoch) {
+        /** Voids nothing. */
+        public static final Truncation NONE = new Truncation(0, -1);
+    }
+
     /** Every partition of a cluster whose feature level has no topic states. */
     public static final WriteAccess LEGACY = new WriteAccess(Mode.PRODUCE, "", false);
 

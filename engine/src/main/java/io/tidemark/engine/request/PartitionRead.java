@@ -12,6 +12,7 @@ import io.tidemark.v1.DivergingEpoch;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchedPartition;
+import io.tidemark.v1.PartitionTruncation;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TransferInfo;
 import java.util.List;
@@ -71,7 +72,22 @@ final class PartitionRead {
                     ErrorCode.ERROR_CODE_TOPIC_RESTORING,
                     "topic \"" + topic.name() + "\" is being restored; read it when the restore has finished");
         }
-        return null;
+        return transfer ? null : truncationOf(topic);
+    }
+
+    /** A consumer that has read records which a failback removed must not continue in their replacements unawares. */
+    private @Nullable Refusal truncationOf(TopicImage topic) {
+        if (!wanted.hasLastFetchedEpoch()
+                || wanted.getPartition() >= topic.status().getTruncationsCount()) {
+            return null;
+        }
+        PartitionTruncation truncation = topic.status().getTruncations(wanted.getPartition());
+        return fetchOffset() > truncation.getOffset() && wanted.getLastFetchedEpoch() < truncation.getLeaderEpoch()
+                ? new Refusal(
+                        ErrorCode.ERROR_CODE_INVALID_REQUEST,
+                        "a failback has replaced the records that were read from offset " + truncation.getOffset()
+                                + " on; seek to that offset to read the new ones")
+                : null;
     }
 
     /** Only for a partition that was found. */

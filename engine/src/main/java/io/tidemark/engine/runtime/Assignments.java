@@ -12,6 +12,7 @@ import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.v1.PartitionTruncation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -44,7 +45,8 @@ final class Assignments {
                 partition.partitionEpoch(),
                 partition.minIsr(),
                 partition.recovery() == RecoveryState.RECOVERING,
-                partition.lastUncleanLeaderEpoch(),
+                // A replica that was away for two failbacks must also give up committed records below the last fork.
+                Math.max(partition.lastUncleanLeaderEpoch(), access.truncation().leaderEpoch()),
                 predecessorServes(image, partition, before),
                 lives(image, partition, broker -> mayJoinIsr(image, partition, broker)),
                 lives(image, partition, broker -> true),
@@ -60,7 +62,19 @@ final class Assignments {
                     case TOPIC_STATE_PROMOTING -> WriteAccess.Mode.PROMOTING;
                     default -> WriteAccess.Mode.SEALED;
                 };
-        return new WriteAccess(mode, topic.status().getOwner(), image.featureLevel() >= FeatureLevel.TOPIC_STATES);
+        return new WriteAccess(
+                mode,
+                topic.status().getOwner(),
+                image.featureLevel() >= FeatureLevel.TOPIC_STATES,
+                truncation(topic, partition));
+    }
+
+    private static WriteAccess.Truncation truncation(TopicImage topic, int partition) {
+        if (partition >= topic.status().getTruncationsCount()) {
+            return WriteAccess.Truncation.NONE;
+        }
+        PartitionTruncation truncation = topic.status().getTruncations(partition);
+        return new WriteAccess.Truncation(truncation.getOffset(), truncation.getLeaderEpoch());
     }
 
     /** Whether the controller may, without an operator, elect a replica that the leader does not wait for (R15). */

@@ -8,6 +8,7 @@ import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -68,11 +69,16 @@ public final class OffsetsTopic {
                 byName.put(name, new GroupTopic(topicId, racks(image, topic)));
             }
         });
+        SortedMap<PartitionKey, GroupTopics.Truncation> truncations = new TreeMap<>();
+        MirrorLinks.truncations(image)
+                .forEach((key, each) ->
+                        truncations.put(key, new GroupTopics.Truncation(each.getOffset(), each.getTimeMs())));
         return new GroupTopics(
                 byName,
                 new TreeSet<>(image.topics().keySet()),
                 MirrorLinks.interruptedTopics(image),
-                MirrorLinks.promotedForks(image));
+                MirrorLinks.promotedForks(image),
+                truncations);
     }
 
     private static List<SortedSet<String>> racks(ClusterImage image, TopicImage topic) {

@@ -76,6 +76,21 @@ class MirroredCommitTest {
         assertThat(describedWithoutFork()).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"9,3,0,7", "9,-2,0,7", "5,3,0,5", "9,3,1,9"})
+    void commitsInATruncatedTailAreLoweredToTheFork(long offset, int leaderEpoch, long commitMs, long expected) {
+        CommittedOffset committed = new CommittedOffset(offset, leaderEpoch, "", commitMs);
+        coordinator.onLoaded(Groups.NONE.with(new GroupRecord.Offset("g", KEY, committed)), NOW, effects::add);
+        GroupTopics truncated = new GroupTopics(
+                UNFORKED.byName(),
+                UNFORKED.known(),
+                UNFORKED.held(),
+                UNFORKED.forks(),
+                new TreeMap<>(Map.of(KEY, new GroupTopics.Truncation(7, 0))));
+        coordinator.onTopics(truncated, NOW, effects::add);
+        assertThat(describedWithoutFork()).isEqualTo(expected);
+    }
+
     @Test
     void aMirroredCommitThatArrivesAfterThePromotionIsLowered() {
         coordinator.onLoaded(Groups.NONE, NOW, effects::add);

@@ -10,6 +10,7 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_UNSPECIFIED;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
 
 import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.TopicStates;
@@ -50,14 +51,16 @@ final class TopicAlterations {
 
     private Decision apply(List<TopicAlteration> alterations) {
         Set<UUID> seen = new HashSet<>();
-        for (TopicAlteration alteration : alterations) {
+        for (TopicAlteration requested : alterations) {
+            TopicAlteration alteration = supported(requested);
             UUID id = Uuids.of(alteration.getTopicId());
             TopicImage before = byLink ? cluster.before().topics().get(id) : cluster.liveTopic(id);
             if (before == null) {
                 return cluster.noSuchTopic(id);
             }
-            TopicImage after = altered(before, alteration);
-            String problem = seen.add(id) ? problem(before, after, alteration) : "the request lists it twice";
+            String problem = seen.add(id) ? precondition(before, alteration) : "the request lists it twice";
+            TopicImage after = problem == null ? altered(before, alteration) : before;
+            problem = problem == null ? problem(before, after, alteration) : problem;
             if (problem != null) {
                 return cluster.refused(
                         ERROR_CODE_INVALID_REQUEST, "cannot alter topic " + before.name() + ": " + problem);
@@ -79,10 +82,31 @@ final class TopicAlterations {
         return cluster.done();
     }
 
+    /** Voters of an earlier release ignore these fields, and every voter must decide alike. */
+    private TopicAlteration supported(TopicAlteration alteration) {
+        return cluster.before().featureLevel() >= FeatureLevel.FENCES_AND_TRUNCATIONS
+                ? alteration
+                : alteration.toBuilder().clearFence().clearTruncateInEpochs().build();
+    }
+
+    private @Nullable String precondition(TopicImage before, TopicAlteration alteration) {
+        String problem = alteration.hasFence() ? TopicFences.problem(before.status(), alteration) : null;
+        return problem == null && alteration.getTruncateInEpochsCount() > 0
+                ? TopicTruncations.problem(before, alteration, byLink)
+                : problem;
+    }
+
     private TopicImage altered(TopicImage topic, TopicAlteration alteration) {
         TopicStatus.Builder status = topic.status().toBuilder();
         if (alteration.hasState()) {
             status.setStateValue(alteration.getState() == TOPIC_STATE_WRITABLE ? 0 : alteration.getStateValue());
+        }
+        if (alteration.hasFence()) {
+            TopicFences.record(topic.status(), alteration.getFence(), status);
+        }
+        TopicFences.endUnlessReadOnly(status);
+        if (alteration.getTruncateInEpochsCount() > 0) {
+            TopicTruncations.record(alteration, cluster.timeMs(), status);
         }
         boolean entersState = status.getState() != topic.status().getState();
         if (entersState && TopicStates.isCopy(status.getState())) {

@@ -38,6 +38,9 @@ public final class FeatureLevel {
     /** Aborted switchovers, exclude filters, and the pause and split of a mirror's topics. */
     public static final int MIRROR_OPERATIONS = 8;
 
+    /** A topic records the mirror links that have made it read-only, and a failback can truncate it. */
+    public static final int FENCES_AND_TRUNCATIONS = 8;
+
     /** A user's password verifiers are stored with the most recently set first. */
     public static final int NEWEST_PASSWORD = 8;
 

@@ -10,6 +10,7 @@ import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionRecord;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorReport;
+import io.tidemark.v1.PartitionTruncation;
 import io.tidemark.wire.ReservedNames;
 import java.util.Comparator;
 import java.util.List;
@@ -115,6 +116,19 @@ public final class MirrorLinks {
             }
         }
         return forks;
+    }
+
+    /** The partitions that a failback has truncated. */
+    public static SortedMap<PartitionKey, PartitionTruncation> truncations(ClusterImage image) {
+        SortedMap<PartitionKey, PartitionTruncation> truncations = new TreeMap<>();
+        for (TopicImage topic : image.topics().values()) {
+            for (int number = 0; number < topic.status().getTruncationsCount(); number++) {
+                truncations.put(
+                        new PartitionKey(topic.topicId(), number),
+                        topic.status().getTruncations(number));
+            }
+        }
+        return truncations;
     }
 
     /** The configured addresses of the source, followed by those of its known brokers. */
