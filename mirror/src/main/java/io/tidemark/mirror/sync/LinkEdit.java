@@ -58,7 +58,24 @@ public final class LinkEdit {
                 "the filters can be changed while mirroring or after a failover, but not during or after another switch");
         setFilters(request, next.getSpecBuilder());
         Links.validate(next.getSpec());
-        return Links.replace(link, next).addAllTopics(new LinkFilter(next.build()).dropped(image));
+        LinkFilter filter = new LinkFilter(next.build());
+        if (LinkStep.of(image, link) == LinkStep.FENCE) {
+            requireStillFenced(filter);
+        }
+        return Links.replace(link, next).addAllTopics(filter.dropped(image));
+    }
+
+    /** The fence covers only selected topics, so a promoted one that left the link would stay writable on both clusters. */
+    private void requireStillFenced(LinkFilter next) {
+        LinkFilter current = new LinkFilter(link);
+        for (TopicImage topic : Links.topicsOf(image, link)) {
+            String origin = topic.status().getOrigins(0).getTopic();
+            Links.require(
+                    next.selectsTopic(origin) || !current.selectsTopic(origin),
+                    "topic " + topic.name() + " cannot leave the mirror before its source topic is read-only, or both"
+                            + " clusters would accept writes; wait until `tidemark mirror describe "
+                            + link.getSpec().getName() + "` shows that the source is fenced");
+        }
     }
 
     private void pause(AlterMirrorRequest request, MirrorLink.Builder next) {

@@ -13,6 +13,7 @@ import io.tidemark.mirror.copy.LinkPlan;
 import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorPatterns;
+import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorSplit;
 import io.tidemark.v1.TopicStatus;
 import java.util.List;
@@ -50,6 +51,22 @@ class LinkEditTest {
                 .extracting(TopicImage::name)
                 .containsExactly("east.b");
         assertThat(west.topic("east.a.1").state()).isEqualTo(TOPIC_STATE_READ_ONLY);
+    }
+
+    @Test
+    void aPromotedTopicCannotBeExcludedUntilItsSourceIsFenced() {
+        west.start(MIRROR_SWITCH_FAILOVER);
+        List.of("east.a.1", "east.a-1", "east.b").forEach(name -> west.fork(name, 0));
+        west.enter(MirrorPhase.MIRROR_PHASE_FAILED_OVER);
+        AlterMirrorRequest.Builder exclusion = AlterMirrorRequest.newBuilder()
+                .setExcludeTopics(MirrorPatterns.newBuilder().addPatterns("b"));
+        assertThatThrownBy(() -> alter(exclusion)).hasMessageContaining("east.b cannot leave");
+        alter(AlterMirrorRequest.newBuilder()
+                .setExcludeTopics(MirrorPatterns.newBuilder().addPatterns("never-copied")));
+
+        west.apply(Links.replace(west.link(), west.link().toBuilder().setSourceFenced(true)));
+        alter(exclusion);
+        assertThat(west.link().getSpec().getExcludeTopicsList()).containsExactly("b");
     }
 
     @Test
