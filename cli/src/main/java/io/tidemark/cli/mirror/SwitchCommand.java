@@ -75,13 +75,18 @@ abstract class SwitchCommand extends LinkCommand {
         MirrorDescription after = mirrors.awaitSwitch(name, request.getKind(), Duration.ofMillis(timeoutMs));
         terminal.clearProgress();
         long elapsedMs = (System.nanoTime() - startNanos) / 1_000_000;
+        List<String> fullCopies = after.getLink().getFullCopiesList().stream()
+                .filter(line -> !plan.getWarningsList().contains(line))
+                .toList();
         if (output.isJson()) {
-            terminal.json(report(operation, plan, LinkStatus.of(after), elapsedMs));
+            terminal.json(report(
+                    operation, plan.toBuilder().addAllWarnings(fullCopies).build(), LinkStatus.of(after), elapsedMs));
         } else {
             terminal.line("");
             terminal.line(
                     "Completed the " + operation + " of mirror " + name + " in " + MirrorText.seconds(elapsedMs) + ".");
             terminal.line(nextStep(after));
+            fullCopies.forEach(terminal::warn);
             if (!after.getLink().getTailsList().equals(plan.getTailsList())) {
                 MirrorText.tails(terminal, LinkStatus.of(after).tails());
             }

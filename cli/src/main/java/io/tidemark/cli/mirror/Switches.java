@@ -112,6 +112,12 @@ final class Switches {
         @Option(names = "--reverse-source", paramLabel = "HOST:PORT[,...]", description = REVERSE_SOURCE)
         private String reverseSource = "";
 
+        @Option(
+                names = "--incremental",
+                description = "Copy only the records after the fork. The old source saves its unmirrored records and"
+                        + " truncates each topic whose earlier records are verified to be common.")
+        private boolean incremental;
+
         Failback(Session session) {
             super(session);
         }
@@ -120,7 +126,9 @@ final class Switches {
         SwitchMirrorRequest.Builder request() {
             return SwitchMirrorRequest.newBuilder()
                     .setKind(MirrorSwitch.MIRROR_SWITCH_FAILBACK)
-                    .setOptions(MirrorSwitchOptions.newBuilder().setReverseSource(reverseSource));
+                    .setOptions(MirrorSwitchOptions.newBuilder()
+                            .setReverseSource(reverseSource)
+                            .setIncremental(incremental));
         }
 
         @Override

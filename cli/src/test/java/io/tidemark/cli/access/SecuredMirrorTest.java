@@ -50,6 +50,41 @@ class SecuredMirrorTest {
         }
     }
 
+    @Test
+    void anIncrementalFailbackNeedsDeleteAndItsCopyHasTheDenialsOfTheOriginal(@TempDir Path directory)
+            throws IOException {
+        try (SecuredSite east = new SecuredSite(directory.resolve("east"), 1);
+                SecuredSite west = new SecuredSite(directory.resolve("west"), 1)) {
+            east.admin("topic create orders --partitions 1");
+            east.admin("produce orders -f DIR/lines");
+            east.addUser("link", COPYING);
+            east.admin("acl add --user link --operation alter --topic orders --cluster-resource");
+            west.addSource(east, "link");
+            west.addUser("back", COPYING);
+            east.addSource(west, "back");
+            west.admin("mirror create dr --source " + east.cluster.bootstrapServers());
+            west.await("mirror describe dr", text -> text.contains("copying"));
+            west.await("consume orders --from earliest", "a\nb\n"::equals);
+            west.admin("mirror pause dr");
+            west.await("mirror describe dr", text -> text.matches("(?s).*orders-0 +paused.*"));
+            east.admin("produce orders -f DIR/lines");
+            west.admin("mirror failover dr --yes");
+
+            String failback = "mirror failback dr --incremental --timeout 60s";
+            assertThat(west.admin(failback + " --dry-run --json"))
+                    .contains("orders is copied in full")
+                    .contains("TOPIC_DELETE");
+            east.admin("acl add --user link --operation delete,create,write,alter --topic orders --prefixed");
+            assertThat(west.admin(failback + " --yes --json")).doesNotContain("copied in full");
+            east.await("consume orders.diverged.1 --from earliest", "a\nb\n"::equals);
+            east.await("consume orders --from earliest", "a\nb\n"::equals);
+
+            east.addUser("bob", "--operation read --topic orders. --prefixed");
+            assertThat(east.run("bob", 1, "consume orders.diverged.1 --from earliest"))
+                    .contains("orders.diverged.1");
+        }
+    }
+
     private static void switchOver(SecuredSite east, SecuredSite west) throws IOException {
         String command = "mirror switchover dr --yes --timeout 60s";
         assertThat(west.run("admin", 1, command)).contains("may not describe __consumer_offsets");

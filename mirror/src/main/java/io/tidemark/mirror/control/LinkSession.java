@@ -24,6 +24,7 @@ import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorReport;
+import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.TopicDescription;
 import java.util.List;
 import java.util.Map;
@@ -230,13 +231,19 @@ final class LinkSession implements AutoCloseable {
             if (!unsealed.isEmpty()) {
                 return unsealed;
             }
+            ReverseMirrorRequest request = IncrementalFailback.reversal(target, control(), link, switched, ends, false);
             target.submit(Links.change(link));
-            reversed = control().reverse(switched.reversal(image, link, ends));
+            reversed = control().reverse(request);
         }
         MirrorPhase done =
                 link.getPhase() == MIRROR_PHASE_FAILING_BACK ? MIRROR_PHASE_FAILED_BACK : MIRROR_PHASE_SWITCHED_OVER;
         target.submit(Links.replace(
-                link, link.toBuilder().setPhase(done).setSourceFenced(true).addAllTails(reversed.getTailsList())));
+                link,
+                link.toBuilder()
+                        .setPhase(done)
+                        .setSourceFenced(true)
+                        .addAllTails(reversed.getTailsList())
+                        .addAllFullCopies(reversed.getFullCopiesList())));
         return "";
     }
 

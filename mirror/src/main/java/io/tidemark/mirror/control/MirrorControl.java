@@ -11,12 +11,15 @@ import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.copy.CopyStatus;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.LinkStep;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.MirrorPartitionStatus;
+import io.tidemark.v1.ReverseMirrorRequest;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,6 +34,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** One broker's part of the control plane. It has threads only while it has work. Thread-safe; no method but {@link #close} blocks. */
 public final class MirrorControl implements AutoCloseable {
@@ -84,6 +88,16 @@ public final class MirrorControl implements AutoCloseable {
         LinkCoordinator coordinator = new LinkCoordinator(target, descriptions, name);
         linkThreads.execute(coordinator);
         return coordinator;
+    }
+
+    /** The names of the topics that a request would truncate. */
+    List<String> truncatedBy(ReverseMirrorRequest request) {
+        ClusterImage image = target.image();
+        return request.getTopicsList().stream()
+                .filter(alteration -> alteration.getTruncateInEpochsCount() > 0)
+                .flatMap(alteration -> Stream.ofNullable(image.topics().get(Uuids.of(alteration.getTopicId()))))
+                .map(TopicImage::name)
+                .toList();
     }
 
     CompletableFuture<List<MirrorPartitionStatus>> localStatuses(String linkName) {

@@ -9,6 +9,7 @@ import io.grpc.stub.StreamObserver;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.transport.UnaryCalls;
 import io.tidemark.metadata.remote.CommandParts;
 import io.tidemark.mirror.sync.LinkEdit;
@@ -25,7 +26,9 @@ import io.tidemark.v1.MirrorServiceGrpc;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.SwitchMirrorRequest;
 import io.tidemark.v1.SwitchMirrorResponse;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -136,10 +139,30 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
                     request.getSerializedSize(),
                     request instanceof ReverseMirrorRequest ? CommandParts.ENTRY_MAX_BYTES : REQUEST_MAX_BYTES,
                     "bytes");
+            if (request instanceof ReverseMirrorRequest reverse) {
+                return reverse(context, reverse, operation);
+            }
             return permission == Permission.CLUSTER_ALTER
                     ? authorizer.audit().recording(context, request, operation.get(), MirrorService::outcome)
                     : operation.get();
         });
+    }
+
+    /** A truncation deletes records, so it is authorized and audited as DeleteRecords. */
+    private <R> CompletionStage<R> reverse(
+            RequestContext context, ReverseMirrorRequest request, Supplier<CompletableFuture<R>> operation) {
+        List<String> truncated = control.get().truncatedBy(request);
+        truncated.forEach(topic -> authorizer.require(context, Permission.TOPIC_DELETE, topic));
+        return authorizer
+                .audit()
+                .recording(context, request, operation.get(), MirrorService::outcome)
+                .whenComplete((response, failure) -> {
+                    if (!truncated.isEmpty() && request.hasLink()) {
+                        ErrorCode error =
+                                failure == null ? outcome(response) : ErrorCode.ERROR_CODE_UNKNOWN_SERVER_ERROR;
+                        authorizer.audit().changedTopics(context, "DeleteRecords", request, error, truncated);
+                    }
+                });
     }
 
     /** A link that copies ACLs would take them from its new source, or for other topics and groups. */

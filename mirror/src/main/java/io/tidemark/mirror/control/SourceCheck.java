@@ -107,12 +107,14 @@ final class SourceCheck {
             plan.addWarnings(
                     "the reversed link copies only if the source's brokers have a file for this cluster in mirror.credentials.dir");
         }
-        ReverseMirrorRequest preview = topics.reversal(image, link, control.highWatermarks(topics.affected()));
+        ReverseMirrorRequest preview = IncrementalFailback.reversal(
+                target, control, link, topics, control.highWatermarks(topics.affected()), true);
         Links.require(
                 Reversal.sizeBoundBytes(image, link, preview) < CommandParts.ENTRY_MAX_BYTES,
                 "the mirror has too many topics to reverse in one metadata entry; use several mirrors with fewer topics each");
         if (failback) {
-            plan.addAllTails(preview.getLink().getTailsList());
+            plan.addAllTails(preview.getLink().getTailsList())
+                    .addAllWarnings(preview.getLink().getFullCopiesList());
         }
         if (!topics.uncopied().isEmpty()) {
             List<String> names = topics.uncopied().stream()

@@ -2,34 +2,36 @@
 package io.tidemark.mirror.control;
 
 import static io.tidemark.v1.TopicState.TOPIC_STATE_PROMOTING;
-import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
-import static io.tidemark.v1.TopicState.TOPIC_STATE_UNSPECIFIED;
-import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
 
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.transfer.LeaderFetch;
 import io.tidemark.client.transfer.ReadLimits;
 import io.tidemark.client.transfer.ReadPosition;
+import io.tidemark.client.transfer.ReadResult;
 import io.tidemark.client.transfer.TransferClient;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.mirror.source.SourceAddress;
+import io.tidemark.mirror.sync.Fencing;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.CommittedOffset;
+import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
-import io.tidemark.v1.TopicState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +53,8 @@ final class SourceControl implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SourceControl.class);
     private static final ReadLimits PROBE = new ReadLimits(0, 1, 1);
     private static final int CHUNK = 500;
+    private static final int READ_ATTEMPTS = 12;
+    private static final long READ_PAUSE_MS = 30;
 
     private final ClientConfig config;
     private final Admin admin;
@@ -119,18 +125,7 @@ final class SourceControl implements AutoCloseable {
 
     /** Makes the writable source topics read-only, and returns whether all were closed to producers already. */
     boolean fence(TargetCluster target, MirrorLink link, List<TopicDescription> topics) {
-        // After a failover the source has the only copy of its tail, which retention must not delete.
-        boolean holds = link.getPhase() != MirrorPhase.MIRROR_PHASE_DRAINING
-                && link.getPhase() != MirrorPhase.MIRROR_PHASE_SWITCHING_OVER;
-        List<TopicAlteration> alterations = topics.stream()
-                .filter(topic -> topic.getStatus().getState() == TOPIC_STATE_UNSPECIFIED
-                        || (holds
-                                && topic.getStatus().getState() == TOPIC_STATE_READ_ONLY
-                                && !topic.getStatus().getCleanupHeld()))
-                .map(topic -> enter(topic, TOPIC_STATE_READ_ONLY)
-                        .setCleanupHeld(holds || topic.getStatus().getCleanupHeld())
-                        .build())
-                .toList();
+        List<TopicAlteration> alterations = fencing(target, link).fence(topics);
         alter(target, link, alterations);
         return alterations.isEmpty()
                 && topics.stream().noneMatch(topic -> topic.getStatus().getState() == TOPIC_STATE_PROMOTING);
@@ -138,22 +133,26 @@ final class SourceControl implements AutoCloseable {
 
     /** Undoes the fence of an aborted switchover, and returns whether nothing was left to undo. */
     boolean unfence(TargetCluster target, MirrorLink link, List<TopicDescription> topics) {
-        List<TopicAlteration> alterations = topics.stream()
-                .filter(topic -> topic.getStatus().getState() == TOPIC_STATE_READ_ONLY
-                        && !link.getReadOnlyTopicsList().contains(topic.getTopicId()))
-                .map(topic -> enter(topic, TOPIC_STATE_WRITABLE)
-                        .setOwner(topic.getStatus().getOwner())
-                        .build())
-                .toList();
-        alter(target, link, alterations);
-        return alterations.isEmpty();
+        List<TopicAlteration> alterations = fencing(target, link).unfence(topics);
+        List<TopicAlteration> openings =
+                alterations.stream().filter(TopicAlteration::hasState).toList();
+        alter(target, link, openings);
+        try {
+            alter(
+                    target,
+                    link,
+                    alterations.stream().filter(each -> !each.hasState()).toList());
+        } catch (TidemarkException refused) {
+            // A topic that the link may not alter can be the reason for the abort, and cannot be fenced late either.
+            if (refused.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
+                throw refused;
+            }
+        }
+        return openings.isEmpty();
     }
 
-    private static TopicAlteration.Builder enter(TopicDescription topic, TopicState state) {
-        return TopicAlteration.newBuilder()
-                .setTopicId(topic.getTopicId())
-                .setExpectedOwner(topic.getStatus().getOwner())
-                .setState(state);
+    private Fencing fencing(TargetCluster target, MirrorLink link) {
+        return new Fencing(target.image().clusterId(), link, featureLevel());
     }
 
     private void alter(TargetCluster target, MirrorLink link, List<TopicAlteration> alterations) {
@@ -183,12 +182,9 @@ final class SourceControl implements AutoCloseable {
                                 new TransferPartition(each.topic(), topic.getTopicId(), each.partition()),
                                 Objects.requireNonNull(hints.get(each.topic())).get(each.partition()))))
                 .toList();
-        if (transfer == null) {
-            transfer = TransferClient.create(config);
-        }
         Map<TopicPartition, Long> ends = new HashMap<>();
         for (List<ReadPosition> chunk : Tasks.chunks(positions, CHUNK)) {
-            for (LeaderFetch fetch : transfer.fetch(chunk, PROBE)) {
+            for (LeaderFetch fetch : transfer().fetch(chunk, PROBE)) {
                 Tasks.await(fetch.results())
                         .forEach(result -> ends.put(
                                 result.partition().byName(),
@@ -196,6 +192,72 @@ final class SourceControl implements AutoCloseable {
             }
         }
         return byTopic(topics, ends);
+    }
+
+    /** Thread-safe, as is the client. */
+    synchronized TransferClient transfer() {
+        if (transfer == null) {
+            transfer = TransferClient.create(config);
+        }
+        return transfer;
+    }
+
+    /** Reads stored batches, at least one, and waits briefly for a leader. The offset may be out of range. Thread-safe. */
+    ReadResult read(TopicDescription topic, int partition, long offset, int maxBytes) {
+        List<ReadPosition> position = List.of(
+                new ReadPosition(new TransferPartition(topic.getName(), topic.getTopicId(), partition), offset));
+        for (int attempt = 1; ; attempt++) {
+            ReadResult read = Tasks.await(transfer()
+                            .fetch(position, new ReadLimits(0, maxBytes, maxBytes))
+                            .get(0)
+                            .results())
+                    .get(0);
+            if (read.status() == ReadResult.Status.OK || read.status() == ReadResult.Status.OUT_OF_RANGE) {
+                return read;
+            } else if (read.status() != ReadResult.Status.RETRY || attempt == READ_ATTEMPTS) {
+                throw read.toException();
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(READ_PAUSE_MS * attempt));
+        }
+    }
+
+    Admin admin() {
+        return admin;
+    }
+
+    /** For each topic that a group with members reads, one such group. */
+    Map<String, String> activeGroups() {
+        Map<String, String> byTopic = new TreeMap<>();
+        try (GroupAdmin groups = GroupAdmin.create(config)) {
+            for (GroupListing listed : groups.listGroups()) {
+                if (listed.getMemberCount() > 0) {
+                    DescribeGroupResponse group = groups.describeGroup(listed.getGroupId());
+                    Stream.concat(
+                                    group.getOffsetsList().stream().map(CommittedOffset::getTopic),
+                                    group.getMembersList().stream().flatMap(member -> member.getTopicsList().stream()))
+                            .forEach(topic -> byTopic.put(topic, listed.getGroupId()));
+                }
+            }
+        }
+        return byTopic;
+    }
+
+    /** Why the source would not let the link truncate the topics; empty if it would. */
+    String truncationDenial(List<TopicDescription> topics) {
+        ReverseMirrorRequest.Builder probe = ReverseMirrorRequest.newBuilder();
+        topics.forEach(
+                topic -> probe.addTopicsBuilder().setTopicId(topic.getTopicId()).addTruncateInEpochs(-1));
+        try {
+            reverse(probe.build());
+            return "";
+        } catch (TidemarkException refused) {
+            // The source authorizes the request before it rejects it for naming no link.
+            return switch (refused.code()) {
+                case ERROR_CODE_NOT_AUTHORIZED -> String.valueOf(refused.getMessage());
+                case ERROR_CODE_INVALID_REQUEST -> "";
+                default -> throw refused;
+            };
+        }
     }
 
     int featureLevel() {

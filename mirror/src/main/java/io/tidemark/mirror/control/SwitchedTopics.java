@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -105,10 +106,21 @@ record SwitchedTopics(List<TopicDescription> all, List<Match> copied, List<Topic
 
     /** {@code ends} has the log ends of the affected topics. */
     ReverseMirrorRequest reversal(ClusterImage image, MirrorLink link, Map<String, List<Long>> ends) {
+        return reversal(
+                image,
+                link,
+                ends,
+                (reversal, match) -> reversal.add(
+                        match.local(),
+                        Objects.requireNonNull(ends.get(match.source().getName()))));
+    }
+
+    /** {@code adder} adds each copied topic. */
+    ReverseMirrorRequest reversal(
+            ClusterImage image, MirrorLink link, Map<String, List<Long>> ends, BiConsumer<Reversal, Match> adder) {
         Reversal reversal = new Reversal(
                 image, link, all.stream().map(TopicDescription::getName).toList());
-        copied.forEach(match -> reversal.add(
-                match.local(), Objects.requireNonNull(ends.get(match.source().getName()))));
+        copied.forEach(match -> adder.accept(reversal, match));
         uncopied.forEach(topic -> reversal.addUncopied(
                 topic.getTopicId(), topic.getName(), Objects.requireNonNull(ends.get(topic.getName()))));
         return reversal.request();

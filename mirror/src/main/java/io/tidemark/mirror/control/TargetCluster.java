@@ -2,9 +2,12 @@
 package io.tidemark.mirror.control;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_UPDATE_VERSION;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_OFFSET_OUT_OF_RANGE;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
 
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.tidemark.client.consumer.CoordinatorCalls;
 import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.ClientConfig;
@@ -23,6 +26,9 @@ import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.source.SourceCredentials;
 import io.tidemark.mirror.sync.LinkException;
@@ -33,6 +39,9 @@ import io.tidemark.v1.CommitOffsetsResponse;
 import io.tidemark.v1.DescribeGroupRequest;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.DescribeMirrorRequest;
+import io.tidemark.v1.FetchRequest;
+import io.tidemark.v1.FetchServiceGrpc;
+import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.GroupServiceGrpc;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
@@ -127,22 +136,52 @@ final class TargetCluster implements AutoCloseable {
 
     /** The partitions that another broker copies; none if it does not respond. */
     CompletableFuture<List<MirrorPartitionStatus>> statusesAt(BrokerImage other, String linkName) {
-        NodeAddress node =
-                new NodeAddress(other.endpoint().host(), other.endpoint().port());
-        Connections connections = clients().connections();
-        ManagedChannel channel = connections.channel(node, Lane.CONTROL);
         DescribeMirrorRequest request = DescribeMirrorRequest.newBuilder()
                 .setName(linkName)
                 .setLocal(true)
                 .build();
-        return UnaryCall.start(channel, MirrorServiceGrpc.getDescribeMirrorMethod(), request, STATUS_TIMEOUT_MS)
+        return call(other, Lane.CONTROL, MirrorServiceGrpc.getDescribeMirrorMethod(), request, STATUS_TIMEOUT_MS)
                 .thenApply(response -> response.getMirror().getPartitionsList())
-                .exceptionally(failure -> {
-                    if (CallFault.of(failure).isConnectionFault()) {
-                        connections.drop(node, Lane.CONTROL, channel);
-                    }
-                    return List.of();
-                });
+                .exceptionally(failure -> List.of());
+    }
+
+    /** Reads one stored batch from a partition's leader. An offset that is out of range is no failure. */
+    FetchedPartition readBatch(TopicImage topic, int partition, long offset) {
+        PartitionImage led = topic.partitions().get(partition);
+        BrokerImage leader = image().brokers().get(led.leader());
+        if (leader == null) {
+            throw new LinkException(topic.name() + "-" + partition + " has no leader; retry");
+        }
+        FetchRequest.Builder request =
+                FetchRequest.newBuilder().setTransfer(true).setMaxBytes(1);
+        request.addPartitionsBuilder()
+                .setTopicId(Uuids.toBytes(topic.topicId()))
+                .setPartition(partition)
+                .setCurrentLeaderEpoch(led.leaderEpoch())
+                .setFetchOffset(offset)
+                .setMaxBytes(1);
+        FetchedPartition read = Tasks.await(
+                        call(leader, Lane.FETCH, FetchServiceGrpc.getFetchMethod(), request.build(), GROUP_TIMEOUT_MS))
+                .getPartitions(0);
+        Links.require(
+                read.getError() == ERROR_CODE_UNSPECIFIED || read.getError() == ERROR_CODE_OFFSET_OUT_OF_RANGE,
+                "cannot read " + topic.name() + "-" + partition + ": " + read.getErrorMessage());
+        return read;
+    }
+
+    private <Q, R> CompletableFuture<R> call(
+            BrokerImage other, Lane lane, MethodDescriptor<Q, R> method, Q request, int timeoutMs) {
+        NodeAddress node =
+                new NodeAddress(other.endpoint().host(), other.endpoint().port());
+        Connections connections = clients().connections();
+        ManagedChannel channel = connections.channel(node, lane);
+        return UnaryCall.start(channel, method, request, timeoutMs).exceptionally(failure -> {
+            CallFault fault = CallFault.of(failure);
+            if (fault.isConnectionFault()) {
+                connections.drop(node, lane, channel);
+            }
+            throw new LinkException(fault.code(), "broker " + other.brokerId() + ": " + fault.message());
+        });
     }
 
     /** A group that does not exist has no members and no offsets. */

@@ -144,7 +144,8 @@ public final class LinkEdit {
                 .clearCreatedVersion()
                 .clearReversesVersion()
                 .clearAborted()
-                .clearTails();
+                .clearTails()
+                .clearFullCopies();
         created.getSpecBuilder()
                 .setName(split.getName())
                 .clearTopics()

@@ -5,6 +5,7 @@ import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHING_OVER;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_RESTORING;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.metadata.control.TopicName;
@@ -16,7 +17,9 @@ import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.TopicAlteration;
+import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicOrigin;
+import io.tidemark.v1.TopicStatus;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -25,9 +28,11 @@ import java.util.function.IntToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the request that turns the old source into a mirror of this cluster. It never discards a record. */
+/** Builds the request that turns the old source into a mirror of this cluster. It discards no record that has no copy. */
 public final class Reversal {
     private static final int TAILS_MAX = 1_000;
+    private static final int FULL_COPIES_MAX = 100;
+    private static final String TAIL_OWNER = "/failback-";
 
     private final ClusterImage image;
     private final MirrorLink link;
@@ -66,27 +71,73 @@ public final class Reversal {
      */
     public void add(TopicImage promoted, List<Long> sourceEnds) {
         TopicOrigin origin = promoted.status().getOrigins(0);
-        boolean sameName = (link.getSourcePrefix() + stripped(promoted.name())).equals(origin.getTopic());
-        if (promoted.status().getCleanupHeld()) {
-            request.getLinkBuilder().addHeldTopics(Uuids.toBytes(promoted.topicId()));
-        }
+        addHold(promoted);
         if (link.getPhase() == MIRROR_PHASE_SWITCHING_OVER
-                && sameName
+                && keepsName(promoted)
                 && sourceEnds.equals(promoted.status().getForkOffsetsList())) {
-            request.addTopicsBuilder()
-                    .setTopicId(origin.getTopicId())
-                    .setState(TOPIC_STATE_MIRROR)
-                    .setCleanupHeld(promoted.status().getCleanupHeld())
-                    .setOwner(promoted.status().getOwner())
-                    .addAllForkOffsets(sourceEnds)
-                    .addAllSourceForkEpochs(promoted.status().getForkEpochsList())
-                    .addOriginsBuilder()
-                    .setClusterId(image.clusterId())
-                    .setTopicId(Uuids.toBytes(promoted.topicId()))
-                    .setTopic(promoted.name());
+            request.addTopics(mirrorOf(promoted, sourceEnds.size()));
             return;
         }
         setAside(origin.getTopicId(), origin.getTopic(), sourceEnds, promoted::forkOffset);
+    }
+
+    /** Whether the reversed link copies a promoted topic under the name of its source topic. */
+    public boolean keepsName(TopicImage promoted) {
+        return (link.getSourcePrefix() + stripped(promoted.name()))
+                .equals(promoted.status().getOrigins(0).getTopic());
+    }
+
+    /**
+     * Adds a promoted topic whose source topic has the same records below the fork, and is truncated there.
+     *
+     * @param source as it was described before its log ends were read
+     * @param keptAs the topic that has a copy of the records after the fork, if there are any
+     */
+    public void addTruncated(TopicImage promoted, TopicDescription source, List<Long> sourceEnds, String keptAs) {
+        addHold(promoted);
+        TopicAlteration.Builder alteration = mirrorOf(promoted, sourceEnds.size());
+        source.getPartitionsList().forEach(partition -> alteration.addTruncateInEpochs(partition.getLeaderEpoch()));
+        request.addTopics(alteration);
+        addTails(source.getName(), keptAs, sourceEnds, promoted::forkOffset);
+    }
+
+    /** Reserves the name under which a topic's records after the fork are kept. */
+    public String reserveName(String name) {
+        return keep(ByteString.EMPTY, name, taken).getNewName();
+    }
+
+    /** Makes a copy of the records after a fork read-only. */
+    public void addTailCopy(ByteString topicId) {
+        request.addTopics(diverged(topicId));
+    }
+
+    /** Reports why an incremental failback copies a topic in full. */
+    public void explainFullCopy(String name, String reason) {
+        if (request.getLinkBuilder().getFullCopiesCount() < FULL_COPIES_MAX) {
+            request.getLinkBuilder().addFullCopies(name + " is copied in full: " + reason + ".");
+        }
+    }
+
+    private void addHold(TopicImage promoted) {
+        if (promoted.status().getCleanupHeld()) {
+            request.getLinkBuilder().addHeldTopics(Uuids.toBytes(promoted.topicId()));
+        }
+    }
+
+    private TopicAlteration.Builder mirrorOf(TopicImage promoted, int partitions) {
+        TopicStatus status = promoted.status();
+        return TopicAlteration.newBuilder()
+                .setTopicId(status.getOrigins(0).getTopicId())
+                .setState(TOPIC_STATE_MIRROR)
+                .setCleanupHeld(status.getCleanupHeld())
+                .setOwner(status.getOwner())
+                .addAllForkOffsets(status.getForkOffsetsList().subList(0, partitions))
+                .addAllSourceForkEpochs(
+                        status.getForkEpochsList().stream().limit(partitions).toList())
+                .addOrigins(TopicOrigin.newBuilder()
+                        .setClusterId(image.clusterId())
+                        .setTopicId(Uuids.toBytes(promoted.topicId()))
+                        .setTopic(promoted.name()));
     }
 
     /** Adds a selected topic of the old source that was never copied. All its records are listed. */
@@ -97,6 +148,10 @@ public final class Reversal {
     private void setAside(ByteString topicId, String name, List<Long> sourceEnds, IntToLongFunction forks) {
         TopicAlteration kept = keep(topicId, name, taken);
         request.addTopics(kept);
+        addTails(name, kept.getNewName(), sourceEnds, forks);
+    }
+
+    private void addTails(String name, String keptAs, List<Long> sourceEnds, IntToLongFunction forks) {
         for (int partition = 0; partition < sourceEnds.size(); partition++) {
             long fork = Math.max(0, forks.applyAsLong(partition));
             if (sourceEnds.get(partition) > fork && request.getLinkBuilder().getTailsCount() < TAILS_MAX) {
@@ -106,7 +161,7 @@ public final class Reversal {
                         .setPartition(partition)
                         .setForkOffset(fork)
                         .setEndOffset(sourceEnds.get(partition))
-                        .setKeptAs(kept.getNewName());
+                        .setKeptAs(keptAs);
             }
         }
     }
@@ -164,8 +219,11 @@ public final class Reversal {
         for (TopicAlteration alteration : request.getTopicsList()) {
             TopicImage topic = image.topics().get(Uuids.of(alteration.getTopicId()));
             Links.require(
-                    topic != null && topic.state() == TOPIC_STATE_READ_ONLY,
+                    topic != null && (topic.state() == TOPIC_STATE_READ_ONLY || isTailCopy(topic.status())),
                     "a topic of the old source is no longer read-only");
+            if (alteration.getTruncateInEpochsCount() > 0) {
+                Links.requireOperations(image, "an incremental failback");
+            }
             Links.require(!alteration.getNewName().startsWith("__"), "names that start with \"__\" are reserved");
         }
         return Links.replace(present, wanted.toBuilder().clearCreatedVersion())
@@ -173,14 +231,28 @@ public final class Reversal {
                 .addAllTopics(request.getTopicsList());
     }
 
+    /** The owner of the topics into which the records after a fork are being copied. It names no link, but needs a link's permission. */
+    public static String tailOwner(MirrorLink link) {
+        return MirrorLinks.owner(link.getSpec().getName() + TAIL_OWNER + link.getCreatedVersion());
+    }
+
+    private static boolean isTailCopy(TopicStatus status) {
+        return status.getState() == TOPIC_STATE_RESTORING
+                && MirrorLinks.isLinkOwner(status.getOwner())
+                && status.getOwner().contains(TAIL_OWNER);
+    }
+
     /** Keeps a copy whose source topic is gone read-only under its name, and out of every link. */
     public static TopicAlteration leaveBehind(TopicImage copy) {
+        return diverged(Uuids.toBytes(copy.topicId())).build();
+    }
+
+    private static TopicAlteration.Builder diverged(ByteString topicId) {
         return TopicAlteration.newBuilder()
-                .setTopicId(Uuids.toBytes(copy.topicId()))
+                .setTopicId(topicId)
                 .setState(TOPIC_STATE_READ_ONLY)
                 .setOwner(MirrorLinks.DIVERGED_OWNER)
-                .setCleanupHeld(true)
-                .build();
+                .setCleanupHeld(true);
     }
 
     /** Names in the form in which they must be unique. */
@@ -194,13 +266,7 @@ public final class Reversal {
             String suffix = ".diverged." + number;
             String free = name.substring(0, Math.min(name.length(), TopicName.MAX_LENGTH - suffix.length())) + suffix;
             if (taken.add(free.replace('.', '_'))) {
-                return TopicAlteration.newBuilder()
-                        .setTopicId(topicId)
-                        .setNewName(free)
-                        .setState(TOPIC_STATE_READ_ONLY)
-                        .setOwner(MirrorLinks.DIVERGED_OWNER)
-                        .setCleanupHeld(true)
-                        .build();
+                return diverged(topicId).setNewName(free).build();
             }
         }
     }

@@ -141,7 +141,8 @@ public final class SwitchDecision {
         Links.requireOperations(image, "aborting a switchover");
         plan.addSteps("End the switchover, and continue mirroring.");
         if (Links.controlsSource(link)) {
-            plan.addSteps("Make the topics writable again on " + source() + ".");
+            plan.addSteps("Make the topics writable again on " + source()
+                    + ", unless another mirror's switch keeps them read-only.");
         }
         change.setLink(link.toBuilder()
                         .setPhase(MIRROR_PHASE_MIRRORING)
@@ -187,7 +188,7 @@ public final class SwitchDecision {
 
     private void failback(ClusterImage image) {
         if (hasStarted(MIRROR_PHASE_FAILING_BACK, MIRROR_PHASE_FAILED_BACK)) {
-            plan.addAllTails(link.getTailsList());
+            plan.addAllTails(link.getTailsList()).addAllWarnings(link.getFullCopiesList());
             return;
         }
         Links.require(Links.controlsSource(link), "a Kafka cluster cannot become the target of a mirror");
@@ -195,9 +196,17 @@ public final class SwitchDecision {
                 link.getPhase() == MIRROR_PHASE_FAILED_OVER,
                 "a failback needs a completed failover; run it on the cluster that took over");
         plan.addSteps("Make " + topics() + " read-only on " + source() + ".");
-        plan.addSteps("Keep each there as NAME.diverged.N, with retention and compaction suspended.");
+        if (request.getOptions().getIncremental()) {
+            plan.addSteps("Copy their unmirrored records to NAME.diverged.N there, and truncate them at the fork.");
+            plan.addWarnings("The topics keep their ids. A consumer of the old source that has read unmirrored records"
+                    + " notices the truncation only with a client of release 0.3.0 or a Kafka client that validates"
+                    + " leader epochs. Stop other consumers first.");
+        } else {
+            plan.addSteps("Keep each there as NAME.diverged.N, with retention and compaction suspended.");
+            plan.addWarnings("The old source needs disk space for a second copy until you delete the diverged topics."
+                    + " With --incremental it copies only the records after the fork.");
+        }
         plan.addSteps("Reverse the link, so that " + source() + " copies the topics from this cluster.");
-        plan.addWarnings("The old source needs disk space for a second copy until you delete the diverged topics.");
         plan.addWarnings("Writes stay on this cluster. To move them back, then run `tidemark mirror switchover "
                 + link.getSpec().getName() + "` on " + source() + ".");
         warnOfOtherTopics(image);
@@ -296,6 +305,7 @@ public final class SwitchDecision {
                         .clearPausedTopics()
                         .clearReadOnlyTopics()
                         .clearTails()
+                        .clearFullCopies()
                         .setOptions(request.getOptions()))
                 .setReport(MirrorReport.getDefaultInstance());
     }

@@ -1,0 +1,285 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.integration.mirror;
+
+import static io.tidemark.integration.mirror.LinkSite.eventually;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILBACK;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.backup.run.Backup;
+import io.tidemark.backup.run.BackupListener;
+import io.tidemark.backup.run.BackupOptions;
+import io.tidemark.backup.store.MemoryStore;
+import io.tidemark.backup.store.ObjectStore;
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.consumer.Consumer;
+import io.tidemark.client.consumer.ConsumerRecord;
+import io.tidemark.client.consumer.GroupConsumer;
+import io.tidemark.v1.ElectionKind;
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorSwitchOptions;
+import io.tidemark.v1.MirrorTail;
+import io.tidemark.v1.PartitionRecord;
+import io.tidemark.v1.SwitchMirrorRequest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A failback that truncates the old source keeps its tail, and never joins two histories. */
+@Tag("full")
+@Timeout(300)
+class IncrementalFailbackTest {
+    private static LinkSite east;
+    private static LinkSite west;
+
+    @BeforeAll
+    static void start() {
+        east = new LinkSite(1);
+        west = new LinkSite(1);
+    }
+
+    @AfterEach
+    void deleteLinks() {
+        east.deleteLinks();
+        west.deleteLinks();
+    }
+
+    @AfterAll
+    static void stop() {
+        try {
+            west.close();
+        } finally {
+            east.close();
+        }
+    }
+
+    @Test
+    void theTailIsKeptAndGroupsConsumersAndBackupsLeaveIt() {
+        mirror(east, "orders");
+        east.write("orders", "e1", "e2");
+        east.commit("orders", "orders", 4);
+        ByteString id = east.topic("orders").getTopicId();
+        ObjectStore store = new MemoryStore();
+        backUp(store);
+        TopicPartition partition = new TopicPartition("orders", 0);
+        try (Consumer consumer = Consumer.create(east.cluster.clientConfig())) {
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, 0);
+            assertThat(read(consumer, 4)).containsExactly("a", "b", "e1", "e2");
+            failOver("orders", "w1", "w2", "w3");
+
+            MirrorTail tail = MirrorTail.newBuilder()
+                    .setTopic("orders")
+                    .setForkOffset(2)
+                    .setEndOffset(4)
+                    .setKeptAs("orders.diverged.1")
+                    .build();
+            assertThat(west.mirrors.submit(request("orders").build()).getTailsList())
+                    .containsExactly(tail);
+            assertThat(east.topics("orders")).containsExactly("orders");
+            MirrorLink link = failBack("orders");
+            assertThat(link.getTailsList()).containsExactly(tail);
+            assertThat(link.getFullCopiesList()).isEmpty();
+
+            east.awaitRecords("orders", "a", "b", "w1", "w2", "w3");
+            assertThat(east.topic("orders").getTopicId()).isEqualTo(id);
+            assertThatThrownBy(() -> consumer.poll(LinkSite.LIMIT)).hasMessageContaining("from offset 2");
+            consumer.seek(partition, 2);
+            assertThat(read(consumer, 3)).containsExactly("w1", "w2", "w3");
+        }
+        assertTail(east, "orders.diverged.1", "e1", "e2");
+        assertThat(east.committed("orders", "orders")).isEqualTo(2);
+        assertThat(backUp(store)).anyMatch(warning -> warning.startsWith("orders-0 was truncated"));
+
+        west.commit("orders", "orders", 3);
+        east.mirrors.switchover("orders");
+        assertThat(east.committed("orders", "orders")).isEqualTo(3);
+        east.write("orders", "e3");
+        west.awaitRecords("orders", "a", "b", "w1", "w2", "w3", "e3");
+    }
+
+    @Test
+    void aTopicWithoutATailLeavesNoCopy() {
+        mirror(east, "views");
+        failOver("views", "w");
+
+        assertThat(failBack("views").getFullCopiesList()).isEmpty();
+        east.awaitRecords("views", "a", "b", "w");
+        assertThat(east.topics("views")).containsExactly("views");
+    }
+
+    @Test
+    void anOldSourceThatWasRolledBackIsCopiedInFull(@TempDir Path directory) throws IOException {
+        east.create("stock", "a");
+        east.cluster.stop(1);
+        DiskCopy disk = DiskCopy.take(east.cluster.dataDirectory(1), directory.resolve("copy"));
+        east.startStoppedNodes();
+        east.write("stock", "b");
+        west.mirrors.create(east.spec("stock").build());
+        west.awaitRecords("stock", "a", "b");
+        west.pause("stock");
+        east.cluster.stop(1);
+        disk.putBack();
+        east.startStoppedNodes();
+        east.write("stock", "other");
+        failOver("stock", "w");
+
+        assertThat(failBack("stock").getFullCopiesList())
+                .singleElement()
+                .asString()
+                .contains("logs differ");
+        east.awaitRecords("stock", "a", "b", "w");
+        east.awaitRecords("stock.diverged.1", "a", "other");
+    }
+
+    @Test
+    void aRecreatedTopicIsSetAside() {
+        mirror(east, "carts");
+        east.admin.deleteTopic("carts");
+        east.create("carts", "x", "y", "z");
+        failOver("carts", "w");
+
+        failBack("carts");
+        east.awaitRecords("carts", "a", "b", "w");
+        east.awaitRecords("carts.diverged.1", "x", "y", "z");
+    }
+
+    @Test
+    void aGroupThatIsReadingTheTailPreventsTheTruncation() {
+        mirror(east, "jobs");
+        east.write("jobs", "e");
+        try (GroupConsumer member = GroupConsumer.create(
+                east.cluster.clientConfig().with("group.id", "jobs").with("auto.offset.reset", "earliest"))) {
+            member.subscribe(List.of("jobs"));
+            assertThat(read(member, 3)).containsExactly("a", "b", "e");
+            failOver("jobs", "w");
+
+            assertThat(west.mirrors.submit(request("jobs").build()).getWarningsList())
+                    .anyMatch(warning -> warning.startsWith("jobs is copied in full: group jobs has members"));
+        }
+    }
+
+    @Test
+    void theCopyOfALongTailContinuesAfterBothClustersCrash() {
+        mirror(east, "logs");
+        String[] tail = IntStream.range(0, 100)
+                .mapToObj(number -> number + "x".repeat(100_000))
+                .toArray(String[]::new);
+        east.write("logs", tail);
+        failOver("logs", "w");
+        west.mirrors.submit(request("logs").setExecute(true).build());
+        eventually(() -> east.topic("logs.diverged.1"));
+        west.cluster.kill(1);
+        east.cluster.kill(1);
+        east.startStoppedNodes();
+        west.startStoppedNodes();
+
+        assertThat(failBack("logs").getFullCopiesList()).isEmpty();
+        east.awaitRecords("logs", "a", "b", "w");
+        assertTail(east, "logs.diverged.1", tail);
+        assertThat(east.topics("logs")).containsExactlyInAnyOrder("logs", "logs.diverged.1");
+    }
+
+    @Test
+    void aReplicaThatMissedTheFailbackTruncatesWhenItReturns() {
+        try (LinkSite three = new LinkSite(3)) {
+            mirror(three, "pay");
+            three.write("pay", "e1", "e2");
+            int away = three.topic("pay").getPartitions(0).getLeader();
+            three.cluster.stop(away);
+            failOver("pay", "w1", "w2", "w3");
+            assertThat(failBack("pay").getFullCopiesList()).isEmpty();
+            three.awaitRecords("pay", "a", "b", "w1", "w2", "w3");
+
+            three.startStoppedNodes();
+            eventually(() -> {
+                PartitionRecord partition = three.topic("pay").getPartitions(0);
+                assertThat(partition.getIsrCount()).isEqualTo(3);
+                if (partition.getLeader() != away) {
+                    three.admin.electLeaders(ElectionKind.ELECTION_KIND_PREFERRED, "pay", List.of(0));
+                }
+                assertThat(partition.getLeader()).isEqualTo(away);
+            });
+            three.awaitRecords("pay", "a", "b", "w1", "w2", "w3");
+            assertTail(three, "pay.diverged.1", "e1", "e2");
+        }
+    }
+
+    /** Leaves a paused link that has copied two records. */
+    private static void mirror(LinkSite source, String name) {
+        source.create(name, "a", "b");
+        west.mirrors.create(source.spec(name).build());
+        west.awaitRecords(name, "a", "b");
+        west.pause(name);
+    }
+
+    private static void failOver(String name, String... values) {
+        west.mirrors.failover(name);
+        west.write(name, values);
+    }
+
+    private static SwitchMirrorRequest.Builder request(String name) {
+        return SwitchMirrorRequest.newBuilder()
+                .setName(name)
+                .setKind(MIRROR_SWITCH_FAILBACK)
+                .setOptions(MirrorSwitchOptions.newBuilder().setIncremental(true));
+    }
+
+    private static MirrorLink failBack(String name) {
+        eventually(() -> west.mirrors.submit(request(name).setExecute(true).build()));
+        return west.mirrors
+                .awaitSwitch(name, MIRROR_SWITCH_FAILBACK, LinkSite.LIMIT.multipliedBy(3))
+                .getLink();
+    }
+
+    private static void assertTail(LinkSite site, String topic, String... values) {
+        eventually(() -> assertThat(site.topic(topic).getStatus().getState()).isEqualTo(TOPIC_STATE_READ_ONLY));
+        assertThat(site.topic(topic).getStatus().getCleanupHeld()).isTrue();
+        TopicPartition partition = new TopicPartition(topic, 0);
+        try (Consumer consumer = Consumer.create(site.cluster.clientConfig().with("auto.offset.reset", "earliest"))) {
+            consumer.assign(List.of(partition));
+            assertThat(read(consumer, values.length)).containsExactly(values);
+            assertThat(consumer.position(partition)).isEqualTo(2L + values.length);
+        }
+    }
+
+    private static List<String> read(Consumer consumer, int count) {
+        List<ConsumerRecord> records = new ArrayList<>();
+        eventually(() -> {
+            records.addAll(consumer.poll(Duration.ofMillis(100)));
+            assertThat(records.size()).isGreaterThanOrEqualTo(count);
+        });
+        return records.stream().map(LinkSite::text).toList();
+    }
+
+    /** Returns the warnings. */
+    private static List<String> backUp(ObjectStore store) {
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        BackupOptions options = BackupOptions.defaults()
+                .withTopics(Pattern.compile("orders"))
+                .withListener(new BackupListener() {
+                    @Override
+                    public void onWarning(String message) {
+                        warnings.add(message);
+                    }
+                });
+        try (Backup backup = Backup.create(east.cluster.clientConfig(), store, options)) {
+            backup.runOnce();
+        }
+        return warnings;
+    }
+}

@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.control;
+
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_NOT_AUTHORIZED;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_BACK;
+
+import io.tidemark.client.TidemarkException;
+import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.mirror.sync.CommonPrefix;
+import io.tidemark.mirror.sync.Reversal;
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorPartitionRecord;
+import io.tidemark.v1.ReverseMirrorRequest;
+import io.tidemark.v1.TopicDescription;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutorService;
+import java.util.stream.IntStream;
+
+/**
+ * Builds a reversal that truncates the old source's topics at the fork. A topic for which that is not verified to be safe is
+ * renamed and copied in full instead. Nothing is removed before the reversal, so every step can be repeated. Calls block.
+ */
+final class IncrementalFailback implements AutoCloseable {
+    private static final int PARALLEL_CALLS = 4;
+
+    private final TargetCluster target;
+    private final SourceControl control;
+    private final MirrorLink link;
+    private final SwitchedTopics topics;
+    private final Map<String, List<Long>> ends;
+    private final ExecutorService pool = Tasks.pool("mirror-failback", PARALLEL_CALLS, 2 * TopicFollower.CHUNK);
+    private final TailCopies tails;
+
+    private IncrementalFailback(
+            TargetCluster target,
+            SourceControl control,
+            MirrorLink link,
+            SwitchedTopics topics,
+            Map<String, List<Long>> ends) {
+        this.target = target;
+        this.control = control;
+        this.link = link;
+        this.topics = topics;
+        this.ends = ends;
+        this.tails = new TailCopies(target, control, link, pool);
+    }
+
+    /**
+     * The request for the old source, which is incremental if the link's options say so.
+     *
+     * @param ends the log ends of the affected topics, which were read after {@code topics}
+     * @param preview false to copy the tails first, as a request that will be sent requires
+     */
+    static ReverseMirrorRequest reversal(
+            TargetCluster target,
+            SourceControl control,
+            MirrorLink link,
+            SwitchedTopics topics,
+            Map<String, List<Long>> ends,
+            boolean preview) {
+        if (link.getPhase() != MIRROR_PHASE_FAILING_BACK || !link.getOptions().getIncremental()) {
+            return topics.reversal(target.image(), link, ends);
+        }
+        try (IncrementalFailback failback = new IncrementalFailback(target, control, link, topics, ends)) {
+            return failback.reversal(preview);
+        }
+    }
+
+    private ReverseMirrorRequest reversal(boolean preview) {
+        String refusal = refusal();
+        Map<String, String> groups = refusal.isEmpty() ? control.activeGroups() : Map.of();
+        return topics.reversal(target.image(), link, ends, (reversal, match) -> {
+            String group = groups.get(match.source().getName());
+            String obstacle = refusal;
+            if (group != null && hasTail(match)) {
+                obstacle = "group " + group + " has members on the old source, which may have read unmirrored records";
+            } else if (obstacle.isEmpty()) {
+                obstacle = reversal.keepsName(match.local()) ? difference(match) : "it was renamed after the failover";
+            }
+            add(reversal, match, obstacle, preview);
+        });
+    }
+
+    private String refusal() {
+        if (control.featureLevel() < FeatureLevel.FENCES_AND_TRUNCATIONS) {
+            return "the old source needs feature level " + FeatureLevel.FENCES_AND_TRUNCATIONS + " to truncate it";
+        }
+        return control.truncationDenial(
+                topics.copied().stream().map(SwitchedTopics.Match::source).toList());
+    }
+
+    private void add(Reversal reversal, SwitchedTopics.Match match, String found, boolean preview) {
+        TopicDescription source = match.source();
+        TopicDescription copy = tails.find(topics.all(), source).orElse(null);
+        String obstacle = found;
+        String keptAs = "";
+        if (obstacle.isEmpty() && hasTail(match)) {
+            keptAs = copy == null ? reversal.reserveName(source.getName()) : copy.getName();
+            try {
+                if (!preview) {
+                    copy = copy == null ? tails.create(keptAs, source) : copy;
+                    tails.fill(copy, match, endsOf(match));
+                }
+            } catch (TidemarkException failure) {
+                if (failure.code() != ERROR_CODE_NOT_AUTHORIZED) {
+                    throw failure;
+                }
+                obstacle = String.valueOf(failure.getMessage());
+            }
+        }
+        if (copy != null) {
+            reversal.addTailCopy(copy.getTopicId());
+        }
+        if (obstacle.isEmpty()) {
+            reversal.addTruncated(match.local(), source, endsOf(match), keptAs);
+        } else {
+            reversal.add(match.local(), endsOf(match));
+            reversal.explainFullCopy(source.getName(), obstacle);
+        }
+    }
+
+    /** Why a partition's records below the fork may not be common to both clusters; empty if they all are. */
+    private String difference(SwitchedTopics.Match match) {
+        List<Integer> numbers = IntStream.range(0, endsOf(match).size()).boxed().toList();
+        for (List<Integer> chunk : Tasks.chunks(numbers, TopicFollower.CHUNK)) {
+            List<String> obstacles = Tasks.map(pool, chunk, number -> difference(match, number));
+            for (int i = 0; i < chunk.size(); i++) {
+                if (!obstacles.get(i).isEmpty()) {
+                    return "in partition " + chunk.get(i) + ", " + obstacles.get(i);
+                }
+            }
+        }
+        return "";
+    }
+
+    private String difference(SwitchedTopics.Match match, int number) {
+        TopicImage promoted = match.local();
+        long fork = promoted.forkOffset(number);
+        if (fork < 0) {
+            return "nothing was mirrored, because the partition was added too late";
+        } else if (endsOf(match).get(number) < fork) {
+            return "the old source has lost records before the fork";
+        }
+        long offset = Math.max(0, fork - 1);
+        return CommonPrefix.obstacle(
+                fork,
+                CommonPrefix.Side.of(
+                        control.read(match.source(), number, offset, 1).response()),
+                CommonPrefix.Side.of(target.readBatch(promoted, number, offset)),
+                target.image()
+                        .rows(MirrorLinks.PARTITIONS)
+                        .getOrDefault(
+                                new PartitionKey(promoted.topicId(), number),
+                                MirrorPartitionRecord.getDefaultInstance()));
+    }
+
+    private boolean hasTail(SwitchedTopics.Match match) {
+        List<Long> own = endsOf(match);
+        return IntStream.range(0, own.size())
+                .anyMatch(number -> own.get(number) > match.local().forkOffset(number));
+    }
+
+    private List<Long> endsOf(SwitchedTopics.Match match) {
+        return Objects.requireNonNull(ends.get(match.source().getName()));
+    }
+
+    @Override
+    public void close() {
+        Tasks.stop(pool);
+    }
+}

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.control;
+
+import static io.tidemark.v1.TopicState.TOPIC_STATE_RESTORING;
+
+import io.tidemark.client.transfer.ImportChunk;
+import io.tidemark.client.transfer.ReadResult;
+import io.tidemark.client.transfer.TransferPartition;
+import io.tidemark.metadata.control.TopicConfigs;
+import io.tidemark.mirror.sync.ConfigSync;
+import io.tidemark.mirror.sync.Links;
+import io.tidemark.mirror.sync.Reversal;
+import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicOrigin;
+import io.tidemark.v1.TopicStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.stream.IntStream;
+
+/**
+ * Copies the records after a fork into another topic of the old source, at their offsets and as the link's user. The copy's
+ * log ends are its only progress, so any broker can continue it. Calls block.
+ */
+record TailCopies(TargetCluster target, SourceControl control, MirrorLink link, ExecutorService pool) {
+    private static final int READ_BYTES = 1 << 20;
+
+    /** The copy that an earlier attempt began. */
+    Optional<TopicDescription> find(List<TopicDescription> all, TopicDescription source) {
+        return all.stream()
+                .filter(topic -> topic.getStatus().getState() == TOPIC_STATE_RESTORING
+                        && topic.getStatus().getOwner().equals(Reversal.tailOwner(link))
+                        && topic.getStatus().getOriginsList().equals(List.of(originOf(source))))
+                .findFirst();
+    }
+
+    TopicDescription create(String name, TopicDescription source) {
+        Map<String, String> effective = new TreeMap<>();
+        control.admin()
+                .describeConfigs(source.getName())
+                .forEach(entry -> effective.put(entry.getName(), entry.getValue()));
+        int replicas = source.getPartitionsList().stream()
+                .mapToInt(partition -> partition.getReplicasCount())
+                .min()
+                .orElse(0);
+        // Fails on a coordinator that missed the end of the failback.
+        target.submit(Links.change(link));
+        return control.admin()
+                .createTopic(
+                        CreateTopicRequest.newBuilder()
+                                .setName(name)
+                                .setPartitionCount(source.getPartitionsCount())
+                                .setReplicationFactor(replicas)
+                                .putAllConfigs(ConfigSync.of(effective).accepted())
+                                // The original is truncated next, so the copy must survive a power loss.
+                                .putConfigs(TopicConfigs.DURABILITY.name(), "flushed")
+                                .build(),
+                        TopicStatus.newBuilder()
+                                .setState(TOPIC_STATE_RESTORING)
+                                .setOwner(Reversal.tailOwner(link))
+                                .setCleanupHeld(true)
+                                .addOrigins(originOf(source))
+                                .build());
+    }
+
+    /** Returns once the copy has committed every record from the fork up to the source's final log ends. */
+    void fill(TopicDescription copy, SwitchedTopics.Match match, List<Long> ends) {
+        List<Integer> open = IntStream.range(0, ends.size())
+                .filter(number -> ends.get(number) > match.local().forkOffset(number))
+                .boxed()
+                .toList();
+        while (!open.isEmpty()) {
+            target.requireUnchanged(link);
+            List<Integer> unfinished = new ArrayList<>();
+            for (List<Integer> chunk : Tasks.chunks(open, TopicFollower.CHUNK)) {
+                List<Long> reached = Tasks.map(pool, chunk, number -> advance(copy, match, number, ends.get(number)));
+                IntStream.range(0, chunk.size())
+                        .filter(i -> reached.get(i) < ends.get(chunk.get(i)))
+                        .forEach(i -> unfinished.add(chunk.get(i)));
+            }
+            open = unfinished;
+        }
+    }
+
+    /** Copies one response, and returns the copy's committed end. */
+    private long advance(TopicDescription copy, SwitchedTopics.Match match, int number, long endOffset) {
+        TransferPartition into =
+                new TransferPartition(copy.getName(), copy.getTopicId(), number, Reversal.tailOwner(link));
+        long copied = Tasks.await(control.transfer().importedEnd(into));
+        if (copied >= endOffset) {
+            return copied;
+        }
+        long fork = match.local().forkOffset(number);
+        long from = Math.max(copied, fork);
+        ReadResult read = control.read(match.source(), number, from, READ_BYTES);
+        Links.require(!read.batches().isEmpty(), "cannot read offset " + from + " of " + read.partition() + " yet");
+        return Tasks.await(control.transfer().importChunk(into, new ImportChunk(copied, read.batches(), 0, fork)));
+    }
+
+    private TopicOrigin originOf(TopicDescription source) {
+        return TopicOrigin.newBuilder()
+                .setClusterId(link.getSourceClusterId())
+                .setTopicId(source.getTopicId())
+                .setTopic(source.getName())
+                .build();
+    }
+}

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.sync;
+
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_DRAINING;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHING_OVER;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_UNSPECIFIED;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
+
+import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.TopicAlteration;
+import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicFence;
+import io.tidemark.v1.TopicStatus;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Derives the changes that make a link's source topics read-only, or writable again. Each names the link and its version, so
+ * that the source can refuse a late one and keep the fences of other links.
+ */
+public final class Fencing {
+    private final MirrorLink link;
+    private final String holder;
+    private final boolean recorded;
+
+    /** For a link of the cluster {@code clusterId}. */
+    public Fencing(String clusterId, MirrorLink link, int sourceFeatureLevel) {
+        this.link = link;
+        this.holder = clusterId + "/" + link.getSpec().getName();
+        this.recorded = sourceFeatureLevel >= FeatureLevel.FENCES_AND_TRUNCATIONS;
+    }
+
+    /** What is left to do until the topics are read-only. */
+    public List<TopicAlteration> fence(List<TopicDescription> topics) {
+        // After a failover the source has the only copy of its tail, which retention must not delete.
+        boolean holds = link.getPhase() != MIRROR_PHASE_DRAINING && link.getPhase() != MIRROR_PHASE_SWITCHING_OVER;
+        List<TopicAlteration> alterations = new ArrayList<>();
+        for (TopicDescription topic : topics) {
+            TopicStatus status = topic.getStatus();
+            boolean incomplete = (holds && !status.getCleanupHeld()) || lacksRecord(status, true);
+            if (status.getState() == TOPIC_STATE_UNSPECIFIED
+                    || (status.getState() == TOPIC_STATE_READ_ONLY && incomplete)) {
+                TopicAlteration.Builder alteration = of(topic, true).setState(TOPIC_STATE_READ_ONLY);
+                alterations.add((holds ? alteration.setCleanupHeld(true) : alteration).build());
+            }
+        }
+        return alterations;
+    }
+
+    /** What is left to undo of an aborted switchover. A topic that is still writable is marked too, in case its fence is late. */
+    public List<TopicAlteration> unfence(List<TopicDescription> topics) {
+        List<TopicAlteration> alterations = new ArrayList<>();
+        for (TopicDescription topic : topics) {
+            TopicStatus status = topic.getStatus();
+            boolean readOnly = status.getState() == TOPIC_STATE_READ_ONLY;
+            boolean opens = readOnly && !link.getReadOnlyTopicsList().contains(topic.getTopicId());
+            boolean unmarked = lacksRecord(status, false);
+            if (opens && (unmarked || !recorded)) {
+                alterations.add(of(topic, false)
+                        .setState(TOPIC_STATE_WRITABLE)
+                        .setOwner(status.getOwner())
+                        .build());
+            } else if (unmarked && (readOnly || status.getState() == TOPIC_STATE_UNSPECIFIED)) {
+                alterations.add(of(topic, false).build());
+            }
+        }
+        return alterations;
+    }
+
+    private boolean lacksRecord(TopicStatus status, boolean active) {
+        return recorded
+                && status.getFencesList().stream()
+                        .noneMatch(fence -> fence.getHolder().equals(holder)
+                                && fence.getActive() == active
+                                && fence.getVersion() >= link.getVersion());
+    }
+
+    private TopicAlteration.Builder of(TopicDescription topic, boolean active) {
+        return TopicAlteration.newBuilder()
+                .setTopicId(topic.getTopicId())
+                .setExpectedOwner(topic.getStatus().getOwner())
+                .setFence(TopicFence.newBuilder()
+                        .setHolder(holder)
+                        .setVersion(link.getVersion())
+                        .setActive(active));
+    }
+}

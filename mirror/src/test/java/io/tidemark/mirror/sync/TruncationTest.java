@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.sync;
+
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_BACK;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.v1.PartitionRecord;
+import io.tidemark.v1.PartitionTruncation;
+import io.tidemark.v1.ReverseMirrorRequest;
+import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicStatus;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The old source's decision on a reversal that truncates a topic. */
+class TruncationTest {
+    private final MetadataSite east = new MetadataSite("east");
+    private final MetadataSite west = new MetadataSite("west");
+    private final ReverseMirrorRequest request;
+
+    TruncationTest() {
+        east.create("t", TopicStatus.getDefaultInstance());
+        west.linkTo(east, "");
+        west.follow(east);
+        west.start(MIRROR_SWITCH_FAILOVER);
+        west.fork("t", 5);
+        west.enter(MIRROR_PHASE_FAILING_BACK);
+        east.setState("t", TOPIC_STATE_READ_ONLY);
+        Reversal reversal = new Reversal(west.image, west.link(), List.of("t"));
+        TopicDescription source = TopicDescription.newBuilder()
+                .setName("t")
+                .addPartitions(PartitionRecord.newBuilder().setLeaderEpoch(leaderEpoch()))
+                .build();
+        reversal.addTruncated(west.topic("t"), source, List.of(8L), reversal.reserveName("t"));
+        request = reversal.request();
+    }
+
+    @Test
+    void itVoidsTheEarlierEpochsOnceAndOutlastsAPromotion() {
+        east.apply(Reversal.accept(east.image, request));
+        PartitionTruncation truncation = PartitionTruncation.newBuilder()
+                .setOffset(5)
+                .setLeaderEpoch(leaderEpoch())
+                .build();
+        assertThat(east.topic("t").state()).isEqualTo(TOPIC_STATE_MIRROR);
+        assertThat(Reversal.accept(east.image, request)).isNull();
+
+        east.start(MIRROR_SWITCH_FAILOVER);
+        east.fork("t", 9);
+        assertThat(east.topic("t").status().getTruncationsList()).containsExactly(truncation);
+    }
+
+    @Test
+    void itIsRefusedIfTheTopicWasWritableSinceItsTailWasSaved() {
+        east.setState("t", TOPIC_STATE_WRITABLE);
+        east.setState("t", TOPIC_STATE_READ_ONLY);
+        assertThatThrownBy(() -> east.apply(Reversal.accept(east.image, request)))
+                .hasMessageContaining("leader epochs have changed");
+    }
+
+    @Test
+    void aChangeOfTheTopicAloneCannotTruncateIt() {
+        assertThatThrownBy(() -> east.apply(new TopicStateCommands.Alter(request.getTopicsList())))
+                .hasMessageContaining("only a failback");
+    }
+
+    private int leaderEpoch() {
+        return east.topic("t").partitions().get(0).leaderEpoch();
+    }
+}
