@@ -24,6 +24,7 @@ import picocli.CommandLine.Command;
             LogCommand.class,
             LogFillCommand.class,
             MirrorCommand.class,
+            SwitchesCommand.class,
             TlsCommand.class,
             AclCost.class
         })
