@@ -48,6 +48,10 @@ record TailCopies(TargetCluster target, SourceControl control, MirrorLink link, 
                 .mapToInt(partition -> partition.getReplicasCount())
                 .min()
                 .orElse(0);
+        // A site that comes back may still lack brokers.
+        long brokers = control.admin().describeCluster().getBrokersList().stream()
+                .filter(broker -> !broker.getFenced())
+                .count();
         // Fails on a coordinator that missed the end of the failback.
         target.submit(Links.change(link));
         return control.admin()
@@ -55,7 +59,7 @@ record TailCopies(TargetCluster target, SourceControl control, MirrorLink link, 
                         CreateTopicRequest.newBuilder()
                                 .setName(name)
                                 .setPartitionCount(source.getPartitionsCount())
-                                .setReplicationFactor(replicas)
+                                .setReplicationFactor((int) Math.min(replicas, brokers))
                                 .putAllConfigs(ConfigSync.of(effective).accepted())
                                 // The original is truncated next, so the copy must survive a power loss.
                                 .putConfigs(TopicConfigs.DURABILITY.name(), "flushed")
