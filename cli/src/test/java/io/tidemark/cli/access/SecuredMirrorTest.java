@@ -71,11 +71,11 @@ class SecuredMirrorTest {
             west.admin("mirror failover dr --yes");
 
             String failback = "mirror failback dr --incremental --timeout 60s";
-            assertThat(west.admin(failback + " --dry-run --json"))
+            assertThat(west.admin(failback + " --dry-run"))
                     .contains("orders is copied in full")
                     .contains("TOPIC_DELETE");
             east.admin("acl add --user link --operation delete,create,write,alter --topic orders --prefixed");
-            assertThat(west.admin(failback + " --yes --json")).doesNotContain("copied in full");
+            assertThat(west.admin(failback + " --yes")).doesNotContain("copied in full");
             east.await("consume orders.diverged.1 --from earliest", "a\nb\n"::equals);
             east.await("consume orders --from earliest", "a\nb\n"::equals);
 

@@ -34,6 +34,36 @@ class PartitionReplicaTest {
         }
 
         @Test
+        void aTailThatAFailbackVoidedIsTruncatedBeforeTheReplicaLeads() {
+            ReplicaFixture replica = ReplicaFixture.over(ReplicaFixture.log(0, 7, 7, 1, 0));
+
+            assertThat(replica.assign(assigned().epochs(4, 9).truncation(5, 3)))
+                    .containsExactly(
+                            new Effect.StopFetching(),
+                            new Effect.PublishHighWatermark(5),
+                            new Effect.TruncateLog(5, 4));
+            assertThat(replica.truncated(0, 5)).contains(new Effect.AppendEpoch(4));
+            assertThat(replica.state().logEndOffset()).isEqualTo(5);
+        }
+
+        @Test
+        void aLogThatStartsInAVoidedTailIsReset() {
+            ReplicaFixture replica = ReplicaFixture.over(ReplicaFixture.log(6, 7, 7, 1, 6));
+
+            assertThat(replica.assign(assigned().leader(2).epochs(4, 9).truncation(5, 3)))
+                    .contains(new Effect.RestartLog(5, null));
+            assertThat(replica.truncated(5, 5)).hasAtLeastOneElementOfType(Effect.SendFetch.class);
+        }
+
+        @Test
+        void recordsThatFollowAFailbackAreKept() {
+            ReplicaFixture replica = ReplicaFixture.over(ReplicaFixture.log(0, 7, 7, 1, 0, 3, 5));
+
+            assertThat(replica.assign(assigned().epochs(4, 9).truncation(5, 3)))
+                    .containsExactly(new Effect.StopFetching(), new Effect.AppendEpoch(4));
+        }
+
+        @Test
         void withoutALeaderItStopsFetching() {
             ReplicaFixture replica = ReplicaFixture.following();
 

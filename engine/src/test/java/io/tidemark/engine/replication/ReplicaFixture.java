@@ -298,6 +298,12 @@ final class ReplicaFixture {
             return this;
         }
 
+        AssignmentBuilder truncation(long offset, int leaderEpoch) {
+            access = new WriteAccess(
+                    WriteAccess.Mode.IMPORT, OWNER, true, new WriteAccess.Truncation(offset, leaderEpoch));
+            return this;
+        }
+
         AssignmentBuilder mode(WriteAccess.Mode mode) {
             access = new WriteAccess(mode, OWNER, true);
             return this;
