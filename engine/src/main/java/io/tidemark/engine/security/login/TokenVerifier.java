@@ -25,6 +25,8 @@ final class TokenVerifier implements AutoCloseable {
     private static final List<String> ALGORITHMS =
             List.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512");
 
+    private static final String BAD_SIGNATURE = "the token's signature is invalid";
+
     private final LoginSettings.Tokens settings;
     private final Clock clock;
     private final Executor worker;
@@ -43,15 +45,29 @@ final class TokenVerifier implements AutoCloseable {
         List<JWK> known = candidates(token, keys.current());
         // Without a key id, only a failed signature reveals that the provider has replaced its key.
         boolean named = token.getHeader().getKeyID() != null;
-        if (known.stream().anyMatch(key -> named || isSignedBy(token, key))) {
-            return CompletableFuture.completedFuture(verify(token, known));
+        if (isSignedByAny(token, known)) {
+            return CompletableFuture.completedFuture(session(token));
         }
-        return keys.refresh().thenApplyAsync(fresh -> verify(token, candidates(token, fresh)), worker);
+        require(!named || known.isEmpty(), BAD_SIGNATURE);
+        return keys.refresh()
+                .thenApplyAsync(fresh -> verifyWithNewKeys(token, candidates(token, fresh), known), worker);
     }
 
-    private Session verify(SignedJWT token, List<JWK> candidates) {
+    private Session verifyWithNewKeys(SignedJWT token, List<JWK> candidates, List<JWK> tried) {
         require(!candidates.isEmpty(), "the token's signing key is not in the JWKS of the node's identity provider");
-        require(candidates.stream().anyMatch(key -> isSignedBy(token, key)), "the token's signature is invalid");
+        require(
+                isSignedByAny(
+                        token,
+                        candidates.stream().filter(key -> !tried.contains(key)).toList()),
+                BAD_SIGNATURE);
+        return session(token);
+    }
+
+    private static boolean isSignedByAny(SignedJWT token, List<JWK> candidates) {
+        return candidates.stream().anyMatch(key -> isSignedBy(token, key));
+    }
+
+    private Session session(SignedJWT token) {
         try {
             return session(token.getJWTClaimsSet());
         } catch (ParseException | ArithmeticException malformed) {
