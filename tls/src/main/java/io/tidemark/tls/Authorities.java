@@ -25,6 +25,12 @@ record Authorities(X509ExtendedTrustManager verifier, Revocations revocations) {
         List<X509Certificate> certificates = file == null
                 ? List.of()
                 : KeyStores.isStore(file) ? KeyStores.trusted(file, password) : Pem.certificates(file);
+        return of(certificates, file, revocations);
+    }
+
+    /** @param file where the certificates come from; null for the JVM's trust store */
+    static Authorities of(List<X509Certificate> certificates, @Nullable Path file, Revocations revocations)
+            throws TlsException {
         try {
             KeyStore store = KeyStore.getInstance("PKCS12");
             store.load(null, null);

@@ -10,7 +10,7 @@ import java.util.List;
 /**
  * The certificate of a file that expires first.
  *
- * @param role {@code node}, {@code node_ca} or {@code client_ca}
+ * @param role {@code node}, {@code node_ca}, {@code client_ca}, {@code listener_NAME} or {@code listener_NAME_client_ca}
  * @param subject its distinguished name
  * @param notAfter when it expires
  */

@@ -14,9 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClientTls {
     private final Reloading<Material> material;
 
-    private record Material(Optional<KeyMaterial> key, Trust trust, Contexts contexts) {}
-
-    private record Trust(Authorities servers, boolean verifiesHost) implements TrustPolicy {}
+    private record Material(Optional<KeyMaterial> key, ServerTrust trust, Contexts contexts) {}
 
     private ClientTls(Reloading<Material> material) {
         this.material = material;
@@ -61,9 +59,11 @@ public final class ClientTls {
             Optional<KeyMaterial> identity = certificate == null
                     ? Optional.empty()
                     : Optional.of(KeyMaterial.load(certificate, key == null ? certificate : key, passwords));
-            Trust trust =
-                    new Trust(Authorities.load(ca, passwords.trustStore(), Revocations.load(revocations)), verifyHost);
-            return new Material(identity, trust, Contexts.forClient(identity, trust));
+            ServerTrust trust = new ServerTrust(
+                    Authorities.load(ca, passwords.trustStore(), Revocations.load(revocations)), verifyHost);
+            TlsProvider provider =
+                    identity.map(KeyMaterial::suitsBoringSsl).orElse(true) ? TlsProvider.AUTO : TlsProvider.JDK;
+            return new Material(identity, trust, Contexts.forClient(identity, trust, provider));
         };
         return new ClientTls(new Reloading<>(loader, ca, certificate, key, revocations));
     }

@@ -6,10 +6,8 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.security.GeneralSecurityException;
 import java.util.List;
@@ -31,18 +29,25 @@ record Contexts(SslContext grpc, SslContext general) {
     private static final int SESSIONS_MAX = 256;
 
     static Contexts forClient(Optional<KeyMaterial> key, TrustPolicy trust) throws TlsException {
-        return build(SslContextBuilder.forClient().keyManager(new CurrentKey(() -> key)), trust);
+        return forClient(key, trust, TlsProvider.AUTO);
     }
 
-    static Contexts forServer(KeyMaterial key, TrustPolicy trust) throws TlsException {
+    static Contexts forClient(Optional<KeyMaterial> key, TrustPolicy trust, TlsProvider provider) throws TlsException {
+        return build(SslContextBuilder.forClient().keyManager(new CurrentKey(() -> key)), trust, provider);
+    }
+
+    static Contexts forServer(KeyMaterial key, TrustPolicy trust, ClientAuth clientAuth, TlsProvider provider)
+            throws TlsException {
         return build(
                 SslContextBuilder.forServer(new CurrentKey(() -> Optional.of(key)))
-                        .clientAuth(ClientAuth.OPTIONAL),
-                trust);
+                        .clientAuth(clientAuth),
+                trust,
+                provider);
     }
 
-    private static Contexts build(SslContextBuilder builder, TrustPolicy trust) throws TlsException {
-        builder.sslProvider(OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK)
+    private static Contexts build(SslContextBuilder builder, TrustPolicy trust, TlsProvider provider)
+            throws TlsException {
+        builder.sslProvider(provider.netty())
                 .trustManager(new CurrentTrust(() -> trust))
                 .protocols(TlsAlgorithms.PROTOCOLS)
                 .ciphers(TlsAlgorithms.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
@@ -53,7 +58,7 @@ record Contexts(SslContext grpc, SslContext general) {
                     Protocol.ALPN, SelectorFailureBehavior.NO_ADVERTISE, SelectedListenerFailureBehavior.ACCEPT, "h2"));
             return new Contexts(builder.build(), general);
         } catch (SSLException e) {
-            throw new TlsException("cannot initialize TLS with " + TlsAlgorithms.provider() + ": " + e.getMessage(), e);
+            throw new TlsException("cannot initialize TLS with " + provider.describe() + ": " + e.getMessage(), e);
         }
     }
 

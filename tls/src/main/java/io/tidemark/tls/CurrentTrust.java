@@ -22,7 +22,7 @@ final class CurrentTrust extends X509ExtendedTrustManager {
 
     private void checkServer(X509Certificate[] chain, String authType, Check withHost) throws CertificateException {
         TrustPolicy policy = source.get();
-        if (policy.verifiesHost()) {
+        if (policy.verifiesHost(chain[0])) {
             withHost.apply(policy.servers().verifier());
         } else {
             policy.servers().verifier().checkServerTrusted(chain, authType);

@@ -7,6 +7,7 @@ import java.security.PrivateKey;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.HexFormat;
+import java.util.List;
 
 /**
  * Decodes private keys. The JDK reads only PKCS#8, so the older formats are wrapped in its envelope; a library for that would
@@ -22,11 +23,15 @@ final class KeyFormats {
 
     static PrivateKey fromPkcs8(byte[] der) throws GeneralSecurityException {
         PKCS8EncodedKeySpec spec = new PKCS8EncodedKeySpec(der);
-        try {
-            return KeyFactory.getInstance("EC").generatePrivate(spec);
-        } catch (InvalidKeySpecException notEc) {
-            return KeyFactory.getInstance("RSA").generatePrivate(spec);
+        InvalidKeySpecException unsupported = new InvalidKeySpecException("not an EC, RSA or EdDSA key");
+        for (String algorithm : List.of("EC", "RSA", "EdDSA")) {
+            try {
+                return KeyFactory.getInstance(algorithm).generatePrivate(spec);
+            } catch (InvalidKeySpecException otherAlgorithm) {
+                unsupported.addSuppressed(otherAlgorithm);
+            }
         }
+        throw unsupported;
     }
 
     static PrivateKey fromPkcs1(byte[] der) throws GeneralSecurityException {

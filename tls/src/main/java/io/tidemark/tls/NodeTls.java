@@ -16,9 +16,11 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -28,10 +30,13 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,18 +56,42 @@ public final class NodeTls implements NodeDialer, AutoCloseable {
     private final TlsMode mode;
     private final boolean plaintextClients;
     private final Set<Runnable> watched = ConcurrentHashMap.newKeySet();
-    private final AtomicLong plaintextConnections = new AtomicLong();
-    private final AtomicLong handshakeFailures = new AtomicLong();
-    private final AtomicLong nextWarningNanos = new AtomicLong(System.nanoTime());
-    private final ScheduledExecutorService reloader =
-            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("tidemark-tls-reload", true));
-    private final ExecutorService handshakes = handshakeThread("tidemark-tls-handshake");
-    private final ExecutorService nodeHandshakes = handshakeThread("tidemark-tls-node-handshake");
+    private final Shared shared;
 
-    private NodeTls(Reloading<NodeMaterial> material, TlsMode mode, boolean plaintextClients) {
+    /** Null for the node's own ports. */
+    private final @Nullable ListenerTls listener;
+
+    private final List<NodeTls> listeners = new CopyOnWriteArrayList<>();
+
+    /** The counters and threads that a node's listeners have in common. */
+    private static final class Shared {
+        final NodeFiles files;
+        final TlsOptions options;
+        final AtomicLong plaintextConnections = new AtomicLong();
+        final AtomicLong handshakeFailures = new AtomicLong();
+        final AtomicLong nextWarningNanos = new AtomicLong(System.nanoTime());
+        final ScheduledExecutorService reloader =
+                Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("tidemark-tls-reload", true));
+        final ExecutorService handshakes = handshakeThread("tidemark-tls-handshake");
+        final ExecutorService nodeHandshakes = handshakeThread("tidemark-tls-node-handshake");
+
+        Shared(NodeFiles files, TlsOptions options) {
+            this.files = files;
+            this.options = options;
+        }
+    }
+
+    private NodeTls(
+            Reloading<NodeMaterial> material,
+            TlsMode mode,
+            boolean plaintextClients,
+            Shared shared,
+            @Nullable ListenerTls listener) {
         this.material = material;
         this.mode = mode;
         this.plaintextClients = plaintextClients;
+        this.shared = shared;
+        this.listener = listener;
     }
 
     /**
@@ -72,23 +101,52 @@ public final class NodeTls implements NodeDialer, AutoCloseable {
      */
     public static NodeTls load(NodeFiles files, int nodeId, Set<String> hosts, TlsMode mode, boolean plaintextClients)
             throws TlsException {
+        return load(files, nodeId, hosts, mode, plaintextClients, TlsOptions.DEFAULT);
+    }
+
+    /** Loads and checks the files of a node with other options than the defaults. */
+    public static NodeTls load(
+            NodeFiles files, int nodeId, Set<String> hosts, TlsMode mode, boolean plaintextClients, TlsOptions options)
+            throws TlsException {
+        return new NodeTls(
+                reloading(files, () -> NodeMaterial.load(files, nodeId, hosts, options)),
+                mode,
+                plaintextClients,
+                new Shared(files, options),
+                null);
+    }
+
+    /**
+     * Adds a port for clients, and returns what serves its connections. It is reloaded, reported and closed with this object,
+     * but a bad file of one port does not hold back the new files of another.
+     */
+    public NodeTls addListener(ListenerTls port) throws TlsException {
+        NodeTls added = new NodeTls(
+                reloading(port.files(), () -> NodeMaterial.load(port, shared.options.identity())),
+                TlsMode.REQUIRE,
+                port.plaintext(),
+                shared,
+                port);
+        listeners.add(added);
+        return added;
+    }
+
+    private static Reloading<NodeMaterial> reloading(NodeFiles files, Reloading.Loader<NodeMaterial> loader)
+            throws TlsException {
         if (isWorldReadable(files.key())) {
             LOG.warn(
                     "Every user of this machine may read the private key in {}; restrict it with chmod 600",
                     files.key());
         }
-        return new NodeTls(
-                new Reloading<>(
-                        () -> NodeMaterial.load(files, nodeId, hosts),
-                        files.certificate(),
-                        files.key(),
-                        files.nodeCa(),
-                        files.clientCa(),
-                        files.keyPassword(),
-                        files.trustStorePassword(),
-                        files.revocations()),
-                mode,
-                plaintextClients);
+        return new Reloading<>(
+                loader,
+                files.certificate(),
+                files.key(),
+                files.nodeCa(),
+                files.clientCa(),
+                files.keyPassword(),
+                files.trustStorePassword(),
+                files.revocations());
     }
 
     private static ExecutorService handshakeThread(String name) {
@@ -119,6 +177,16 @@ public final class NodeTls implements NodeDialer, AutoCloseable {
         return mode;
     }
 
+    /** False for a listener that serves only plaintext. */
+    public boolean allowsEncryptedClients() {
+        return listener == null || listener.encrypted();
+    }
+
+    /** The implementation that serves clients. */
+    public TlsProvider provider() {
+        return listener == null ? shared.options.provider() : listener.provider();
+    }
+
     /** Whether clients may connect without TLS. */
     public boolean allowsPlaintextClients() {
         return plaintextClients;
@@ -135,7 +203,7 @@ public final class NodeTls implements NodeDialer, AutoCloseable {
 
     /** A handler for an accepted connection. Its handshake is computed on a separate thread; a client certificate is optional. */
     public SslHandler newServerHandler(ByteBufAllocator allocator) {
-        return withTimeouts(material.current().server().general().newHandler(allocator, handshakes));
+        return withTimeouts(material.current().server().general().newHandler(allocator, shared.handshakes));
     }
 
     /** A handler that negotiates HTTP/2, and computes its handshake on the connection's thread. */
@@ -151,18 +219,19 @@ public final class NodeTls implements NodeDialer, AutoCloseable {
 
     /** Counts an accepted plaintext connection until it closes. */
     public void onPlaintext(Channel connection) {
-        plaintextConnections.incrementAndGet();
-        Future<?> unused = connection.closeFuture().addListener(closed -> plaintextConnections.decrementAndGet());
+        shared.plaintextConnections.incrementAndGet();
+        Future<?> unused =
+                connection.closeFuture().addListener(closed -> shared.plaintextConnections.decrementAndGet());
     }
 
     /** The open connections that were passed to {@link #onPlaintext}. */
     public long plaintextConnections() {
-        return plaintextConnections.get();
+        return shared.plaintextConnections.get();
     }
 
     /** Computes the handshakes of the Raft port, apart from those of clients. Rejects tasks when 1,024 are queued. */
     public Executor handshakeExecutor() {
-        return nodeHandshakes;
+        return shared.nodeHandshakes;
     }
 
     /** Presents this node's current certificate. */
@@ -213,7 +282,8 @@ public final class NodeTls implements NodeDialer, AutoCloseable {
 
     /** Calls {@link #reload} periodically, until this is closed. */
     public void reloadEvery(long intervalMs) {
-        Future<?> unused = reloader.scheduleWithFixedDelay(this::reload, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
+        Future<?> unused =
+                shared.reloader.scheduleWithFixedDelay(this::reload, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
     }
 
     /** Applies changed files, unless one of them is unusable. */
@@ -222,24 +292,29 @@ public final class NodeTls implements NodeDialer, AutoCloseable {
         if (!material.reload().trust().includes(previous)) {
             watched.forEach(Runnable::run);
         }
+        listeners.forEach(NodeTls::reload);
     }
 
     /** Why the files on disk are not in use; empty if they are. */
     public String reloadError() {
-        return material.error();
+        return Stream.concat(Stream.of(material.error()), listeners.stream().map(NodeTls::reloadError))
+                .filter(error -> !error.isEmpty())
+                .distinct()
+                .collect(Collectors.joining("; "));
     }
 
     /** The number of failed reloads. It grows with every attempt until the files are corrected. */
     public long reloadFailures() {
-        return material.failures();
+        return material.failures()
+                + listeners.stream().mapToLong(NodeTls::reloadFailures).sum();
     }
 
     /** Counts a failed handshake of an accepted connection, and logs at most one every ten seconds. */
     public void onHandshakeFailed(Object peerAddress, Throwable cause) {
-        long count = handshakeFailures.incrementAndGet();
+        long count = shared.handshakeFailures.incrementAndGet();
         long now = System.nanoTime();
-        long next = nextWarningNanos.get();
-        if (now - next >= 0 && nextWarningNanos.compareAndSet(next, now + WARNING_INTERVAL_NANOS)) {
+        long next = shared.nextWarningNanos.get();
+        if (now - next >= 0 && shared.nextWarningNanos.compareAndSet(next, now + WARNING_INTERVAL_NANOS)) {
             LOG.warn(
                     "The TLS handshake with {} failed ({} so far): {}",
                     peerAddress,
@@ -250,7 +325,7 @@ public final class NodeTls implements NodeDialer, AutoCloseable {
 
     /** The number of calls of {@link #onHandshakeFailed}. */
     public long handshakeFailures() {
-        return handshakeFailures.get();
+        return shared.handshakeFailures.get();
     }
 
     /** The expiry of each file in use, starting with the node's certificate. A reload does not change the order. */
@@ -264,13 +339,28 @@ public final class NodeTls implements NodeDialer, AutoCloseable {
         if (clients != null) {
             expiries.add(CertificateExpiry.earliest("client_ca", clients.certificates()));
         }
+        listeners.forEach(each -> each.addOwnExpiries(expiries));
         return expiries;
+    }
+
+    /** The files of a listener that are not the node's. */
+    private void addOwnExpiries(List<CertificateExpiry> expiries) {
+        ListenerTls port = Objects.requireNonNull(listener);
+        NodeMaterial current = material.current();
+        String role = "listener_" + port.name();
+        if (!port.files().certificate().equals(shared.files.certificate())) {
+            expiries.add(CertificateExpiry.earliest(role, current.key().chain()));
+        }
+        Authorities clients = current.trust().clients();
+        if (clients != null && !Objects.equals(port.files().clientCa(), shared.files.clientCa())) {
+            expiries.add(CertificateExpiry.earliest(role + "_client_ca", clients.certificates()));
+        }
     }
 
     @Override
     public void close() {
-        reloader.shutdown();
-        handshakes.shutdown();
-        nodeHandshakes.shutdown();
+        shared.reloader.shutdown();
+        shared.handshakes.shutdown();
+        shared.nodeHandshakes.shutdown();
     }
 }

@@ -11,10 +11,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param servers the node CAs
  * @param clients null if users cannot authenticate by certificate
+ * @param acceptsNodes false on a port for clients only, where a node's certificate is judged like any other
  */
-record NodeTrust(Authorities servers, @Nullable Authorities clients) implements TrustPolicy {
+record NodeTrust(Authorities servers, @Nullable Authorities clients, NodeIdentity identity, boolean acceptsNodes)
+        implements TrustPolicy {
     NodeTrust nodesOnly() {
-        return new NodeTrust(servers, null);
+        return new NodeTrust(servers, null, identity, true);
     }
 
     /** Whether every CA of {@code other} is still trusted in its role. */
@@ -24,15 +26,20 @@ record NodeTrust(Authorities servers, @Nullable Authorities clients) implements 
     }
 
     @Override
+    public boolean verifiesHost(X509Certificate server) {
+        return !NodeIdentity.isOnlySpiffeId(server);
+    }
+
+    @Override
     public void checkServer(X509Certificate certificate) throws CertificateException {
-        if (NodeIdentity.of(certificate).isEmpty()) {
+        if (identity.idOf(certificate).isEmpty()) {
             throw new CertificateException("the server's certificate is not a node certificate");
         }
     }
 
     @Override
     public TlsPeer identify(X509Certificate[] chain) throws CertificateException {
-        OptionalInt nodeId = NodeIdentity.of(chain[0]);
+        OptionalInt nodeId = acceptsNodes ? identity.idOf(chain[0]) : OptionalInt.empty();
         if (nodeId.isPresent()) {
             try {
                 servers.checkClient(chain);
@@ -46,7 +53,9 @@ record NodeTrust(Authorities servers, @Nullable Authorities clients) implements 
         }
         if (clients == null) {
             throw new CertificateException(
-                    "only node certificates are accepted; users need ssl.client.ca.location and a client port");
+                    acceptsNodes
+                            ? "only node certificates are accepted; users need ssl.client.ca.location and a client port"
+                            : "this listener accepts no certificate, because ssl.client.ca.location is not set");
         }
         clients.checkClient(chain);
         return new TlsPeer(chain[0], -1);

@@ -26,7 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads PEM files (RFC 7468). Text outside the blocks, a byte order mark, indentation and CRLF line endings are ignored. */
+/** Reads PEM files (RFC 7468). Text outside the blocks, a byte order mark, indentation and CRLF line endings are ignored. UTF-16 is accepted. */
 public final class Pem {
     private static final int FILE_MAX_BYTES = 1 << 20;
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
@@ -59,7 +59,7 @@ public final class Pem {
     }
 
     /**
-     * The only private key of a file: RSA or EC, in PKCS#8, PKCS#1 or SEC1 format.
+     * The only private key of a file: RSA, EC or EdDSA, in PKCS#8, PKCS#1 or SEC1 format.
      *
      * @param password decrypts an encrypted key; ignored for other keys
      */
@@ -114,7 +114,7 @@ public final class Pem {
 
     /** The blocks whose label ends with {@code kind}; at least one. */
     private static List<Block> blocks(Path file, String kind) throws TlsException {
-        String text = new String(read(file), StandardCharsets.ISO_8859_1);
+        String text = text(file);
         List<Block> blocks = new ArrayList<>();
         Set<String> labels = new TreeSet<>();
         Matcher begin = BEGIN.matcher(text);
@@ -140,6 +140,15 @@ public final class Pem {
                     + "; check which file each ssl.*.location setting names");
         }
         return blocks;
+    }
+
+    /** UTF-8, or UTF-16 with a byte order mark, which is how Windows PowerShell saves a command's output. */
+    static String text(Path file) throws TlsException {
+        byte[] bytes = read(file);
+        String start = new String(bytes, 0, Math.min(2, bytes.length), StandardCharsets.ISO_8859_1);
+        return start.equals("\u00ff\u00fe") || start.equals("\u00fe\u00ff")
+                ? new String(bytes, StandardCharsets.UTF_16)
+                : new String(bytes, StandardCharsets.UTF_8).replaceFirst("^\uFEFF", "");
     }
 
     static byte[] read(Path file) throws TlsException {

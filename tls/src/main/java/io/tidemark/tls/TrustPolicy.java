@@ -9,7 +9,8 @@ interface TrustPolicy {
     /** The CAs that issue the certificates of servers. */
     Authorities servers();
 
-    default boolean verifiesHost() {
+    /** Whether this certificate of a server must name the host that was dialed. */
+    default boolean verifiesHost(X509Certificate server) {
         return true;
     }
 

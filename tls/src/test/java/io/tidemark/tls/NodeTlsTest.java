@@ -209,7 +209,11 @@ class NodeTlsTest {
         ClientTls client = ClientTls.load(trust, user, null, new StorePasswords("key", "store", "store"), null, true);
 
         assertThat(tls.identify(connect(client, HOST)).certificate()).isEqualTo(alice.certificate());
-        assertThat(NodeMaterial.load(new NodeFiles(node, node, trust, null, password, password, null), 1, Set.of(HOST))
+        assertThat(NodeMaterial.load(
+                                new NodeFiles(node, node, trust, null, password, password, null),
+                                1,
+                                Set.of(HOST),
+                                TlsOptions.DEFAULT)
                         .key()
                         .certificate())
                 .isEqualTo(NODE.certificate());

@@ -121,7 +121,8 @@ class PemTest {
         NodeMaterial node = NodeMaterial.load(
                 new NodeFiles(certificate, directory.resolve("key"), certificate, null),
                 7,
-                Set.of("a.nodes.example", "::1", "[::1]"));
+                Set.of("a.nodes.example", "::1", "[::1]"),
+                TlsOptions.DEFAULT);
 
         assertThat(KeyMaterial.load(certificate, encrypted, new StorePasswords("secret", null, null))
                         .chain())

@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.security.login;
 
-import java.security.cert.CertificateParsingException;
+import io.tidemark.tls.NodeIdentity;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -19,8 +17,6 @@ public final class PrincipalRules {
     private static final String PART = "((?:[^\\\\/]|\\\\.)*+)";
     private static final Pattern RULE =
             Pattern.compile("\\s*(?:DEFAULT|(RULE|URI):" + PART + "/" + PART + "/([LU]?))\\s*(?:,|$)");
-
-    private static final int URI_NAME_TYPE = 6;
 
     private final List<Rule> rules;
 
@@ -67,17 +63,7 @@ public final class PrincipalRules {
     }
 
     String userOf(X509Certificate certificate) {
-        List<String> uris;
-        try {
-            Collection<List<?>> names = Objects.requireNonNullElse(certificate.getSubjectAlternativeNames(), List.of());
-            uris = names.stream()
-                    .filter(name -> name.get(0).equals(URI_NAME_TYPE))
-                    .map(name -> (String) name.get(1))
-                    .toList();
-        } catch (CertificateParsingException malformed) {
-            uris = List.of();
-        }
-        return userOf(certificate.getSubjectX500Principal().getName(), uris);
+        return userOf(certificate.getSubjectX500Principal().getName(), NodeIdentity.uris(certificate));
     }
 
     String userOf(String subject) {
