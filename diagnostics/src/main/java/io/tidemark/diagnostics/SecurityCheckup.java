@@ -77,12 +77,19 @@ final class SecurityCheckup {
                     "recently refused User:" + refusal.getUser() + " at its share of the " + refusal.getLimit(),
                     "correct that user's clients, or give the node more memory");
         }
+        for (String listener : node.getPlaintextListenersList()) {
+            checkup.add(
+                    FindingCode.NODE_UNSECURED,
+                    "serves the listener " + listener
+                            + " without TLS: anyone on its network can read and alter the traffic",
+                    "map it to SSL or SASL_SSL in listener.security.protocol.map, or bind it to loopback");
+        }
         checkup.checkSettings();
         return checkup.findings;
     }
 
     private void checkExpiry(NodeCertificate certificate, long nowMs) {
-        String name = "has a " + certificate.getRole().replace("_ca", " CA") + " certificate ("
+        String name = "has a " + certificate.getRole().replaceFirst("_ca$", " CA") + " certificate ("
                 + certificate.getSubject() + ") that ";
         Instant end = Instant.ofEpochMilli(certificate.getNotAfterMs());
         String remedy = "replace the file, which the node reloads without a restart; see 'tidemark cert --help'";

@@ -11,6 +11,7 @@ import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.engine.broker.KafkaSettings;
 import io.tidemark.engine.broker.StartupException;
 import io.tidemark.engine.runtime.NamedThreads;
+import io.tidemark.engine.transport.connection.ClientListener;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.ClusterImage;
@@ -28,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Kafka connections of the client port and of {@code kafka.listener}. The protocol's classes load in the background, so that
+ * The Kafka connections of all of a broker's listeners. The protocol's classes load in the background, so that
  * they delay neither the broker's start nor a network thread. A broker with {@code kafka.listener} loads them once it is running.
  * Otherwise, or if they need a class loader of their own, the first client triggers that.
  */
@@ -54,12 +55,16 @@ final class KafkaPort extends ChannelInitializer<Channel> {
         if (KafkaSettings.of(broker.config()) != null) {
             port.bind(settings.listener());
         }
-        if (KafkaSettings.ofClientPort(broker.config()) != null) {
-            broker.loops().serveKafkaWith((connection, start) -> {
-                connection.attr(KafkaProtocol.LISTENER).set(BrokerListeners.CLIENT_PORT);
-                port.serve(connection, start);
-            });
-        }
+        broker.loops()
+                .serveKafkaWith(
+                        (connection, start) -> {
+                            String named = ClientListener.nameOf(connection);
+                            connection
+                                    .attr(KafkaProtocol.LISTENER)
+                                    .set(named.isEmpty() ? BrokerListeners.CLIENT_PORT : named);
+                            port.serve(connection, start);
+                        },
+                        KafkaSettings.ofClientPort(broker.config()) != null);
         return port;
     }
 

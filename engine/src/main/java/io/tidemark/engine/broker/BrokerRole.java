@@ -48,11 +48,15 @@ import io.tidemark.engine.transport.TransferService;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
 import io.tidemark.metadata.control.HealthGrade;
+import io.tidemark.metadata.image.BrokerListeners;
+import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.ratis.FormattedDirectory;
 import java.io.File;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -91,6 +95,7 @@ final class BrokerRole {
     private final ImageProgress progress = new ImageProgress();
     private final StartingBrokers starting;
     private final ExecutorService decoding;
+    private final Map<String, Endpoint> named = new HashMap<>();
     private volatile @Nullable LifecycleThread life;
     private volatile @Nullable BrokerSamples samples;
 
@@ -108,6 +113,7 @@ final class BrokerRole {
         this.config = config;
         this.directory = directory;
         this.parts = parts;
+        ConfigKey.LISTENER_ROLES.named(config).forEach(listener -> named.put(listener.name(), listener.advertised()));
         this.producerIds = new ProducerIds(parts.metadata());
         decoding = Executors.newFixedThreadPool(
                 ThreadCounts.ofJvm().workers(config.shardCount()), new NamedThreads("tidemark-decode"));
@@ -323,6 +329,12 @@ final class BrokerRole {
         }
         if (current.phase() != BrokerLifecycle.Phase.RUNNING) {
             return "broker is " + current.phase();
+        }
+        if (!BrokerListeners.of(parts.metadata().image(), config.nodeId())
+                .entrySet()
+                .containsAll(named.entrySet())) {
+            return "the named listeners are not advertised yet, which needs feature level "
+                    + FeatureLevel.KAFKA_PROTOCOL;
         }
         return current.isLeaseValid() ? "" : "broker has no valid lease";
     }

@@ -34,13 +34,17 @@ final class ConfigKey {
             ValueType.TEXT,
             "Cluster id from 'tidemark cluster new-id'. If set, the data directory must have been formatted"
                     + " with it.");
-    static final Setting<Endpoint> LISTENERS = ALL.define(
-            "listeners", "127.0.0.1:9092", ConfigType.LISTENER, "Address to bind for clients and other nodes.");
-    static final Setting<Optional<Endpoint>> ADVERTISED_LISTENERS = ALL.define(
+    static final Setting<List<ListenerAddress>> LISTENERS = ALL.define(
+            "listeners",
+            "127.0.0.1:9092",
+            ListenerAddress.LIST,
+            "Address to bind for clients and other nodes, and any named listeners for clients only.");
+    static final Setting<Optional<List<ListenerAddress>>> ADVERTISED_LISTENERS = ALL.define(
             "advertised.listeners",
             "",
-            ConfigType.ADVERTISED.optional(),
-            "Address that clients and other nodes connect to. Defaults to listeners.");
+            ListenerAddress.LIST.map(ConfigType::requireAllReachable).optional(),
+            "Address that the clients of each listener connect to. Defaults to its entry in listeners.");
+    static final ListenerKeys LISTENER_ROLES = new ListenerKeys(ALL);
     static final Setting<Boolean> KAFKA_CLIENT_PORT_ENABLE = ALL.define(
             "kafka.client.port.enable",
             "true",

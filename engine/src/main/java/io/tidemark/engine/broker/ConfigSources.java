@@ -35,6 +35,12 @@ final class ConfigSources {
                 sources.add(Map.of(setting.name(), value), ConfigKey.variable(setting));
             }
         }
+        new TreeMap<>(environment).forEach((variable, value) -> {
+            String key = ListenerOverrides.keyOf(variable);
+            if (key != null) {
+                sources.add(Map.of(key, value), variable);
+            }
+        });
         sources.add(overrides, "--set");
         sources.validate();
         return ConfigKey.ALL.canonical(sources.values);
@@ -52,10 +58,26 @@ final class ConfigSources {
     private void add(Map<String, String> given, String origin) {
         List<String> untranslatable = new ArrayList<>();
         KafkaProperties.translate(given, untranslatable).forEach((name, value) -> {
-            values.put(name, value);
-            origins.put(name, origin);
+            values.put(ListenerOverrides.canonicalKey(name), value);
+            origins.put(ListenerOverrides.canonicalKey(name), origin);
         });
         untranslatable.forEach(problem -> problems.add(origin + ": " + problem));
+    }
+
+    /** Records the problems of one value. Returns that of a listener in canonical form, and any other unchanged. */
+    private String checked(String name, String value) {
+        if (!name.startsWith(ListenerOverrides.PREFIX)) {
+            ConfigKey.ALL
+                    .problems(Map.of(name, value))
+                    .forEach(problem -> problems.add(origins.get(name) + ": " + problem));
+            return value;
+        }
+        try {
+            return ListenerOverrides.canonicalValue(name, value);
+        } catch (IllegalArgumentException invalid) {
+            problems.add(origins.get(name) + ": " + invalid.getMessage());
+            return value;
+        }
     }
 
     private void validate() throws ConfigException {
@@ -64,9 +86,7 @@ final class ConfigSources {
                         && values.getOrDefault(setting.name(), "").isEmpty())
                 .toList();
         missing.forEach(setting -> values.remove(setting.name()));
-        values.forEach((name, value) -> ConfigKey.ALL
-                .problems(Map.of(name, value))
-                .forEach(problem -> problems.add(origins.get(name) + ": " + problem)));
+        values.replaceAll(this::checked);
         if (problems.size() == 1) {
             throw new ConfigException(problems.get(0));
         }

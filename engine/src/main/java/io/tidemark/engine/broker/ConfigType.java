@@ -43,6 +43,11 @@ final class ConfigType {
         return address;
     }
 
+    static List<ListenerAddress> requireAllReachable(List<ListenerAddress> entries) {
+        entries.forEach(entry -> requireReachable(entry.address()));
+        return entries;
+    }
+
     private static Set<String> parseRoles(String text) {
         Set<String> roles = Stream.of(text.split(",", -1)).map(String::strip).collect(Collectors.toSet());
         require(List.of("broker", "quorum").containsAll(roles), "unknown role");

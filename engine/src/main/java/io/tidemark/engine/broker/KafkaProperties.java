@@ -81,11 +81,7 @@ final class KafkaProperties {
     }
 
     static void addHints(Settings settings) {
-        settings.hint(
-                "clients and brokers share one listener; remove it",
-                "inter.broker.listener.name",
-                "listener.security.protocol.map");
-        settings.hint("the quorum's address is controller.listener; remove it", "controller.listener.names");
+
         settings.hint("use controller.quorum.voters", "zookeeper.", "controller.quorum.bootstrap.servers");
         settings.hint(
                 "use quorum.election.timeout.min.ms and quorum.election.timeout.max.ms",

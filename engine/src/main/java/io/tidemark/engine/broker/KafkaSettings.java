@@ -3,8 +3,10 @@ package io.tidemark.engine.broker;
 
 import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.Endpoint;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,10 +37,21 @@ public record KafkaSettings(
                 : null;
     }
 
-    /** The settings of {@code kafka.listener}, or else of the client port; null if the node serves no Kafka clients. */
+    /** The settings of the named listeners, by their names in {@link BrokerListeners}. */
+    public static SortedMap<String, KafkaSettings> named(NodeConfig config) {
+        SortedMap<String, KafkaSettings> named = new TreeMap<>();
+        ConfigKey.LISTENER_ROLES
+                .named(config)
+                .forEach(each -> named.put(each.name(), at(config, each.bind(), each.advertised())));
+        return named;
+    }
+
+    /** The settings of {@code kafka.listener}, the client port or a named listener, in that order; null if none serves Kafka clients. */
     public static @Nullable KafkaSettings preferred(NodeConfig config) {
-        KafkaSettings separate = of(config);
-        return separate == null ? ofClientPort(config) : separate;
+        return Stream.concat(Stream.of(of(config), ofClientPort(config)), named(config).values().stream())
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     private static KafkaSettings at(NodeConfig config, Endpoint listener, Endpoint advertised) {
@@ -60,6 +73,7 @@ public record KafkaSettings(
         if (ofClientPort(config) != null) {
             addresses.put(BrokerListeners.CLIENT_PORT, config.advertisedListener());
         }
+        named(config).forEach((name, named) -> addresses.put(name, named.advertisedListener()));
         return addresses;
     }
 

@@ -75,7 +75,11 @@ public final class Node {
     /** Starts a node; a fault that shows later goes to {@code fatal}, which must see to it that the node ends. */
     public static Node start(NodeConfig config, FatalListener fatal) throws StartupException {
         Node node = new Node(config, fatal);
-        LOG.info("Node {} of cluster {} listens on {}", config.nodeId(), node.directory.clusterId(), config.listener());
+        LOG.info(
+                "Node {} of cluster {} listens on {}",
+                config.nodeId(),
+                node.directory.clusterId(),
+                config.text(ConfigKey.LISTENERS));
         return node;
     }
 
@@ -84,8 +88,12 @@ public final class Node {
         this.fatal = fatal;
         try {
             closing.add("pages", pages);
-            loops = new EventLoops(ThreadCounts.ofJvm().network(), NodeMemory.of(MemoryLimits.ofJvm()), startTls());
+            NodeTls tls = loadTls();
+            NodeListeners listeners = new NodeListeners(config, tls);
+            watchTls(tls);
+            loops = new EventLoops(ThreadCounts.ofJvm().network(), NodeMemory.of(MemoryLimits.ofJvm()), tls);
             closing.add("network", loops);
+            loops.listenOn(listeners.named());
             loops.clients().limitAddresses(ConfigKey.CONNECTIONS.byAddress(config));
             directory = openDirectory();
             closing.add("directory lock", DirectoryLock.take(directory.path()));
@@ -97,7 +105,7 @@ public final class Node {
                     loops.dialer());
             closing.add("metadata client", metadata);
             authorizer = startAccess();
-            startLogins();
+            startLogins(listeners);
             broker = config.hasBrokerRole() ? brokerRole() : null;
             server = startServer();
             startPages();
@@ -129,14 +137,19 @@ public final class Node {
                         : "");
     }
 
-    private @Nullable NodeTls startTls() throws StartupException {
+    private @Nullable NodeTls loadTls() throws StartupException {
         NodeTls tls = ConfigKey.TLS.load(config);
         if (tls != null) {
             closing.add("TLS", tls);
+        }
+        return tls;
+    }
+
+    private void watchTls(@Nullable NodeTls tls) {
+        if (tls != null) {
             TlsMetrics.watch(pages.metrics().registry(), tls);
             tls.reloadEvery(ConfigKey.TLS.reloadIntervalMs(config));
         }
-        return tls;
     }
 
     /** With TLS, logins need to know when the stored users are current, even if ACLs are off. */
@@ -150,7 +163,7 @@ public final class Node {
         return access.authorizer();
     }
 
-    private void startLogins() throws StartupException {
+    private void startLogins(NodeListeners listeners) throws StartupException {
         NodeTls tls = loops.tls();
         if (tls != null) {
             Logins logins = NodeLogins.start(
@@ -161,7 +174,7 @@ public final class Node {
                     pages.metrics().registry(),
                     loops.memory().limits());
             closing.add("authenticator", logins.authenticator());
-            loops.authenticateWith(logins);
+            loops.authenticateWith(listeners.extend(logins));
             loops.clients().shareAmongUsers(authorizer);
         }
     }
@@ -238,16 +251,20 @@ public final class Node {
                         .build())))
                 .withDirect(quorum == null ? List.of(startForwarder()) : quorum.services())
                 .observedBy(new ErrorCounter(pages.metrics()));
+        loops.listeners().resolveWith(metadata::image);
 
         Endpoint address = config.listener();
         try {
-            GrpcServer started =
-                    GrpcServer.start(socketAddress(address), loops, config.maxMessageBytes(), all, authorizer);
+            GrpcServer started = GrpcServer.start(
+                    NodeListeners.socketAddress(address), loops, config.maxMessageBytes(), all, authorizer);
             closing.add("gRPC server", started);
             return started;
         } catch (IOException taken) {
             throw new StartupException(
-                    "cannot listen on " + address + " (" + rootOf(taken) + "); free it or set listeners", taken);
+                    "cannot listen on "
+                            + (loops.listeners().isEmpty() ? address : "one of " + config.text(ConfigKey.LISTENERS))
+                            + " (" + rootOf(taken) + "); free it or set listeners",
+                    taken);
         }
     }
 
@@ -266,7 +283,7 @@ public final class Node {
             closing.add(
                     "HTTP endpoint",
                     startHttp(
-                            socketAddress(address),
+                            NodeListeners.socketAddress(address),
                             pages.routes(
                                     directory.clusterId(),
                                     new NodeMonitor(config, metadata, quorum, broker, this::notReady))));
@@ -284,12 +301,6 @@ public final class Node {
         }
         return SecureHttpEndpoint.start(
                 address, logins, new HttpRoutes(routes, authorizer, config.get(ConfigKey.LOGIN.anonymousMetrics)));
-    }
-
-    private static InetSocketAddress socketAddress(Endpoint address) {
-        return address.host().equals("*")
-                ? new InetSocketAddress(address.port())
-                : new InetSocketAddress(address.host(), address.port());
     }
 
     private static String rootOf(Throwable failure) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -86,11 +87,16 @@ public final class NodeConfig {
     }
 
     private void check() throws ConfigException {
+        ConfigKey.LISTENER_ROLES.checkRoles(this);
         KafkaSettings.check(this);
         ConfigKey.TLS.check(this);
         ConfigKey.LOGIN.check(this, ConfigKey.TLS);
         ConfigKey.ACCESS.check(this);
         ConfigKey.CONNECTIONS.check(this);
+        for (String listener : listenersWithSettings()) {
+            ListenerOverrides.check(values, listener);
+        }
+        ConfigKey.LISTENER_ROLES.check(this);
         require(
                 2 * heartbeatIntervalMs() <= sessionTimeoutMs(),
                 "broker.heartbeat.interval.ms must be at most half of broker.session.timeout.ms");
@@ -119,7 +125,7 @@ public final class NodeConfig {
 
     /** Every key with the value in force, defaults included. */
     public SortedMap<String, String> effective() {
-        SortedMap<String, String> effective = new TreeMap<>();
+        SortedMap<String, String> effective = new TreeMap<>(values);
         ConfigKey.ALL.all().forEach(key -> effective.put(key.name(), text(key)));
         effective.put(ConfigKey.NUM_SHARDS.name(), String.valueOf(shardCount()));
         return Collections.unmodifiableSortedMap(effective);
@@ -156,12 +162,26 @@ public final class NodeConfig {
 
     /** Where the gRPC listener binds. */
     public Endpoint listener() {
-        return get(ConfigKey.LISTENERS);
+        return ConfigKey.LISTENER_ROLES.node(this).orElseThrow().address();
     }
 
     /** Where clients and brokers reach the gRPC listener. */
     public Endpoint advertisedListener() {
-        return get(ConfigKey.ADVERTISED_LISTENERS).orElseGet(this::listener);
+        return ConfigKey.LISTENER_ROLES.advertised(
+                this, ConfigKey.LISTENER_ROLES.node(this).orElseThrow());
+    }
+
+    /** These settings with those of one listener on top. */
+    NodeConfig forListener(String name) {
+        return new NodeConfig(ListenerOverrides.apply(values, name));
+    }
+
+    Set<String> listenersWithSettings() {
+        return ListenerOverrides.names(values);
+    }
+
+    boolean isSet(String key) {
+        return values.containsKey(key);
     }
 
     int metricsReplicaLimit() {
@@ -201,7 +221,9 @@ public final class NodeConfig {
     /** Where the Raft listener binds; null for the address among the voters. */
     @Nullable
     Endpoint raftListener() {
-        return get(ConfigKey.CONTROLLER_LISTENER).orElse(null);
+        return get(ConfigKey.CONTROLLER_LISTENER)
+                .or(() -> ConfigKey.LISTENER_ROLES.raft(this).map(ListenerAddress::address))
+                .orElse(null);
     }
 
     GroupSettings groups() {

@@ -4,11 +4,11 @@ package io.tidemark.engine.broker;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.tls.CertificateExpiry;
 import io.tidemark.tls.NodeTls;
-import io.tidemark.tls.TlsAlgorithms;
 import io.tidemark.v1.AuthorizationMode;
 import io.tidemark.v1.DescribeNodeSecurityResponse;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,19 +33,35 @@ final class SecurityPosture {
                         .filter(listener -> !isLoopback(listener))
                         .map(Endpoint::toString)
                         .toList())
-                .setAnonymousAllowed(!config.get(ConfigKey.LOGIN.required))
+                .addAllPlaintextListeners(clientListeners(config)
+                        .filter(listener -> ConfigKey.TLS.isEnabled(config)
+                                && listener.protocol() != null
+                                && listener.allowsPlaintext()
+                                && !isLoopback(listener.bind()))
+                        .map(ListenerConfig::name)
+                        .toList())
+                .setAnonymousAllowed(!config.get(ConfigKey.LOGIN.required)
+                        || clientListeners(config).anyMatch(listener -> !listener.requiresLogin()))
                 .setAclsEnforced(ConfigKey.ACCESS.mode(config) == AuthorizationMode.AUTHORIZATION_MODE_ENFORCE)
                 .build();
     }
 
     /** The listeners through which data can be read or changed. */
     private static Stream<Endpoint> listeners(NodeConfig config) {
+        Optional<Endpoint> raft =
+                config.voter().map(voter -> Objects.requireNonNullElse(config.raftListener(), voter.raft()));
         return Stream.of(
-                        Optional.of(config.listener()),
-                        config.voter().map(voter -> config.get(ConfigKey.CONTROLLER_LISTENER)
-                                .orElse(voter.raft())),
-                        config.get(ConfigKey.KAFKA_LISTENER).filter(listener -> config.hasBrokerRole()))
-                .flatMap(Optional::stream);
+                        Stream.of(config.listener()),
+                        raft.stream(),
+                        clientListeners(config).map(ListenerConfig::bind))
+                .flatMap(addresses -> addresses);
+    }
+
+    private static Stream<ListenerConfig> clientListeners(NodeConfig config) {
+        return Stream.concat(
+                        ConfigKey.LISTENER_ROLES.kafka(config).stream(),
+                        ConfigKey.LISTENER_ROLES.named(config).stream())
+                .filter(listener -> config.hasBrokerRole());
     }
 
     private static boolean isLoopback(Endpoint listener) {
@@ -75,7 +91,7 @@ final class SecurityPosture {
         if (tls != null) {
             LOG.info(
                     "TLS is enabled with {} and ssl.node.mode={}; the certificate expires at {}",
-                    TlsAlgorithms.provider(),
+                    tls.provider().describe(),
                     tls.mode(),
                     tls.expiries().get(0).notAfter());
         }
@@ -100,6 +116,8 @@ final class SecurityPosture {
             return Optional.of(
                     "without required authentication or ACLs: anyone who can connect can read and delete all data");
         }
-        return tls.allowsPlaintextClients() ? Optional.of("and serves clients without TLS") : Optional.empty();
+        return tls.allowsPlaintextClients() || settings.getPlaintextListenersCount() > 0
+                ? Optional.of("and serves clients without TLS")
+                : Optional.empty();
     }
 }

@@ -5,8 +5,11 @@ import io.tidemark.config.Setting;
 import io.tidemark.config.Settings;
 import io.tidemark.config.ValueType;
 import io.tidemark.tls.NodeFiles;
+import io.tidemark.tls.NodeIdentity;
 import io.tidemark.tls.NodeTls;
 import io.tidemark.tls.TlsMode;
+import io.tidemark.tls.TlsOptions;
+import io.tidemark.tls.TlsProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,6 +33,8 @@ final class TlsKeys {
     private final Setting<Optional<TlsMode>> mode;
     private final Setting<Boolean> plaintextClients;
     private final Setting<Long> reloadIntervalMs;
+    private final Setting<NodeIdentity> identity;
+    private final Setting<TlsProvider> provider;
 
     TlsKeys(Settings all) {
         certificate = all.define(
@@ -77,10 +82,32 @@ final class TlsKeys {
                 "5000",
                 ValueType.millis(10, 86_400_000),
                 "How often the certificate, key and CA files are checked for changes.");
+        identity = all.define(
+                "ssl.node.identity",
+                NodeIdentity.DEFAULT.toString(),
+                ValueType.of("a comma-separated list of URIs with {id}", NodeIdentity::parse),
+                "The URI name, such as a SPIFFE id, that makes a certificate of the node CA that of a node.");
+        provider = all.define(
+                "ssl.provider",
+                "auto",
+                ValueType.oneOf(TlsProvider.class),
+                "Serves TLS to clients. auto prefers BoringSSL; jdk is slower, and also accepts users with P-521 or EdDSA keys.");
     }
 
     boolean isEnabled(NodeConfig config) {
         return config.get(certificate).isPresent();
+    }
+
+    boolean hasNodeCa(NodeConfig config) {
+        return config.get(nodeCa).isPresent();
+    }
+
+    boolean allowsPlaintextClients(NodeConfig config) {
+        return !isEnabled(config) || config.get(plaintextClients);
+    }
+
+    TlsProvider provider(NodeConfig config) {
+        return config.get(provider);
     }
 
     /** Whether only a node certificate lets a caller act as a node. */
@@ -98,9 +125,9 @@ final class TlsKeys {
 
     void check(NodeConfig config) throws ConfigException {
         if (!isEnabled(config)) {
-            for (Setting<?> setting :
-                    List.of(key, nodeCa, clientCa, keyPassword, trustStorePassword, revocations, mode)) {
-                if (!config.text(setting).isEmpty()) {
+            for (Setting<?> setting : List.of(
+                    key, nodeCa, clientCa, keyPassword, trustStorePassword, revocations, mode, identity, provider)) {
+                if (!config.text(setting).equals(setting.defaultText())) {
                     throw new ConfigException(
                             setting.name() + " needs ssl.certificate.location; without it, TLS is off");
                 }
@@ -120,8 +147,22 @@ final class TlsKeys {
         if (!isEnabled(config)) {
             return null;
         }
+        try {
+            return NodeTls.load(
+                    files(config),
+                    config.nodeId(),
+                    hosts(config),
+                    mode(config),
+                    config.get(plaintextClients),
+                    new TlsOptions(config.get(identity), provider(config)));
+        } catch (IOException unusable) {
+            throw new StartupException("cannot enable TLS: " + unusable.getMessage(), unusable);
+        }
+    }
+
+    NodeFiles files(NodeConfig config) {
         Path chain = config.get(certificate).orElseThrow();
-        NodeFiles files = new NodeFiles(
+        return new NodeFiles(
                 chain,
                 config.get(key).orElse(chain),
                 config.get(nodeCa).orElseThrow(),
@@ -129,11 +170,6 @@ final class TlsKeys {
                 config.get(keyPassword).orElse(null),
                 config.get(trustStorePassword).orElse(null),
                 config.get(revocations).orElse(null));
-        try {
-            return NodeTls.load(files, config.nodeId(), hosts(config), mode(config), config.get(plaintextClients));
-        } catch (IOException unusable) {
-            throw new StartupException("cannot enable TLS: " + unusable.getMessage(), unusable);
-        }
     }
 
     /** The hosts that other nodes dial. */

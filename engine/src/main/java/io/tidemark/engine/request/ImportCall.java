@@ -33,12 +33,14 @@ final class ImportCall implements ProduceReply {
     private static final String NO_MEMORY = "the memory for unacknowledged writes is used up; retry with back-off";
 
     private final DataPath path;
+    private final TopicAccess topics;
     private final PartitionKey key;
     private final MemoryPool.Lease lease;
     private final Consumer<ImportResponse> answer;
 
     ImportCall(DataPath path, PartitionKey key, RequestContext context, Consumer<ImportResponse> answer) {
         this.path = path;
+        this.topics = path.topics().seenBy(context);
         this.key = key;
         this.lease = path.lease(path.memory().produce(), context);
         this.answer = answer;
@@ -160,7 +162,7 @@ final class ImportCall implements ProduceReply {
         }
         finish(response.setLogStartOffset(rejection.logStartOffset())
                 .setAppended(rejection.appended())
-                .setCurrentLeader(path.topics().leaderOf(key)));
+                .setCurrentLeader(topics.leaderOf(key)));
     }
 
     static ImportResponse.Builder failure(Refusal refusal) {

@@ -140,6 +140,7 @@ public final class OffsetRequests {
         private final Permission permission;
         private final PartitionRef partition;
         private @Nullable PartitionKey key;
+        private TopicAccess hints = topics;
 
         Part(Permission permission, PartitionRef partition) {
             this.permission = permission;
@@ -151,6 +152,7 @@ public final class OffsetRequests {
         final void start(RequestContext context) {
             TopicAccess.Resolved target = topics.resolve(context, permission, partition);
             key = target.key();
+            hints = topics.seenBy(context);
             if (key == null) {
                 failed(new Refusal(target.error(), target.message()), -1, null);
             } else if (!path.directory().shardFor(key).submit(key, this, this)) {
@@ -164,7 +166,7 @@ public final class OffsetRequests {
             failed(
                     new Refusal(error, ErrorCodes.describe(error, false)),
                     rejection.logStartOffset(),
-                    topics.leaderOf(Objects.requireNonNull(key)));
+                    hints.leaderOf(Objects.requireNonNull(key)));
         }
     }
 

@@ -49,7 +49,7 @@ final class PartitionRead {
         this.transfer = transfer;
         this.wanted = wanted;
         this.nearReplicas = nearReplicas;
-        this.topics = topics;
+        this.topics = topics.seenBy(context);
         TopicAccess.Resolved target = topics.resolve(
                 context,
                 Permission.TOPIC_READ,

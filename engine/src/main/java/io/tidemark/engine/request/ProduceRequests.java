@@ -203,7 +203,7 @@ public final class ProduceRequests {
         }
         path.metrics().produced(batch.remaining());
         Consumer<ProduceResponse> charged = charge(context, batch.remaining(), answer);
-        ProduceCall call = new ProduceCall(key, batch, topics, path.metrics(), lease, charged);
+        ProduceCall call = new ProduceCall(key, batch, topics.seenBy(context), path.metrics(), lease, charged);
         if (!submit(context, topic, key, request, mayResume, call)) {
             lease.release();
             overloaded(charged, DataPath.SHARD_FULL);

@@ -5,13 +5,19 @@ package io.tidemark.engine.request;
  * Who sent a request, and over which listener.
  *
  * @param principal the authenticated caller
- * @param listener name of the listener that received the request
+ * @param listener the protocol that carried the request: {@code grpc}, {@code kafka}, {@code http} or {@code local}
  * @param peer the remote end of the connection as {@code host:port}; memory is shared fairly between peers
  * @param clientId the caller's own unverified label; may be empty
+ * @param network the named listener whose addresses a gRPC response may hold; empty for the addresses that nodes use
  */
-public record RequestContext(Principal principal, String listener, String peer, String clientId) {
+public record RequestContext(Principal principal, String listener, String peer, String clientId, String network) {
     /** A call from within the process, which passed through no listener. */
     public static final RequestContext LOCAL = new RequestContext(Principal.ANONYMOUS, "local", "local", "");
+
+    /** A request that came through no named listener. */
+    public RequestContext(Principal principal, String listener, String peer, String clientId) {
+        this(principal, listener, peer, clientId, "");
+    }
 
     /** Whether the node itself makes the call. Such calls are exempt from ACLs. */
     public boolean isLocal() {

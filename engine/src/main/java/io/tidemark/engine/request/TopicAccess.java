@@ -3,7 +3,9 @@ package io.tidemark.engine.request;
 
 import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -19,9 +21,15 @@ import org.jspecify.annotations.Nullable;
 public final class TopicAccess {
     private final Supplier<ClusterImage> image;
     private final Authorizer authorizer;
+    private final String network;
 
     /** Reads {@code image} again for every call. */
     public TopicAccess(Supplier<ClusterImage> image, Authorizer authorizer) {
+        this(image, authorizer, "");
+    }
+
+    private TopicAccess(Supplier<ClusterImage> image, Authorizer authorizer, String network) {
+        this.network = network;
         this.image = image;
         this.authorizer = authorizer;
     }
@@ -105,6 +113,11 @@ public final class TopicAccess {
         return id != null && !id.equals(topic.topicId());
     }
 
+    /** The same, with hints that hold the addresses of the caller's listener, or none for a broker that lacks it. */
+    public TopicAccess seenBy(RequestContext context) {
+        return context.network().equals(network) ? this : new TopicAccess(image, authorizer, context.network());
+    }
+
     /** The partition's leader according to this node's image. */
     public LeaderHint leaderOf(PartitionKey key) {
         ClusterImage current = image.get();
@@ -121,11 +134,16 @@ public final class TopicAccess {
         return hint(current, brokerId, partition == null ? -1 : partition.leaderEpoch());
     }
 
-    private static LeaderHint hint(ClusterImage current, int brokerId, int leaderEpoch) {
+    private LeaderHint hint(ClusterImage current, int brokerId, int leaderEpoch) {
         LeaderHint.Builder hint = LeaderHint.newBuilder().setLeaderId(brokerId).setLeaderEpoch(leaderEpoch);
         BrokerImage broker = current.brokers().get(brokerId);
         if (broker != null) {
-            hint.setHost(broker.endpoint().host()).setPort(broker.endpoint().port());
+            Endpoint address = network.isEmpty()
+                    ? broker.endpoint()
+                    : BrokerListeners.of(current, brokerId).get(network);
+            if (address != null) {
+                hint.setHost(address.host()).setPort(address.port());
+            }
         }
         return hint.build();
     }

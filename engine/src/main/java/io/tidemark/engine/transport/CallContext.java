@@ -20,6 +20,9 @@ final class CallContext implements ServerInterceptor {
     /** The caller, as authenticated by an earlier interceptor. */
     static final Context.Key<Principal> PRINCIPAL = Context.keyWithDefault("tidemark-principal", Principal.ANONYMOUS);
 
+    /** The named listener that received the call; empty for the node's own port. */
+    static final Context.Key<String> NETWORK = Context.keyWithDefault("tidemark-network", "");
+
     private static final String LISTENER = "grpc";
     private static final Metadata.Key<String> USER_AGENT =
             Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
@@ -39,7 +42,8 @@ final class CallContext implements ServerInterceptor {
                 PRINCIPAL.get(),
                 LISTENER,
                 peerOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
-                Objects.requireNonNullElse(headers.get(USER_AGENT), ""));
+                Objects.requireNonNullElse(headers.get(USER_AGENT), ""),
+                NETWORK.get());
 
         return Contexts.interceptCall(Context.current().withValue(KEY, context), call, headers, next);
     }

@@ -22,6 +22,8 @@ import io.netty.util.concurrent.Future;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.runtime.Helpers;
+import io.tidemark.engine.transport.connection.ClientListener;
+import io.tidemark.engine.transport.connection.ClientListeners;
 import io.tidemark.engine.transport.connection.ConnectionGate;
 import io.tidemark.engine.transport.connection.ConnectionLimits;
 import io.tidemark.engine.transport.connection.ConnectionObserver;
@@ -57,6 +59,7 @@ public final class EventLoops implements Helpers, AutoCloseable {
     private final EventLoopGroup control = group("tidemark-control", 1);
     private final List<EventExecutor> loops = new ArrayList<>();
     private volatile @Nullable Logins logins;
+    private volatile ClientListeners listeners = new ClientListeners(List.of());
 
     /** Starts no thread until one is needed. */
     public EventLoops(int servingThreads) {
@@ -95,6 +98,16 @@ public final class EventLoops implements Helpers, AutoCloseable {
         return logins;
     }
 
+    /** Makes the gRPC server that starts after this call serve these listeners too. */
+    public void listenOn(List<ClientListener> named) {
+        listeners = new ClientListeners(named);
+    }
+
+    /** The node's named listeners. */
+    public ClientListeners listeners() {
+        return listeners;
+    }
+
     /** Connects to other nodes as this node. */
     public NodeDialer dialer() {
         return NodeDialer.orPlaintext(tls);
@@ -124,11 +137,13 @@ public final class EventLoops implements Helpers, AutoCloseable {
     /** A server on this address; its calls run on the network threads unless told otherwise. */
     NettyServerBuilder serverAt(InetSocketAddress address, int maxMessageBytes) {
         ConnectionObserver observer = logins == null ? ConnectionObserver.NONE : logins.observer();
-        return NettyServerBuilder.forAddress(address)
-                .channelFactory(() -> {
+        NettyServerBuilder server = NettyServerBuilder.forAddress(address);
+        listeners.all().forEach(named -> server.addListenAddress(named.bind()));
+        return server.channelFactory(() -> {
                     ServerChannel listener = epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel();
                     listener.pipeline()
-                            .addLast(new ConnectionGate(memory, connections, maxMessageBytes, tls, observer));
+                            .addLast(
+                                    new ConnectionGate(memory, connections, maxMessageBytes, tls, observer, listeners));
                     kafka.attachTo(listener);
                     return listener;
                 })
@@ -144,9 +159,9 @@ public final class EventLoops implements Helpers, AutoCloseable {
                 .permitKeepAliveWithoutCalls(true);
     }
 
-    /** Makes the gRPC port pass its Kafka connections to the acceptor. They already count against the limit for clients. */
-    public void serveKafkaWith(KafkaRoute.Acceptor acceptor) {
-        kafka.serveWith(acceptor);
+    /** Makes the gRPC ports pass their Kafka connections to the acceptor. They already count against the limit for clients. */
+    public void serveKafkaWith(KafkaRoute.Acceptor acceptor, boolean onNodePort) {
+        kafka.serveWith(acceptor, onNodePort);
     }
 
     /** A listener for another client protocol, on the network threads. It must pass each connection to {@link #admitClient}. */

@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node's one gRPC listener. Services on the data path run on the network threads and never block; the others have a
+ * The node's one gRPC server, for its own port and the named listeners. Services on the data path run on the network threads and never block; the others have a
  * small pool. Health and reflection are always there.
  */
 public final class GrpcServer implements AutoCloseable {
@@ -121,8 +121,11 @@ public final class GrpcServer implements AutoCloseable {
         if (logins != null) {
             LoginInterceptor.install(builder, logins, CallContext.PRINCIPAL);
         }
-        if (tls != null && !tls.allowsPlaintextClients()) {
-            builder.intercept(new PlaintextRefusal(tls));
+        if (tls != null) {
+            builder.intercept(new PlaintextRefusal(tls, loops.listeners()));
+        }
+        if (!loops.listeners().isEmpty()) {
+            builder.intercept(new ListenerCalls(loops.listeners()));
         }
         List<BindableService> all = new ArrayList<>(services.direct());
         all.addAll(services.pooled());

@@ -8,22 +8,30 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthGrpc;
+import io.tidemark.engine.transport.connection.ClientListener;
+import io.tidemark.engine.transport.connection.ClientListeners;
 import io.tidemark.tls.NodeTls;
 import io.tidemark.tls.TlsPeer;
+import java.util.Objects;
 import javax.net.ssl.SSLException;
 
 /** Fails plaintext calls with a final error. Health checks pass, because Kubernetes' gRPC probes cannot use TLS. */
 final class PlaintextRefusal implements ServerInterceptor {
-    private final NodeTls tls;
+    private final NodeTls nodeTls;
+    private final ClientListeners listeners;
 
-    PlaintextRefusal(NodeTls tls) {
-        this.tls = tls;
+    PlaintextRefusal(NodeTls nodeTls, ClientListeners listeners) {
+        this.nodeTls = nodeTls;
+        this.listeners = listeners;
     }
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        if (call.getAttributes().get(TlsPeer.ATTRIBUTE) != null
+        ClientListener named = listeners.at(call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR));
+        NodeTls tls = named == null ? nodeTls : Objects.requireNonNull(named.tls());
+        if (tls.allowsPlaintextClients()
+                || call.getAttributes().get(TlsPeer.ATTRIBUTE) != null
                 || HealthGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
             return next.startCall(call, headers);
         }

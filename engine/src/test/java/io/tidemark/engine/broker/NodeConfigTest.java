@@ -127,7 +127,7 @@ class NodeConfigTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             listeners                | a:1,b:2                | must be one HOST:PORT
-            listeners                | SSL://a:1              | is not supported
+            listeners                | SSL://a:1              | needs ssl.certificate.location
             metrics.listener         | a b:1                  | must be HOST:PORT
             advertised.listeners     | 0.0.0.0:9092           | wildcard
             advertised.listeners     | [::]:9092              | wildcard

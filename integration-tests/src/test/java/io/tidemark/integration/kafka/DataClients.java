@@ -18,12 +18,12 @@ import org.awaitility.Awaitility;
 public final class DataClients {
     private DataClients() {}
 
-    static KafkaProducer<String, String> producer(String bootstrap, Map<String, Object> more) {
+    public static KafkaProducer<String, String> producer(String bootstrap, Map<String, Object> more) {
         return new KafkaProducer<>(config(bootstrap, more), new StringSerializer(), new StringSerializer());
     }
 
     /** At the beginning of partition 0. */
-    static KafkaConsumer<String, String> consumer(String bootstrap, String topic, Map<String, Object> more) {
+    public static KafkaConsumer<String, String> consumer(String bootstrap, String topic, Map<String, Object> more) {
         var consumer = new KafkaConsumer<>(config(bootstrap, more), new StringDeserializer(), new StringDeserializer());
         consumer.assign(List.of(new TopicPartition(topic, 0)));
         consumer.seekToBeginning(consumer.assignment());
@@ -46,7 +46,7 @@ public final class DataClients {
         return config;
     }
 
-    static List<String> values(KafkaConsumer<String, String> consumer, int count) {
+    public static List<String> values(KafkaConsumer<String, String> consumer, int count) {
         List<String> values = new ArrayList<>();
         while (values.size() < count) {
             consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));

@@ -128,7 +128,11 @@ final class ClusterApis {
             if (failure != null || quorum.getController().getNodeId() < 0) {
                 throw Errors.REQUEST_TIMED_OUT.exception("no active controller is reachable; retry");
             }
-            return described(quorum, call.version() >= QUORUM_NODES_VERSION);
+            DescribeQuorumResponseData response = described(quorum, call.version() >= QUORUM_NODES_VERSION);
+            if (call.isNamedListener()) {
+                response.nodes().forEach(node -> node.listeners().clear());
+            }
+            return response;
         });
     }
 

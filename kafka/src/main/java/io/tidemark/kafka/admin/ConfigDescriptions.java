@@ -166,6 +166,10 @@ final class ConfigDescriptions {
 
     /** The listener that the request came through, in Kafka's spelling. */
     private Map<String, String> listeners(KafkaCall call) {
+        KafkaSettings named = KafkaSettings.named(broker.config()).get(call.listener());
+        if (named != null) {
+            return listeners(call.listener() + "://", named);
+        }
         KafkaSettings listener = Objects.requireNonNull(
                 call.listener().equals(BrokerListeners.KAFKA)
                         ? KafkaSettings.of(broker.config())
@@ -176,6 +180,10 @@ final class ConfigDescriptions {
                     ? "SASL_SSL://"
                     : "SSL://";
         }
+        return listeners(protocol, listener);
+    }
+
+    private static Map<String, String> listeners(String protocol, KafkaSettings listener) {
         return Map.of(
                 "listeners",
                 protocol + listener.listener().toString().replace("*", ""),

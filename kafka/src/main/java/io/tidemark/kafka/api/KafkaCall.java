@@ -17,6 +17,11 @@ public interface KafkaCall {
         return BrokerListeners.KAFKA;
     }
 
+    /** Whether the client connected to a named listener. */
+    default boolean isNamedListener() {
+        return !listener().equals(BrokerListeners.KAFKA) && !listener().equals(BrokerListeners.CLIENT_PORT);
+    }
+
     /** The version of the request, and therefore of its response. */
     short version();
 

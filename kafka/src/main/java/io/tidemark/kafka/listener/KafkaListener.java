@@ -31,11 +31,13 @@ public final class KafkaListener implements KafkaProtocol {
         int frameBytes = Math.max(Math.max(FrameReader.ORDINARY_BYTES, 2 * settings.maxMessageBytes()), (int)
                 memory.limits().largeRequestBytes());
         ByteRateQuota quota = broker.dataPath().quotas().produce();
-        Logins logins = broker.loops().logins();
-        if (logins == null) {
+        Logins node = broker.loops().logins();
+        if (node == null) {
             return channel -> new KafkaConnection(channel, table, memory, frameBytes, quota::throttleMs, null);
         }
         return channel -> {
+            boolean routed = channel.hasAttr(LISTENER);
+            Logins logins = node.of(routed ? channel.attr(LISTENER).get() : BrokerListeners.KAFKA);
             Function<Peer, ChannelHandler> connection = peer -> new KafkaConnection(
                     channel,
                     table,
@@ -43,7 +45,7 @@ public final class KafkaListener implements KafkaProtocol {
                     frameBytes,
                     quota::throttleMs,
                     new KafkaLogin(logins.authenticator(), logins.unauthenticated(), broker.clock(), channel, peer));
-            if (channel.hasAttr(LISTENER)) {
+            if (routed) {
                 // The client port has already terminated TLS.
                 return connection.apply(Logins.peerOf(BrokerListeners.KAFKA, channel, KafkaRoute.tlsPeerOf(channel)));
             }

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The advertised addresses of a broker's listeners other than gRPC. They outlast a restart, until the broker changes them. */
+/**
+ * The addresses that a broker advertises besides that of its registration. Named listeners are in upper case, and so differ from
+ * the constants here. The addresses outlast a restart, until the broker changes them.
+ */
 public final class BrokerListeners {
     /** The name of the listener that speaks only Kafka's protocol. */
     public static final String KAFKA = "kafka";
@@ -26,6 +29,15 @@ public final class BrokerListeners {
     public static SortedMap<String, Endpoint> of(ClusterImage image, int brokerId) {
         BrokerListenersRecord row = image.rows(TABLE).get(brokerId);
         return fromWire(row == null ? List.of() : row.getListenersList());
+    }
+
+    /**
+     * A node's address on a named listener, for responses that must list every node. One that lacks the listener gets a host
+     * name that never resolves (RFC 6761), so that tools report it as unreachable instead of overlooking it.
+     */
+    public static Endpoint orUnreachable(ClusterImage image, int nodeId, String listener) {
+        return of(image, nodeId)
+                .getOrDefault(listener, new Endpoint("node-" + nodeId + ".lacks-this-listener.invalid", 1));
     }
 
     /** Decodes the protobuf field. */

@@ -10,8 +10,10 @@ import io.tidemark.engine.request.RequestContext;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;
+import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.AlterReassignmentsRequest;
@@ -52,9 +54,12 @@ public final class ClusterRequests {
                 .setMetadataIndex(image.index())
                 .setMaxMessageBytes(Integer.parseInt(image.clusterConfigs()
                         .getOrDefault("max.message.bytes", String.valueOf(backend.maxMessageBytes()))));
-        image.brokers()
-                .values()
-                .forEach(broker -> response.addBrokers(Descriptions.of(broker, Demotion.of(image, broker.brokerId()))));
+        for (BrokerImage broker : image.brokers().values()) {
+            Endpoint address = context.network().isEmpty()
+                    ? broker.endpoint()
+                    : BrokerListeners.orUnreachable(image, broker.brokerId(), context.network());
+            response.addBrokers(Descriptions.of(broker, address, Demotion.of(image, broker.brokerId())));
+        }
         return response.build();
     }
 

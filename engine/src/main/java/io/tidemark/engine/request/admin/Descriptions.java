@@ -8,6 +8,7 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.Demotion;
+import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -104,11 +105,11 @@ final class Descriptions {
         return description.build();
     }
 
-    static BrokerDescription of(BrokerImage broker, @Nullable Demotion demotion) {
+    static BrokerDescription of(BrokerImage broker, Endpoint address, @Nullable Demotion demotion) {
         return BrokerDescription.newBuilder()
                 .setBrokerId(broker.brokerId())
                 .setBrokerEpoch(broker.brokerEpoch())
-                .setEndpoint(MetadataCodec.toProto(broker.endpoint()))
+                .setEndpoint(MetadataCodec.toProto(address))
                 .setRack(broker.rack())
                 .setFenced(broker.fenced())
                 .setInControlledShutdown(broker.inControlledShutdown())

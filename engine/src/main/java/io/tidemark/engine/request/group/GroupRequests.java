@@ -69,13 +69,17 @@ public final class GroupRequests {
     /** Finds the coordinator of a group. The first call creates the offsets topic. */
     public FindCoordinatorResponse findCoordinator(RequestContext context, FindCoordinatorRequest request) {
         admit(context, Permission.GROUP_DESCRIBE, request.getGroupId());
-        LeaderHint coordinator = coordinatorOf(request.getGroupId());
+        LeaderHint coordinator = coordinatorOf(context, request.getGroupId());
         FindCoordinatorResponse.Builder response =
                 FindCoordinatorResponse.newBuilder().setCoordinator(coordinator);
         if (coordinator.getLeaderId() < 0) {
             host.createTopic();
             response.setError(ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE)
                     .setErrorMessage("the group has no coordinator yet; retry");
+        } else if (!context.network().isEmpty() && coordinator.getPort() == 0) {
+            response.setError(ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE)
+                    .setErrorMessage("broker " + coordinator.getLeaderId()
+                            + " coordinates the group, and does not advertise the listener " + context.network());
         }
         return response.build();
     }
@@ -98,7 +102,7 @@ public final class GroupRequests {
                 GroupWire.Outcome outcome = GroupWire.outcome(reply);
                 response.setError(outcome.error())
                         .setErrorMessage(outcome.message())
-                        .setCoordinator(coordinatorOf(request.getGroupId()));
+                        .setCoordinator(coordinatorOf(context, request.getGroupId()));
             }
             return response.build();
         });
@@ -115,7 +119,7 @@ public final class GroupRequests {
                 .thenApply(answer -> LeaveGroupResponse.newBuilder()
                         .setError(answer.error())
                         .setErrorMessage(answer.message())
-                        .setCoordinator(coordinatorOf(request.getGroupId()))
+                        .setCoordinator(coordinatorOf(context, request.getGroupId()))
                         .build());
     }
 
@@ -126,7 +130,7 @@ public final class GroupRequests {
         OffsetCommitCall call =
                 new OffsetCommitCall(request, ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
         return submit(context, call.toRequest(clock.wallMs()))
-                .thenApply(reply -> call.answer(reply, coordinatorOf(request.getGroupId())));
+                .thenApply(reply -> call.answer(reply, coordinatorOf(context, request.getGroupId())));
     }
 
     /** Returns the committed offsets of the topics that the caller may describe. */
@@ -135,7 +139,7 @@ public final class GroupRequests {
         GroupValidation.check(request.getTopicsList());
         return submit(context, new GroupRequest.Describe(request.getGroupId())).thenApply(reply -> wire(context)
                 .offsets(request, reply)
-                .setCoordinator(coordinatorOf(request.getGroupId()))
+                .setCoordinator(coordinatorOf(context, request.getGroupId()))
                 .build());
     }
 
@@ -151,7 +155,7 @@ public final class GroupRequests {
         admit(context, Permission.GROUP_DESCRIBE, request.getGroupId());
         return submit(context, new GroupRequest.Describe(request.getGroupId())).thenApply(reply -> wire(context)
                 .description(reply)
-                .setCoordinator(coordinatorOf(request.getGroupId()))
+                .setCoordinator(coordinatorOf(context, request.getGroupId()))
                 .build());
     }
 
@@ -163,7 +167,7 @@ public final class GroupRequests {
                 .thenApply(answer -> DeleteGroupResponse.newBuilder()
                         .setError(answer.error())
                         .setErrorMessage(answer.message())
-                        .setCoordinator(coordinatorOf(request.getGroupId()))
+                        .setCoordinator(coordinatorOf(context, request.getGroupId()))
                         .build());
     }
 
@@ -174,7 +178,7 @@ public final class GroupRequests {
         OffsetDeleteCall call =
                 new OffsetDeleteCall(request, ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
         return audited(context, request, submit(context, call.toRequest()))
-                .thenApply(reply -> call.answer(reply, coordinatorOf(request.getGroupId())));
+                .thenApply(reply -> call.answer(reply, coordinatorOf(context, request.getGroupId())));
     }
 
     private void admit(RequestContext context, Permission permission, String groupId) {
@@ -195,8 +199,10 @@ public final class GroupRequests {
         return new GroupWire(image, authorizer, context);
     }
 
-    private LeaderHint coordinatorOf(String groupId) {
+    private LeaderHint coordinatorOf(RequestContext context, String groupId) {
         PartitionKey key = host.partitionOf(groupId);
-        return key == null ? LeaderHint.newBuilder().setLeaderId(-1).build() : topics.leaderOf(key);
+        return key == null
+                ? LeaderHint.newBuilder().setLeaderId(-1).build()
+                : topics.seenBy(context).leaderOf(key);
     }
 }

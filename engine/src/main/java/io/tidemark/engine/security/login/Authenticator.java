@@ -40,9 +40,8 @@ public final class Authenticator implements AutoCloseable {
     private final LoginEvents events;
     private final Clock clock;
     private final @Nullable TokenVerifier tokens;
-    private final ScheduledExecutorService worker = new ScheduledThreadPoolExecutor(
-            1, new NamedThreads("tidemark-login"), new ThreadPoolExecutor.DiscardPolicy());
-    private final LoginQueue queue = new LoginQueue(worker, MemoryLimits.ofJvm().connections() / 2);
+    private final ScheduledExecutorService worker;
+    private final LoginQueue queue;
 
     /** Throws if the settings name a JWKS file that is unusable. A URL is fetched in the background. */
     public Authenticator(LoginSettings settings, Users users, LoginEvents events, Clock clock) throws IOException {
@@ -50,7 +49,25 @@ public final class Authenticator implements AutoCloseable {
         this.users = users;
         this.events = events;
         this.clock = clock;
+        this.worker = new ScheduledThreadPoolExecutor(
+                1, new NamedThreads("tidemark-login"), new ThreadPoolExecutor.DiscardPolicy());
+        this.queue = new LoginQueue(worker, MemoryLimits.ofJvm().connections() / 2);
         this.tokens = settings.tokens() == null ? null : new TokenVerifier(settings.tokens(), clock, worker);
+    }
+
+    private Authenticator(Authenticator node, LoginSettings settings) {
+        this.settings = settings;
+        this.users = node.users;
+        this.events = node.events;
+        this.clock = node.clock;
+        this.worker = node.worker;
+        this.queue = node.queue;
+        this.tokens = node.tokens;
+    }
+
+    /** The rules of one listener, with this object's thread, queue and signing keys. It needs no closing of its own. */
+    public Authenticator with(LoginSettings listener) {
+        return new Authenticator(this, listener);
     }
 
     /** The settings in force. */
@@ -91,7 +108,8 @@ public final class Authenticator implements AutoCloseable {
         }
         if (settings.required()) {
             throw LoginException.refused(
-                    "this node requires authentication; present a client certificate, a password or a token");
+                    "this node requires authentication; present a client certificate, a password or a token"
+                            + " (a certificate with a P-521 or EdDSA key needs ssl.provider=jdk on the node)");
         }
         return Session.ANONYMOUS;
     }

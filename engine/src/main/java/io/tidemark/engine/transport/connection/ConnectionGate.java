@@ -15,10 +15,10 @@ import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.tls.NodeTls;
 import io.tidemark.tls.PendingHandshakes;
 import io.tidemark.wire.ConnectionKind;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +48,9 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
     private final int maxMessageBytes;
     private final ConnectionLimits limits;
     private final ConnectionObserver observer;
-    private final @Nullable Supplier<TlsTermination> terminations;
+    private final @Nullable NodeTls nodeTls;
+    private final ClientListeners named;
+    private @Nullable PendingHandshakes pending;
     private int arriving;
 
     /** For one listening channel. */
@@ -58,17 +60,37 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
             int maxMessageBytes,
             @Nullable NodeTls tls,
             ConnectionObserver observer) {
+        this(memory, limits, maxMessageBytes, tls, observer, new ClientListeners(List.of()));
+    }
+
+    /** For one listening channel, which may be that of a named listener. */
+    public ConnectionGate(
+            NodeMemory memory,
+            ConnectionLimits limits,
+            int maxMessageBytes,
+            @Nullable NodeTls tls,
+            ConnectionObserver observer,
+            ClientListeners named) {
         this.observer = observer;
         this.memory = memory;
         this.maxMessageBytes = maxMessageBytes;
         this.limits = limits;
-        this.terminations =
-                tls == null ? null : terminations(tls, memory.limits().connections());
+        this.nodeTls = tls;
+        this.named = named;
     }
 
-    private Supplier<TlsTermination> terminations(NodeTls tls, int connections) {
-        PendingHandshakes pending = new PendingHandshakes(Math.max(1, connections / CONNECTIONS_PER_HANDSHAKE));
-        return () -> new TlsTermination(tls, pending, observer);
+    /** Null on a node without TLS. The named listeners together hold as many unfinished handshakes as the node's own port. */
+    private @Nullable TlsTermination termination(@Nullable ClientListener port) {
+        NodeTls tls = port == null ? nodeTls : port.tls();
+        if (tls == null) {
+            return null;
+        }
+        if (pending == null) {
+            int ports = port == null ? 1 : named.all().size();
+            pending = new PendingHandshakes(
+                    Math.max(1, memory.limits().connections() / CONNECTIONS_PER_HANDSHAKE / ports));
+        }
+        return new TlsTermination(tls, pending, observer);
     }
 
     /** The kind of an admitted connection. */
@@ -81,7 +103,11 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
         Channel connection = (Channel) accepted;
         // gRPC sets its own pool later; Netty's default would be a second one.
         connection.config().setAllocator(UnpooledByteBufAllocator.DEFAULT).setRecvByteBufAllocator(new ReadSizes());
-        TlsTermination tls = terminations == null ? null : terminations.get();
+        ClientListener port = named.at(listener.channel().localAddress());
+        if (port != null) {
+            port.mark(connection);
+        }
+        TlsTermination tls = termination(port);
         if (tls != null) {
             connection.pipeline().addLast(tls);
         }
@@ -157,7 +183,7 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
             ByteBuf bytes = (ByteBuf) message;
             first.writeBytes(bytes);
             bytes.release();
-            kafka = first.isReadable() && !decided ? KafkaRoute.of(listener.channel(), first) : null;
+            kafka = first.isReadable() && !decided ? KafkaRoute.of(listener.channel(), ctx.channel(), first) : null;
             ConnectionKind kind = kafka == null ? announcedKind(first) : ConnectionKind.CLIENT;
             if (kind != null) {
                 handOver(ctx.channel(), kind);
@@ -165,7 +191,9 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
         }
 
         private void onSilence(Channel connection) {
-            kafka = tls == null || tls.peer() != null ? KafkaRoute.of(listener.channel(), first) : null;
+            kafka = tls == null || tls.peer() != null || tls.isPlaintextOnly()
+                    ? KafkaRoute.of(listener.channel(), connection, first)
+                    : null;
             if (tls == null || kafka != null) {
                 handOver(connection, ConnectionKind.CLIENT);
             }
@@ -175,7 +203,8 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
             if (!decide()) {
                 return;
             }
-            ConnectionKind kind = tls == null ? announced : tls.admit(connection, announced);
+            ConnectionKind claimed = ClientListener.nameOf(connection).isEmpty() ? announced : ConnectionKind.CLIENT;
+            ConnectionKind kind = tls == null ? claimed : tls.admit(connection, claimed);
             if (!limits.admit(connection, kind)) {
                 connection.close();
                 return;

@@ -34,6 +34,7 @@ public final class KafkaRoute {
     private final EventLoopGroup serving;
     private final AtomicLong unserved = new AtomicLong();
     private volatile @Nullable Acceptor acceptor;
+    private volatile boolean onNodePort;
 
     /** Takes over admitted connections. */
     public interface Acceptor {
@@ -50,8 +51,9 @@ public final class KafkaRoute {
         this.serving = serving;
     }
 
-    /** Starts to route Kafka connections. */
-    public void serveWith(Acceptor acceptor) {
+    /** Starts to route the Kafka connections of the named listeners, and optionally those of the node's own port. */
+    public void serveWith(Acceptor acceptor, boolean onNodePort) {
+        this.onNodePort = onNodePort;
         this.acceptor = acceptor;
     }
 
@@ -66,19 +68,21 @@ public final class KafkaRoute {
     }
 
     /** The route of a connection with these first bytes, which may be none; null if the connection is for gRPC. */
-    static @Nullable KafkaRoute of(Channel listener, ByteBuf first) {
+    static @Nullable KafkaRoute of(Channel listener, Channel connection, ByteBuf first) {
         KafkaRoute route = listener.attr(ROUTE).get();
         // gRPC clients send their preface at once. Some Kafka clients connect long before their first request.
         if (route == null || (first.isReadable() && first.getUnsignedByte(0) > SIZE_FIRST_BYTE_MAX)) {
             return null;
         }
-        if (route.acceptor == null && first.isReadable() && Long.bitCount(route.unserved.incrementAndGet()) == 1) {
+        boolean served = route.acceptor != null
+                && (route.onNodePort || !ClientListener.nameOf(connection).isEmpty());
+        if (!served && first.isReadable() && Long.bitCount(route.unserved.incrementAndGet()) == 1) {
             LOG.warn(
                     "A Kafka client connected to {}, which serves only gRPC; that needs a broker with"
                             + " kafka.client.port.enable=true, or the address of kafka.listener",
                     listener.localAddress());
         }
-        return route.acceptor == null ? null : route;
+        return served ? route : null;
     }
 
     /** Moves an admitted connection from the accepting thread, replacing the handler that has collected {@code first}. */

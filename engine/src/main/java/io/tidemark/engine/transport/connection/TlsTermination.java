@@ -83,6 +83,10 @@ final class TlsTermination extends ChannelInboundHandlerAdapter {
         return tls.mode().acceptsPlaintext() ? announced : ConnectionKind.CLIENT;
     }
 
+    boolean isPlaintextOnly() {
+        return !tls.allowsEncryptedClients();
+    }
+
     /** Null until a handshake has succeeded. */
     @Nullable
     TlsPeer peer() {
@@ -94,11 +98,12 @@ final class TlsTermination extends ChannelInboundHandlerAdapter {
         ByteBuf bytes = (ByteBuf) message;
         boolean first = !started;
         started = true;
-        if (first && NodeTls.startsHandshake(bytes.getByte(bytes.readerIndex()))) {
+        boolean handshake = first && NodeTls.startsHandshake(bytes.getByte(bytes.readerIndex()));
+        if (handshake && !isPlaintextOnly()) {
             Objects.requireNonNull(slot).reach(PendingHandshakes.Stage.HANDSHAKING);
             ssl = tls.newGrpcServerHandler(ctx.alloc());
             ctx.pipeline().addFirst(new TlsRecords(), ssl).fireChannelRead(bytes);
-        } else if (ssl == null || peer != null) {
+        } else if (!handshake && (ssl == null || peer != null)) {
             ctx.fireChannelRead(bytes);
         } else {
             bytes.release();

@@ -18,6 +18,7 @@ import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.security.login.LoginException;
 import io.tidemark.engine.security.login.Peer;
 import io.tidemark.engine.security.login.Session;
+import io.tidemark.engine.transport.connection.ClientListener;
 import io.tidemark.engine.transport.connection.ConnectionGate;
 import io.tidemark.tls.TlsPeer;
 import java.util.Objects;
@@ -57,7 +58,7 @@ public final class LoginInterceptor extends ServerTransportFilter implements Ser
         Channel channel = Objects.requireNonNull(transport.get(ConnectionGate.CHANNEL));
         Peer peer = Logins.peerOf("grpc", channel, transport.get(TlsPeer.ATTRIBUTE));
         return transport.toBuilder()
-                .set(SESSIONS, new ConnectionSessions(logins, channel, peer))
+                .set(SESSIONS, new ConnectionSessions(logins.of(ClientListener.nameOf(channel)), channel, peer))
                 .build();
     }
 

@@ -13,14 +13,27 @@ import io.tidemark.tls.TlsPeer;
 import io.tidemark.wire.ConnectionKind;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What the listeners of a node with TLS share.
  *
  * @param unauthenticated the gRPC and Kafka connections that still have to log in
+ * @param listeners the listeners that have security of their own, by their names in the cluster's metadata
  */
-public record Logins(NodeTls tls, Authenticator authenticator, WaitingConnections unauthenticated) {
+public record Logins(
+        NodeTls tls, Authenticator authenticator, WaitingConnections unauthenticated, Map<String, Logins> listeners) {
+    /** The same for every listener. */
+    public Logins(NodeTls tls, Authenticator authenticator, WaitingConnections unauthenticated) {
+        this(tls, authenticator, unauthenticated, Map.of());
+    }
+
+    /** The certificate and the rules of one listener. */
+    public Logins of(String listener) {
+        return listeners.getOrDefault(listener, this);
+    }
+
     /** For the gRPC port. */
     public ConnectionObserver observer() {
         return new ConnectionObserver() {

@@ -56,7 +56,7 @@ public final class TlsDetector extends ChannelInboundHandlerAdapter {
             bytes.release();
             return;
         }
-        if (NodeTls.startsHandshake(bytes.getByte(bytes.readerIndex()))) {
+        if (logins.tls().allowsEncryptedClients() && NodeTls.startsHandshake(bytes.getByte(bytes.readerIndex()))) {
             PendingConnections.reach(ctx.channel(), PendingHandshakes.Stage.HANDSHAKING);
             tls = logins.tls().newServerHandler(ctx.alloc());
             ctx.pipeline().addFirst(new TlsRecords(), tls);

@@ -26,17 +26,18 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Calls any gRPC method with requests in protobuf's text format, without a client's retries or checks. */
 final class GrpcCaller implements AutoCloseable {
     private final ManagedChannel channel;
     private final String topicId;
 
-    GrpcCaller(String address, ClientTls tls, ByteString topicId) {
+    /** Uses plaintext if {@code tls} is null. */
+    GrpcCaller(String address, @Nullable ClientTls tls, ByteString topicId) {
         HostPort node = HostPort.parse(address);
-        this.channel = NettyChannelBuilder.forAddress(node.host(), node.port())
-                .sslContext(tls.grpcContext())
-                .build();
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(node.host(), node.port());
+        this.channel = (tls == null ? builder.usePlaintext() : builder.sslContext(tls.grpcContext())).build();
         this.topicId = TextFormat.escapeBytes(topicId);
     }
 

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.broker;
+
+import io.tidemark.engine.transport.connection.ClientListener;
+import io.tidemark.engine.transport.login.Logins;
+import io.tidemark.metadata.image.BrokerListeners;
+import io.tidemark.metadata.image.Endpoint;
+import io.tidemark.tls.NodeTls;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Assembles a broker's listeners for clients only. */
+final class NodeListeners {
+    private final List<ClientListener> named = new ArrayList<>();
+
+    /** By the names in {@link BrokerListeners}; empty on a node without TLS. */
+    private final Map<String, Secured> secured = new HashMap<>();
+
+    private record Secured(ListenerConfig config, NodeTls tls) {}
+
+    /** Loads the listeners' certificates. */
+    NodeListeners(NodeConfig config, @Nullable NodeTls tls) throws StartupException {
+        for (ListenerConfig listener : ConfigKey.LISTENER_ROLES.named(config)) {
+            named.add(new ClientListener(
+                    listener.name(),
+                    socketAddress(listener.bind()),
+                    tls == null ? null : secure(listener.name(), listener, tls)));
+        }
+        ListenerConfig kafka = ConfigKey.LISTENER_ROLES.kafka(config).orElse(null);
+        if (tls != null
+                && kafka != null
+                && config.hasBrokerRole()
+                && (kafka.protocol() != null || config.listenersWithSettings().contains(kafka.name()))) {
+            secure(BrokerListeners.KAFKA, kafka, tls);
+        }
+    }
+
+    private NodeTls secure(String name, ListenerConfig listener, NodeTls node) throws StartupException {
+        try {
+            NodeTls own = node.addListener(listener.tls(name.equals(BrokerListeners.KAFKA)));
+            secured.put(name, new Secured(listener, own));
+            return own;
+        } catch (IOException unusable) {
+            throw new StartupException(
+                    "cannot enable TLS on the listener " + listener.name() + ": " + unusable.getMessage(), unusable);
+        }
+    }
+
+    static InetSocketAddress socketAddress(Endpoint address) {
+        return address.host().equals("*")
+                ? new InetSocketAddress(address.port())
+                : new InetSocketAddress(address.host(), address.port());
+    }
+
+    List<ClientListener> named() {
+        return List.copyOf(named);
+    }
+
+    /** Adds each listener's rules to the node's logins. */
+    Logins extend(Logins node) {
+        Map<String, Logins> byName = new HashMap<>();
+        secured.forEach((name, listener) -> byName.put(
+                name,
+                new Logins(
+                        listener.tls(),
+                        node.authenticator().with(listener.config().logins()),
+                        node.unauthenticated())));
+        return new Logins(node.tls(), node.authenticator(), node.unauthenticated(), Map.copyOf(byName));
+    }
+}
