@@ -43,20 +43,24 @@ final class AccessCluster implements AutoCloseable {
     private final Map<String, List<String>> acls = new HashMap<>();
 
     AccessCluster(Path directory) throws Exception {
+        this(directory, Map.of());
+    }
+
+    AccessCluster(Path directory, Map<String, String> more) throws Exception {
         this.directory = directory;
-        nodes = EmbeddedCluster.secure(
-                1,
-                Map.of(
-                        "authentication.required",
-                        "false",
-                        "metrics.listener",
-                        "127.0.0.1:" + httpPort,
-                        "audit.log.dir",
-                        directory.toString(),
-                        "offsets.topic.num.partitions",
-                        "1",
-                        "group.consumer.heartbeat.interval.ms",
-                        "50"));
+        Map<String, String> settings = new HashMap<>(Map.of(
+                "authentication.required",
+                "false",
+                "metrics.listener",
+                "127.0.0.1:" + httpPort,
+                "audit.log.dir",
+                directory.toString(),
+                "offsets.topic.num.partitions",
+                "1",
+                "group.consumer.heartbeat.interval.ms",
+                "50"));
+        settings.putAll(more);
+        nodes = EmbeddedCluster.secure(1, settings);
         admin = Admin.create(nodes.clientConfig());
         topicId = admin.createTopic("orders", 1, 1, Map.of()).getTopicId();
         GrpcCaller root = grpc(ClusterSecurity.ADMIN);

@@ -8,6 +8,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -15,6 +16,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
@@ -24,8 +26,11 @@ import org.apache.kafka.common.protocol.types.Schema;
 import org.apache.kafka.common.protocol.types.Struct;
 import org.apache.kafka.common.protocol.types.TaggedFields;
 import org.apache.kafka.common.protocol.types.Type;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.jspecify.annotations.Nullable;
 
@@ -59,15 +64,21 @@ final class KafkaCaller implements AutoCloseable {
         return apis.keySet();
     }
 
-    /** Returns the response as text, with the names of its errors. */
+    /** Returns the response as text, with the names of its errors and the values of its records. */
     String call(String api, String request) throws IOException {
         Map<String, String> fields = Pattern.compile("(\\w+)=(\\S+)")
                 .matcher(request)
                 .results()
                 .collect(Collectors.toMap(pair -> pair.group(1), pair -> pair.group(2)));
-        String response = exchange(Objects.requireNonNull(apis.get(api), api), fields)
-                .data()
-                .toString();
+        AbstractResponse parsed = exchange(Objects.requireNonNull(apis.get(api), api), fields);
+        StringBuilder response = new StringBuilder(parsed.data().toString());
+        if (parsed instanceof FetchResponse fetched) {
+            for (var topic : fetched.data().responses()) {
+                topic.partitions().forEach(partition -> FetchResponse.recordsOrFail(partition)
+                        .records()
+                        .forEach(record -> response.append(' ').append(StandardCharsets.UTF_8.decode(record.value()))));
+            }
+        }
         return ERROR.matcher(response).replaceAll(code -> "rror=" + Errors.forCode(Short.parseShort(code.group(1))));
     }
 
@@ -117,7 +128,9 @@ final class KafkaCaller implements AutoCloseable {
             case "INT32" -> Integer.valueOf(number);
             case "INT64" -> Long.valueOf(number);
             case "FLOAT64" -> Double.valueOf(number);
-            case "UUID" -> text.isEmpty() ? Uuid.ZERO_UUID : topicId;
+            case "UUID" -> text.isEmpty() ? Uuid.ZERO_UUID : text.equals("$ID") ? topicId : Uuid.fromString(text);
+            case "RECORDS" ->
+                MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(text.getBytes(StandardCharsets.UTF_8)));
             case "BYTES" -> ByteBuffer.allocate(0);
             default -> throw new IllegalArgumentException("no value for " + type);
         };

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.integration.security.access;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A call of {@code access-effects.txt}. */
+record AccessStep(AccessRule call, String effect) {
+    static final String NO_EFFECT = "-";
+
+    static List<AccessStep> all() throws IOException {
+        List<AccessRule> rules = AccessRule.all();
+        List<AccessStep> steps = new ArrayList<>();
+        for (String line : Files.readAllLines(Path.of("src/test/resources/access-effects.txt"))) {
+            if (line.isBlank() || line.startsWith("#")) {
+                continue;
+            }
+            String[] cells = line.split(" *\\| *", -1);
+            List<String> words = List.of(cells[0].split(" +", -1));
+            if (cells.length > 1) {
+                steps.add(new AccessStep(new AccessRule(words.get(0), words.get(1), "", cells[2], ""), cells[1]));
+                continue;
+            }
+            for (AccessRule rule : rules) {
+                if (rule.protocol().equals(words.get(0)) && words.contains(rule.method())) {
+                    String request = rule.request().replace("orders", "$T").replace("billing", "$G");
+                    steps.add(
+                            new AccessStep(new AccessRule(rule.protocol(), rule.method(), "", request, ""), NO_EFFECT));
+                }
+            }
+        }
+        return steps;
+    }
+}
