@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
+import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ImportRequest;
 import io.tidemark.v1.ImportResponse;
+import io.tidemark.v1.TopicState;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -42,6 +44,13 @@ public final class ImportRequests {
                     .build());
             return;
         }
+        Refusal reserved = isForLink(topic, request)
+                ? path.authorizer().check(context, Permission.CLUSTER_ALTER, Authorizer.CLUSTER)
+                : null;
+        if (reserved != null) {
+            answer.accept(ImportCall.failure(reserved).build());
+            return;
+        }
         ByteRateQuota quota = path.quotas().produce();
         if (quota.throttleMs(context) > ByteRateQuota.DELAY_MAX_MS) {
             Refusal refusal = Refusal.overloaded("the produce quota of " + context.principal()
@@ -52,6 +61,13 @@ public final class ImportRequests {
         ImportDeletion deletion = new ImportDeletion(path.authorizer(), context, topic.name(), request);
         Consumer<ImportResponse> paced = paced(context, request.getBatches().size(), answer);
         new ImportCall(path, key, context, paced.andThen(deletion::audit)).start(request, deletion, validation);
+    }
+
+    /** A mirror topic takes no writes, and ending that state needs Alter on the cluster. Its owner is no secret. */
+    private static boolean isForLink(TopicImage topic, ImportRequest request) {
+        return MirrorLinks.isLinkOwner(request.getOwner())
+                || topic.state() == TopicState.TOPIC_STATE_MIRROR
+                || topic.state() == TopicState.TOPIC_STATE_PROMOTING;
     }
 
     /** Charges the bytes, refunds them if nothing was appended, and delays the response as that of a produce request. */

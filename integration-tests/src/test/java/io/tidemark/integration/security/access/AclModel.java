@@ -63,7 +63,9 @@ record AclModel(List<Entry> entries) {
         if (random.nextBoolean()) {
             String missing = TOPIC.get(random.nextInt(TOPIC.size()));
             entries.add(new Entry(true, "TOPIC", "ALL", "*"));
-            topics.stream().filter(name -> random.nextInt(3) > 0).forEach(name -> entries.add(new Entry(false, "TOPIC", missing, name)));
+            topics.stream()
+                    .filter(name -> random.nextInt(3) > 0)
+                    .forEach(name -> entries.add(new Entry(false, "TOPIC", missing, name)));
         } else {
             topics.forEach(name -> addRandom(entries, random, "TOPIC", TOPIC, name));
         }

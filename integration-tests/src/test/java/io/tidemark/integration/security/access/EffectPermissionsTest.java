@@ -4,7 +4,11 @@ package io.tidemark.integration.security.access;
 import static io.tidemark.integration.security.access.AccessCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.TextFormat;
 import io.tidemark.testkit.ClusterSecurity;
+import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.TopicState;
+import io.tidemark.v1.TopicStatus;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -71,6 +75,22 @@ class EffectPermissionsTest {
         assertThat(alter(ClusterSecurity.ADMIN, "owner: 'mirror:dr'")).doesNotContain("error");
         assertThat(alter("owner", "owner: ''")).contains("CLUSTER_ALTER");
         assertThat(alter(ClusterSecurity.ADMIN, "owner: ''")).doesNotContain("error");
+    }
+
+    @Test
+    void aTenantCannotImportIntoAMirrorTopic() throws Exception {
+        var mirror = cluster.admin.createTopic(
+                CreateTopicRequest.newBuilder().setName("orders.mirror").build(),
+                TopicStatus.newBuilder()
+                        .setState(TopicState.TOPIC_STATE_MIRROR)
+                        .setOwner("mirror:dr")
+                        .build());
+        String request = "topic_id: \"" + TextFormat.escapeBytes(mirror.getTopicId())
+                + "\" owner: 'mirror:dr' expected_end_offset: 0 end_offset: 5";
+
+        assertThat(settled("owner", "TransferService/Import", request)).contains("CLUSTER_ALTER");
+        assertThat(settled(ClusterSecurity.ADMIN, "TransferService/Import", request))
+                .doesNotContain("error");
     }
 
     @Test
