@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.testkit.EmbeddedCluster;
+import io.tidemark.text.HostPort;
+import io.tidemark.tls.ClientTls;
+import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -22,11 +25,16 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
+import org.apache.kafka.common.message.DeleteAclsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
+import org.apache.kafka.common.requests.DeleteAclsRequest;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
@@ -65,6 +73,28 @@ class KafkaSecurityAdminTest {
         assertThat(ADMIN.deleteAcls(List.of(matching(ResourceType.TOPIC))).all().get())
                 .containsExactlyInAnyOrder(literal, prefixed);
         assertThat(ADMIN.describeAcls(AclBindingFilter.ANY).values().get()).containsExactly(other);
+
+        // Kafka's admin client hides the difference between a null and an empty message; other clients pass it on.
+        try (KafkaSocket socket = adminSocket()) {
+            var request = new DeleteAclsRequestData()
+                    .setFilters(List.of(DeleteAclsRequest.deleteAclsFilter(other.toFilter())));
+            var deleted = socket.call(1, request, new DeleteAclsResponseData())
+                    .filterResults()
+                    .get(0);
+            assertThat(deleted.errorMessage()).isNull();
+            assertThat(deleted.matchingAcls()).singleElement().satisfies(acl -> assertThat(acl.errorMessage())
+                    .isNull());
+        }
+    }
+
+    @Test
+    void acceptsASaltedPasswordOfAnyLengthButZero() throws Exception {
+        assertThat(setSaltedPassword("frank", new byte[0])).isEqualTo(Errors.UNACCEPTABLE_CREDENTIAL);
+        assertThat(setSaltedPassword("frank", new byte[18])).isEqualTo(Errors.NONE);
+
+        ADMIN.alterUserScramCredentials(List.of(new UserScramCredentialDeletion("frank", ScramMechanism.SCRAM_SHA_512)))
+                .all()
+                .get();
     }
 
     @Test
@@ -138,6 +168,29 @@ class KafkaSecurityAdminTest {
                             guest.alterClientQuotas(quota(user("guest"), RATE, 1e9))
                                     .all())
                     .forEach(result -> fails(result, Errors.CLUSTER_AUTHORIZATION_FAILED));
+        }
+    }
+
+    private static KafkaSocket adminSocket() throws IOException {
+        HostPort address = HostPort.parse(CLUSTER.kafkaBootstrap());
+        ClientTls tls =
+                ClientTls.load(CLUSTER.security().caFile(), CLUSTER.security().userFile("admin"), null, null, true);
+        return new KafkaSocket(tls.jdkContext().getSocketFactory().createSocket(address.host(), address.port()));
+    }
+
+    private static Errors setSaltedPassword(String user, byte[] salted) throws IOException {
+        var credential = new AlterUserScramCredentialsRequestData.ScramCredentialUpsertion()
+                .setName(user)
+                .setMechanism(ScramMechanism.SCRAM_SHA_512.type())
+                .setIterations(4_096)
+                .setSalt(new byte[7])
+                .setSaltedPassword(salted);
+        var request = new AlterUserScramCredentialsRequestData().setUpsertions(List.of(credential));
+        try (KafkaSocket socket = adminSocket()) {
+            return Errors.forCode(socket.call(0, request, new AlterUserScramCredentialsResponseData())
+                    .results()
+                    .get(0)
+                    .errorCode());
         }
     }
 

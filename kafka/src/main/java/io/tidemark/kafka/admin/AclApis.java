@@ -142,11 +142,13 @@ final class AclApis {
                                     .map(AclApis::match)
                                     .toList()));
         }
+        response.filterResults().forEach(success -> success.setErrorMessage(null));
         return response;
     }
 
     private static DeleteAclsMatchingAcl match(Acl acl) {
         return new DeleteAclsMatchingAcl()
+                .setErrorMessage(null)
                 .setResourceType((byte) acl.getResourceTypeValue())
                 .setResourceName(acl.getResourceName())
                 .setPatternType((byte) acl.getPatternTypeValue())

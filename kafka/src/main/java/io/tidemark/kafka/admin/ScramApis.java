@@ -105,9 +105,8 @@ final class ScramApis {
 
     private static ScramVerifier verifier(ScramCredentialUpsertion credential) {
         ScramMechanism mechanism = mechanism(credential.mechanism());
-        int length = ScramVerifiers.hashBytes(mechanism);
-        if (credential.saltedPassword().length != length) {
-            throw Errors.UNACCEPTABLE_CREDENTIAL.exception("the salted password must have " + length + " bytes");
+        if (credential.saltedPassword().length == 0) {
+            throw Errors.UNACCEPTABLE_CREDENTIAL.exception("the salted password is empty");
         }
         return ScramVerifiers.fromSaltedPassword(
                 mechanism, credential.saltedPassword(), credential.salt(), credential.iterations());
