@@ -18,6 +18,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -191,6 +192,25 @@ class KafkaConfigsTest {
         assertThat(produce("large", Compression.NONE, new SimpleRecord(value))).isEqualTo(Errors.NONE);
         assertThat(produce("large", Compression.NONE, new SimpleRecord(new byte[value.length + 1])))
                 .isEqualTo(Errors.MESSAGE_TOO_LARGE);
+    }
+
+    @Test
+    void aDefaultIsASynonymOnlyIfKafkasBrokerConfigHasIt() throws Exception {
+        create("plain", Map.of("segment.ms", "60000"));
+        var configs = ADMIN.describeConfigs(List.of(topic("plain")), new DescribeConfigsOptions().includeSynonyms(true))
+                .values()
+                .get(topic("plain"))
+                .get();
+
+        assertThat(configs.get("retention.ms"))
+                .returns("604800000", ConfigEntry::value)
+                .returns(List.of(), ConfigEntry::synonyms);
+        assertThat(configs.get("segment.ms").synonyms())
+                .extracting(ConfigEntry.ConfigSynonym::name)
+                .containsExactly("segment.ms");
+        assertThat(configs.get("retention.bytes").synonyms())
+                .extracting(ConfigEntry.ConfigSynonym::name)
+                .containsExactly("log.retention.bytes");
     }
 
     @Test

@@ -221,7 +221,11 @@ final class ConfigDescriptions {
                         default -> level(brokerName, level.getValue(), ConfigSource.DEFAULT_CONFIG);
                     });
         }
+        boolean listsDefault = overrides == null || KafkaConfigs.hasDefaultSynonym(key.name());
         return entry(levels, key.documentation())
+                .setSynonyms(levels.stream()
+                        .filter(level -> listsDefault || level.source() != ConfigSource.DEFAULT_CONFIG.id())
+                        .toList())
                 .setName(overrides == null ? brokerName : key.name())
                 .setConfigType(type(key).id());
     }

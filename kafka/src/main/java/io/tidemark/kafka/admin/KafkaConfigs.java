@@ -36,6 +36,10 @@ final class KafkaConfigs {
             "remote.log.delete.on.disable",
             "remote.storage.enable");
 
+    /** Kafka's broker configs for these have no default, since it is given in other units or by another config. */
+    private static final Set<String> NO_BROKER_DEFAULT =
+            Set.of("flush.ms", "retention.ms", "segment.jitter.ms", "segment.ms");
+
     /** Kafka's broker config for the default of each topic config, unless the names are the same. */
     private static final Map<String, String> BROKER_NAMES = Map.ofEntries(
             Map.entry("cleanup.policy", "log.cleanup.policy"),
@@ -87,6 +91,11 @@ final class KafkaConfigs {
 
     static boolean isTopicOnly(String name) {
         return TOPIC_ONLY.contains(name);
+    }
+
+    /** Whether Kafka lists the built-in default among the synonyms of a topic's config. */
+    static boolean hasDefaultSynonym(String name) {
+        return !isTopicOnly(name) && !NO_BROKER_DEFAULT.contains(name);
     }
 
     static boolean isList(String name) {
