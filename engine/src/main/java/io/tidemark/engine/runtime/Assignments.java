@@ -89,10 +89,10 @@ final class Assignments {
      */
     private static boolean predecessorServes(
             ClusterImage image, PartitionImage partition, @Nullable PartitionImage before) {
-        if (before == null) {
-            return partition.leaderEpoch() > 0
-                    && image.brokers().keySet().stream()
-                            .anyMatch(brokerId -> servesUnheard(image, partition, brokerId));
+        if (partition.leaderEpoch() == 0) {
+            return false;
+        } else if (before == null) {
+            return image.brokers().keySet().stream().anyMatch(brokerId -> servesUnheard(image, partition, brokerId));
         }
         Set<Integer> candidates = new TreeSet<>(before.isr());
         candidates.add(before.leader());

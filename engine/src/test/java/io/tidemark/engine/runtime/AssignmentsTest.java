@@ -27,6 +27,14 @@ class AssignmentsTest {
     }
 
     @Test
+    void theFirstLeaderHasNoPredecessorAmongTheFollowersThatLeave() {
+        assertThat(mayServe(
+                        TestCluster.partition(1, 0, 0, List.of(1, 2, 3)),
+                        TestCluster.partition(1, 0, 1, List.of(1, 2))))
+                .isFalse();
+    }
+
+    @Test
     void aFencedLeaderHasNoLease() {
         ClusterImage image = TestCluster.image(9);
         ClusterImage fenced = new ClusterImage(
