@@ -155,8 +155,10 @@ final class BrokerRole {
                 config, directory.path(), engine.workers(), parts.loops().dialer());
         groups = new GroupHost(
                 new GroupHost.Settings(
-                        config.groups(), (int) config.number(ConfigKey.OFFSETS_TOPIC_NUM_PARTITIONS), (int)
-                                config.number(ConfigKey.OFFSETS_TOPIC_REPLICATION_FACTOR)),
+                        config.groups(),
+                        (int) config.number(ConfigKey.OFFSETS_TOPIC_NUM_PARTITIONS),
+                        (int) config.number(ConfigKey.OFFSETS_TOPIC_REPLICATION_FACTOR),
+                        (int) config.number(ConfigKey.MIN_INSYNC_REPLICAS)),
                 config.nodeId(),
                 parts.metadata(),
                 engine.directory(),

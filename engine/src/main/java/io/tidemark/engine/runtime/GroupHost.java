@@ -63,8 +63,14 @@ public final class GroupHost implements ImageListener {
      * @param groups settings of coordinators
      * @param partitionCount partitions of the offsets topic, when it is made
      * @param replicationFactor its replicas, when there are brokers enough
+     * @param minInsyncReplicas this node's default for new topics
      */
-    public record Settings(GroupSettings groups, int partitionCount, int replicationFactor) {}
+    public record Settings(GroupSettings groups, int partitionCount, int replicationFactor, int minInsyncReplicas) {
+        /** Settings with the built-in min.insync.replicas. */
+        public Settings(GroupSettings groups, int partitionCount, int replicationFactor) {
+            this(groups, partitionCount, replicationFactor, OffsetsTopic.MIN_INSYNC_REPLICAS);
+        }
+    }
 
     /** Creates a host that serves nothing until started. It takes ownership of the executor and shuts it down. */
     public GroupHost(
@@ -255,7 +261,8 @@ public final class GroupHost implements ImageListener {
         if (image.topic(OffsetsTopic.NAME) != null || !isCreating.compareAndSet(false, true)) {
             return;
         }
-        var creation = OffsetsTopic.creation(image, settings.partitionCount(), settings.replicationFactor());
+        var creation = OffsetsTopic.creation(
+                image, settings.partitionCount(), settings.replicationFactor(), settings.minInsyncReplicas());
         LOG.info(
                 "Creating topic {} with {} partitions of {} replicas",
                 OffsetsTopic.NAME,

@@ -4,6 +4,7 @@ package io.tidemark.engine.runtime;
 import io.tidemark.engine.group.GroupTopic;
 import io.tidemark.engine.group.GroupTopics;
 import io.tidemark.metadata.command.ClusterCommand.CreateTopic;
+import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorLinks;
@@ -13,6 +14,7 @@ import io.tidemark.metadata.image.TopicImage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -32,7 +34,8 @@ public final class OffsetsTopic {
     public static final String CLEANUP_POLICY = "cleanup.policy";
 
     private static final String SEGMENT_BYTES = String.valueOf(64 << 20);
-    private static final int MIN_INSYNC_REPLICAS = 2;
+    private static final String MIN_ISR = "min.insync.replicas";
+    static final int MIN_INSYNC_REPLICAS = 2;
 
     private OffsetsTopic() {}
 
@@ -43,8 +46,12 @@ public final class OffsetsTopic {
         return (int) (hash.getValue() % partitionCount);
     }
 
-    /** The command that creates it. With too few brokers it gets fewer replicas: see {@link OffsetsTopicGrowth}. */
-    static CreateTopic creation(ClusterImage image, int partitionCount, int replicationFactor) {
+    /**
+     * The command that creates it. With too few brokers it gets fewer replicas: see {@link OffsetsTopicGrowth}.
+     *
+     * @param nodeMinimum this node's min.insync.replicas; it or the cluster's default can lower the topic's minimum
+     */
+    static CreateTopic creation(ClusterImage image, int partitionCount, int replicationFactor, int nodeMinimum) {
         // A broker that was shut down gracefully gets no replicas. Its absence must not reduce the topic to one copy.
         int placeable = (int) image.brokers().values().stream()
                 .filter(broker -> !broker.inControlledShutdown())
@@ -55,7 +62,10 @@ public final class OffsetsTopic {
         configs.put(CLEANUP_POLICY, "compact");
         configs.put("segment.bytes", SEGMENT_BYTES);
         if (replicas >= MIN_INSYNC_REPLICAS) {
-            configs.put("min.insync.replicas", String.valueOf(MIN_INSYNC_REPLICAS));
+            int minimum = image.clusterConfigs().containsKey(MIN_ISR)
+                    ? TopicConfigs.of(Map.of(), image.clusterConfigs()).minInSyncReplicas()
+                    : nodeMinimum;
+            configs.put(MIN_ISR, String.valueOf(Math.min(minimum, MIN_INSYNC_REPLICAS)));
         }
         return new CreateTopic(NAME, UUID.randomUUID(), partitionCount, replicas, configs, List.of());
     }
