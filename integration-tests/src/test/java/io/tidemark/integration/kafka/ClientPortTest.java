@@ -72,9 +72,9 @@ class ClientPortTest {
                 var find = new FindCoordinatorRequestData().setKey("g");
                 await(() ->
                         socket.call(3, find, new FindCoordinatorResponseData()).errorCode() == 0);
-                assertThat(socket.call(3, find, new FindCoordinatorResponseData())
-                                .port())
-                        .isEqualTo(broker.port());
+                assertThat(socket.call(3, find, new FindCoordinatorResponseData()))
+                        .returns(broker.port(), FindCoordinatorResponseData::port)
+                        .returns("NONE", FindCoordinatorResponseData::errorMessage);
             }
         }
     }

@@ -33,8 +33,10 @@ final class FindCoordinatorApi {
                     .add(locate(call, request.keyType(), key).setKey(key)));
         } else {
             Coordinator found = locate(call, request.keyType(), request.key());
+            // In these versions, Kafka's success has a message too.
             response.setErrorCode(found.errorCode())
-                    .setErrorMessage(found.errorMessage())
+                    .setErrorMessage(
+                            found.errorCode() == Errors.NONE.code() ? Errors.NONE.message() : found.errorMessage())
                     .setNodeId(found.nodeId())
                     .setHost(found.host())
                     .setPort(found.port());
