@@ -6,9 +6,6 @@
   <artifactId>kafka-broker</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
-  <properties>
-    <connectors.version>${kafka.version}</connectors.version>
-  </properties>
   <dependencies>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><version>${kafka.version}</version></dependency>
@@ -23,8 +20,8 @@
       <id>connectors</id>
       <activation><property><name>!skipConnectors</name></property></activation>
       <dependencies>
-        <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-file</artifactId><version>${connectors.version}</version></dependency>
-        <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-mirror</artifactId><version>${connectors.version}</version></dependency>
+        <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-file</artifactId><version>${kafka.version}</version></dependency>
+        <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-mirror</artifactId><version>${kafka.version}</version></dependency>
       </dependencies>
     </profile>
   </profiles>

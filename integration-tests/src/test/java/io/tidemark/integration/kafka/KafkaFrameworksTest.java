@@ -79,7 +79,7 @@ class KafkaFrameworksTest {
                         + "\nbootstrap.servers=" + CLUSTER.kafkaBootstrap());
         HttpClient http = HttpClient.newHttpClient();
         try (KafkaProgram worker =
-                new KafkaProgram(directory, "org.apache.kafka.connect.cli.ConnectDistributed worker.properties")) {
+                KafkaProgram.connect(directory, "org.apache.kafka.connect.cli.ConnectDistributed worker.properties")) {
             worker.await(() ->
                     ADMIN
                             .listGroups(new ListGroupsOptions().inGroupStates(Set.of(GroupState.STABLE)))

@@ -22,16 +22,25 @@ final class KafkaProgram implements AutoCloseable {
 
     /** Starts a main class or source file in a directory. The command is split at spaces. */
     KafkaProgram(Path directory, String command) throws IOException {
-        assumeTrue(Files.exists(HOME.resolve(".complete")), "run build/install-kafka");
+        this(HOME, directory, command);
+    }
+
+    /** The same on the class path of Connect and its connectors. */
+    static KafkaProgram connect(Path directory, String command) throws IOException {
+        return new KafkaProgram(HOME.resolve("connect"), directory, command);
+    }
+
+    private KafkaProgram(Path home, Path directory, String command) throws IOException {
+        assumeTrue(Files.exists(home.resolve(".complete")), "run build/install-kafka");
         List<String> words = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx384m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-Djava.io.tmpdir=" + directory,
-                "-Dlog4j2.configurationFile=" + HOME.resolve("log4j2.yaml"),
+                "-Dlog4j2.configurationFile=" + home.resolve("log4j2.yaml"),
                 "-cp",
-                HOME + "/lib/*"));
+                home + "/lib/*"));
         words.addAll(List.of(command.split(" ", -1)));
         output = Files.createTempFile(directory, "output", ".txt");
         process = new ProcessBuilder(words)
