@@ -33,13 +33,15 @@ public record BatchPolicy(
     public ByteBuffer apply(ByteBuffer batch, long nowMs, int maxBytes) {
         Compression sent = Compression.ofId(RecordBatch.codecId(batch));
         checkTimestamp(RecordBatch.maxTimestampMs(batch), nowMs);
-        boolean limitsRecords = sent != Compression.NONE && recordMaxBytes < Integer.MAX_VALUE;
-        if (beforeMaxMs < Long.MAX_VALUE || limitsRecords) {
-            for (RecordView record : BatchRecords.of(batch)) {
-                checkTimestamp(record.timestampMs(), nowMs);
-                if (limitsRecords) {
-                    checkSize(batch, record);
-                }
+        if (sent == null || sent == Compression.NONE) {
+            if (beforeMaxMs < Long.MAX_VALUE) {
+                checkRecords(batch, RecordInput.of(BatchRecords.encodedRecords(batch)), nowMs, Integer.MAX_VALUE);
+            }
+        } else if (beforeMaxMs < Long.MAX_VALUE || recordMaxBytes < Integer.MAX_VALUE) {
+            // As a stream, so that this needs no more memory than the validation did.
+            ByteBuffer records = BatchRecords.encodedRecords(batch);
+            try (Decompressor plain = Decompressor.open(sent, records, BatchRecords.DECOMPRESSED_MAX_BYTES)) {
+                checkRecords(batch, RecordInput.of(plain), nowMs, recordMaxBytes);
             }
         }
         return codec == null || sent == null || codec == sent ? batch : recompress(batch, sent, codec, maxBytes);
@@ -57,15 +59,17 @@ public record BatchPolicy(
         }
     }
 
-    private void checkSize(ByteBuffer batch, RecordView record) {
-        int index = (int) (record.offset() - RecordBatch.baseOffset(batch));
-        int bytes = BatchSubset.bodyBytes(
-                record.fields(), record.timestampMs() - RecordBatch.baseTimestampMs(batch), index);
-        if (bytes > recordMaxBytes) {
-            throw new CorruptBatchException(new BatchFault(
-                    BatchFault.Kind.INVALID_RECORD,
-                    "record " + index + " has " + bytes + " bytes; the topic has max.decompressed.message.bytes="
-                            + recordMaxBytes));
+    private void checkRecords(ByteBuffer batch, RecordInput records, long nowMs, int limitBytes) {
+        RecordCursor cursor = new RecordCursor(records);
+        for (int index = 0; index < RecordBatch.count(batch); index++) {
+            cursor.advance();
+            checkTimestamp(RecordBatch.baseTimestampMs(batch) + cursor.timestampDelta, nowMs);
+            if (cursor.recordBytes > limitBytes) {
+                throw new CorruptBatchException(new BatchFault(
+                        BatchFault.Kind.INVALID_RECORD,
+                        "record " + index + " has " + cursor.recordBytes
+                                + " bytes; the topic has max.decompressed.message.bytes=" + limitBytes));
+            }
         }
     }
 

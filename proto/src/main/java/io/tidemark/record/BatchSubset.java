@@ -140,7 +140,7 @@ public final class BatchSubset {
         return Math.toIntExact(bytes);
     }
 
-    static int bodyBytes(ByteBuffer fields, long timestampDelta, int offsetDelta) {
+    private static int bodyBytes(ByteBuffer fields, long timestampDelta, int offsetDelta) {
         return 1 + Varint.sizeOf(timestampDelta) + Varint.sizeOf(offsetDelta) + fields.remaining();
     }
 

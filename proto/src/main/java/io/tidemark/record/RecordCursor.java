@@ -14,6 +14,9 @@ final class RecordCursor {
     int passed;
 
     ByteBuffer bytes;
+    /** Without the length prefix. */
+    int recordBytes;
+
     long timestampDelta;
     int offsetDelta;
     /** Where the key's length, and with it all that does not depend on the batch, begins. */
@@ -42,7 +45,7 @@ final class RecordCursor {
     /** Goes to the next record, which must be there. */
     void advance() {
         passed++;
-        int recordBytes = lengthPrefix();
+        recordBytes = lengthPrefix();
         if (!input.has(recordBytes)) {
             throw malformed("is truncated");
         }
@@ -71,12 +74,12 @@ final class RecordCursor {
         bytes = input.window();
         at = bytes.position();
         end = at + prefixBytes;
-        int recordBytes = varint();
-        if (recordBytes < 0) {
-            throw malformed("has length " + recordBytes);
+        int length = varint();
+        if (length < 0) {
+            throw malformed("has length " + length);
         }
         input.skip(prefixBytes);
-        return recordBytes;
+        return length;
     }
 
     private void parse() {

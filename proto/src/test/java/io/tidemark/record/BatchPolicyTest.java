@@ -9,6 +9,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -59,5 +60,39 @@ class BatchPolicyTest {
                         CorruptBatchException.class,
                         refusal -> assertThat(refusal.fault().kind()).isEqualTo(BatchFault.Kind.BATCH_TOO_LARGE));
         assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(16L * MAX_BYTES);
+    }
+
+    @Test
+    void theRecordsOfASmallBatchThatExpandsAreCheckedInLittleMemory() {
+        ByteBuffer sent = batch(Compression.ZSTD, 300, 100_000);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        assertThat(new BatchPolicy(1_000, 1_000, 200_000, null).apply(sent, 0, MAX_BYTES))
+                .isSameAs(sent);
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(8L * MAX_BYTES);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Compression.class)
+    void everyRecordsTimestampIsChecked(Compression codec) {
+        BatchBuilder builder = new BatchBuilder(codec);
+        List.of(100L, 90L, 100L).forEach(timestampMs -> builder.append(timestampMs, null, new byte[1], List.of()));
+        ByteBuffer sent = builder.build(0, -1);
+        BatchPolicy policy = new BatchPolicy(10, 10, Integer.MAX_VALUE, null);
+
+        assertThat(policy.apply(sent, 100, MAX_BYTES)).isSameAs(sent);
+        assertThatThrownBy(() -> policy.apply(sent, 101, MAX_BYTES)).hasMessageContaining("timestamp 90");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    void aRecordMayHaveExactlyTheSizeLimit(Compression codec) {
+        ByteBuffer sent = batch(codec, 2, 10);
+
+        assertThat(new BatchPolicy(Long.MAX_VALUE, 10, 16, null).apply(sent, 0, MAX_BYTES))
+                .isSameAs(sent);
+        assertThatThrownBy(() -> new BatchPolicy(Long.MAX_VALUE, 10, 15, null).apply(sent, 0, MAX_BYTES))
+                .hasMessageContaining("record 0 has 16 bytes");
     }
 }
