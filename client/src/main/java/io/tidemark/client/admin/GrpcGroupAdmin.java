@@ -150,7 +150,10 @@ final class GrpcGroupAdmin implements GroupAdmin {
                 groupId,
                 what,
                 GroupServiceGrpc.getDeleteGroupMethod(),
-                DeleteGroupRequest.newBuilder().setGroupId(groupId).build(),
+                DeleteGroupRequest.newBuilder()
+                        .setGroupId(groupId)
+                        .setAllowEmptyGroupId(groupId.isEmpty())
+                        .build(),
                 new Reading<>(DeleteGroupResponse::getError, DeleteGroupResponse::getCoordinator));
         DeleteGroupResponse answer = told.value();
         boolean isDeletedBefore = told.isRepetition() && answer.getError() == ErrorCode.ERROR_CODE_GROUP_NOT_FOUND;

@@ -109,6 +109,7 @@ public final class GroupOffsets {
             int leaderEpoch) {
         CommitOffsetsRequest.Builder request = CommitOffsetsRequest.newBuilder()
                 .setGroupId(groupId)
+                .setAllowEmptyGroupId(groupId.isEmpty())
                 .setMemberId(committer.memberId())
                 .setMemberEpoch(committer.memberEpoch())
                 .setCommitterId(committerId)

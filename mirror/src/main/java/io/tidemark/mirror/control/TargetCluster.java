@@ -199,8 +199,10 @@ final class TargetCluster implements AutoCloseable {
     }
 
     CommitOffsetsResponse commit(String groupId, List<OffsetToCommit> offsets) {
-        CommitOffsetsRequest.Builder request =
-                CommitOffsetsRequest.newBuilder().setGroupId(groupId).addAllOffsets(offsets);
+        CommitOffsetsRequest.Builder request = CommitOffsetsRequest.newBuilder()
+                .setGroupId(groupId)
+                .setAllowEmptyGroupId(groupId.isEmpty())
+                .addAllOffsets(offsets);
         return ask(
                 groupId,
                 new CoordinatorCalls.Question<>(

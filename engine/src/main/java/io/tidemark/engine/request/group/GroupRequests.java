@@ -12,6 +12,7 @@ import io.tidemark.engine.request.TopicAccess;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.GroupHost;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.CommitOffsetsRequest;
 import io.tidemark.v1.CommitOffsetsResponse;
@@ -68,7 +69,7 @@ public final class GroupRequests {
 
     /** Finds the coordinator of a group. The first call creates the offsets topic. */
     public FindCoordinatorResponse findCoordinator(RequestContext context, FindCoordinatorRequest request) {
-        admit(context, Permission.GROUP_DESCRIBE, request.getGroupId());
+        admit(context, Permission.GROUP_DESCRIBE, request.getGroupId(), true);
         LeaderHint coordinator = coordinatorOf(context, request.getGroupId());
         FindCoordinatorResponse.Builder response =
                 FindCoordinatorResponse.newBuilder().setCoordinator(coordinator);
@@ -125,7 +126,7 @@ public final class GroupRequests {
 
     /** Commits offsets for the topics that the caller may read. */
     public CompletionStage<CommitOffsetsResponse> commitOffsets(RequestContext context, CommitOffsetsRequest request) {
-        admit(context, Permission.GROUP_READ, request.getGroupId());
+        admit(context, Permission.GROUP_READ, request.getGroupId(), request.getAllowEmptyGroupId());
         GroupValidation.check(request);
         OffsetCommitCall call =
                 new OffsetCommitCall(request, ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
@@ -152,7 +153,7 @@ public final class GroupRequests {
 
     /** Describes members and offsets, without the topics that the caller may not describe. */
     public CompletionStage<DescribeGroupResponse> describeGroup(RequestContext context, DescribeGroupRequest request) {
-        admit(context, Permission.GROUP_DESCRIBE, request.getGroupId());
+        admit(context, Permission.GROUP_DESCRIBE, request.getGroupId(), true);
         return submit(context, new GroupRequest.Describe(request.getGroupId())).thenApply(reply -> wire(context)
                 .description(reply)
                 .setCoordinator(coordinatorOf(context, request.getGroupId()))
@@ -161,7 +162,7 @@ public final class GroupRequests {
 
     /** Deletes an empty group and its offsets. */
     public CompletionStage<DeleteGroupResponse> deleteGroup(RequestContext context, DeleteGroupRequest request) {
-        admit(context, Permission.GROUP_DELETE, request.getGroupId());
+        admit(context, Permission.GROUP_DELETE, request.getGroupId(), request.getAllowEmptyGroupId());
         return audited(context, request, submit(context, new GroupRequest.Delete(request.getGroupId())))
                 .thenApply(GroupWire::outcome)
                 .thenApply(answer -> DeleteGroupResponse.newBuilder()
@@ -182,7 +183,14 @@ public final class GroupRequests {
     }
 
     private void admit(RequestContext context, Permission permission, String groupId) {
-        GroupValidation.checkId("group_id", groupId);
+        admit(context, permission, groupId, false);
+    }
+
+    /** Kafka clients can commit under the empty id, so the calls that mirrors and restores make accept it. */
+    private void admit(RequestContext context, Permission permission, String groupId, boolean allowsEmptyId) {
+        if (!groupId.isEmpty() || !allowsEmptyId || image.get().featureLevel() < FeatureLevel.EMPTY_GROUP_ID) {
+            GroupValidation.checkId("group_id", groupId);
+        }
         authorizer.require(context, permission, groupId);
     }
 

@@ -309,9 +309,7 @@ final class GroupWire {
                                 .build()));
             }
         }
-        // Only Kafka's protocol can name the group with the empty id.
-        groups.removeIf(group -> group.getGroupId().isEmpty()
-                || !authorizer.allows(context, Permission.GROUP_DESCRIBE, group.getGroupId()));
+        groups.removeIf(group -> !authorizer.allows(context, Permission.GROUP_DESCRIBE, group.getGroupId()));
         groups.sort(Comparator.comparing(GroupListing::getGroupId));
         return response.addAllGroups(groups).build();
     }
