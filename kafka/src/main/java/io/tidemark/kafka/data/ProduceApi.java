@@ -18,6 +18,7 @@ import io.tidemark.v1.ProduceResponse;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -112,6 +113,10 @@ final class ProduceApi {
                 : ByteString.copyFrom(batch.duplicate());
     }
 
+    private @Nullable UUID topicId(String name) {
+        return path.image().get().topicIds().get(name);
+    }
+
     private record Write(TopicPartition partition, ByteBuffer batch, PartitionProduceResponse result) {}
 
     /**
@@ -138,7 +143,9 @@ final class ProduceApi {
             this.refused = call.connectionState(
                     RefusedSequences.class,
                     () -> new RefusedSequences(
-                            path.memory().open().lease(call.context().peer()), clock::monotonicMs));
+                            path.memory().open().lease(call.context().peer()),
+                            clock::monotonicMs,
+                            ProduceApi.this::topicId));
         }
 
         CompletableFuture<ProduceResponseData> start(ProduceRequestData request) {

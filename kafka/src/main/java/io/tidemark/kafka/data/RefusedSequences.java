@@ -7,6 +7,8 @@ import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -26,10 +28,12 @@ final class RefusedSequences implements KafkaCall.ConnectionState {
     private final Map<TopicPartition, Refused> refused = new LinkedHashMap<>();
     private final MemoryPool.Lease lease;
     private final LongSupplier clockMs;
+    private final Function<String, @Nullable UUID> topicIds;
     private boolean closed;
     private boolean hasEvicted;
 
-    private record Refused(Sequence batch, long atMs) {}
+    /** The topic id is null if the topic did not exist. */
+    private record Refused(Sequence batch, @Nullable UUID topicId, long atMs) {}
 
     /** A batch's place in its producer's stream. */
     record Sequence(long producerId, short producerEpoch, int first) {
@@ -51,7 +55,8 @@ final class RefusedSequences implements KafkaCall.ConnectionState {
         }
     }
 
-    RefusedSequences(MemoryPool.Lease lease, LongSupplier clockMs) {
+    RefusedSequences(MemoryPool.Lease lease, LongSupplier clockMs, Function<String, @Nullable UUID> topicIds) {
+        this.topicIds = topicIds;
         this.lease = lease;
         this.clockMs = clockMs;
     }
@@ -70,6 +75,13 @@ final class RefusedSequences implements KafkaCall.ConnectionState {
         return batch.equals(lowest) || !(hadOtherLeader || hasEvicted);
     }
 
+    /** Whether the refused batch was meant for an earlier topic of this name, where another leader may have written it since. */
+    private boolean isFromDeletedTopic(TopicPartition partition) {
+        Refused lowest = refused.get(partition);
+        UUID current = topicIds.apply(partition.topic());
+        return lowest != null && lowest.topicId() != null && current != null && !current.equals(lowest.topicId());
+    }
+
     private @Nullable Sequence lowestRefused(TopicPartition partition) {
         Refused lowest = refused.get(partition);
         return lowest == null || clockMs.getAsLong() - lowest.atMs() > RELEVANT_MS ? null : lowest.batch();
@@ -81,10 +93,10 @@ final class RefusedSequences implements KafkaCall.ConnectionState {
             if (refused.remove(partition) != null) {
                 lease.shrinkTo((long) refused.size() * ENTRY_BYTES);
             }
-        } else if (batch.follows(lowestRefused(partition))) {
+        } else if (batch.follows(lowestRefused(partition)) && !isFromDeletedTopic(partition)) {
             return error == Errors.UNKNOWN_PRODUCER_ID ? Errors.OUT_OF_ORDER_SEQUENCE_NUMBER : error;
         } else if (!closed) {
-            refused.put(partition, new Refused(batch, clockMs.getAsLong()));
+            refused.put(partition, new Refused(batch, topicIds.apply(partition.topic()), clockMs.getAsLong()));
             if (refused.size() > ENTRIES_MAX || !lease.tryHold((long) refused.size() * ENTRY_BYTES)) {
                 refused.remove(refused.keySet().iterator().next());
                 hasEvicted = true;
