@@ -93,7 +93,7 @@ public enum FindingCode {
     QUORUM_ROLE_NOT_VOTING(Severity.WARNING),
     /** A node recently refused a user that had used up its share of a limit. */
     USER_SHARE_EXHAUSTED(Severity.WARNING),
-    /** A config that was set through Kafka's API has no effect or exceeds a limit. */
+    /** A topic config has no effect or exceeds a limit. */
     TOPIC_CONFIG_NOT_APPLIED(Severity.WARNING);
 
     private final Severity severity;

@@ -216,7 +216,8 @@ final class BrokerRole {
                 (int) config.number(ConfigKey.DEFAULT_REPLICATION_FACTOR),
                 config.explicitTopicDefaults(),
                 this::snapshot,
-                shared.authorizer());
+                shared.authorizer(),
+                directory.path().toFile()::getTotalSpace);
         return new BrokerContext(
                 config,
                 identity,

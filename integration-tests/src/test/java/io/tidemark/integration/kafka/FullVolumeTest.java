@@ -19,6 +19,8 @@ import io.tidemark.backup.store.MemoryStore;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.diagnostics.Diagnostics;
+import io.tidemark.diagnostics.FindingCode;
 import io.tidemark.engine.broker.Node;
 import io.tidemark.engine.broker.NodeConfig;
 import io.tidemark.metadata.ratis.DirectoryFormat;
@@ -116,6 +118,18 @@ class FullVolumeTest {
                 "1@127.0.0.1:" + ports.get(2) + ":" + ports.get(0));
         node = Node.start(NodeConfig.load(null, Map.of(), settings), (reason, cause) -> faults.add(reason));
         await(() -> node.notReady().isEmpty());
+    }
+
+    @Test
+    void aSegmentSizeThatTheVolumeCapsIsReported() {
+        admin.createTopic("capped", 1, 1, Map.of("segment.bytes", "1048577"));
+        admin.createTopic("fitting", 1, 1, Map.of("segment.bytes", "1048576"));
+
+        assertThat(new Diagnostics(admin).doctor(List.of(TOPIC, "capped", "fitting")))
+                .filteredOn(finding -> finding.code() == FindingCode.TOPIC_CONFIG_NOT_APPLIED)
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.message())
+                        .contains("segment.bytes=1048577 exceeds", "volume", "at most 1048576 applies"));
     }
 
     private void write(String topic) throws Exception {

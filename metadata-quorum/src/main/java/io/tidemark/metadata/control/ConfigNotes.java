@@ -15,11 +15,15 @@ public final class ConfigNotes {
     private ConfigNotes() {}
 
     /**
-     * Returns one line for each such config, set on the topic or as a cluster default.
+     * The limits of the broker that describes a topic.
      *
-     * @param nodeMaxMessageBytes the broker's {@code message.max.bytes}
+     * @param maxMessageBytes its {@code message.max.bytes}
+     * @param segmentMaxBytes the largest segment that its volume allows
      */
-    public static List<String> of(TopicImage topic, Map<String, String> clusterConfigs, int nodeMaxMessageBytes) {
+    public record BrokerLimits(int brokerId, int maxMessageBytes, long segmentMaxBytes) {}
+
+    /** Returns one line for each such config, set on the topic or as a cluster default. */
+    public static List<String> of(TopicImage topic, Map<String, String> clusterConfigs, BrokerLimits broker) {
         SortedMap<String, String> configs = new TreeMap<>(clusterConfigs);
         // As a default, the minimum is meant to be capped.
         configs.remove(TopicConfigs.MIN_IN_SYNC_REPLICAS.name());
@@ -32,7 +36,7 @@ public final class ConfigNotes {
                 return;
             }
             String reason = reasonForNoEffect(name, value, TopicConfigs.of(topic.configs(), clusterConfigs));
-            String note = reason == null ? excess(name, value, topic, nodeMaxMessageBytes) : "has no effect: " + reason;
+            String note = reason == null ? excess(name, value, topic, broker) : "has no effect: " + reason;
             if (note != null) {
                 notes.add(name + "=" + value + " " + note);
             }
@@ -51,23 +55,26 @@ public final class ConfigNotes {
         };
     }
 
-    private static @Nullable String excess(String name, String value, TopicImage topic, int nodeMaxMessageBytes) {
+    private static @Nullable String excess(String name, String value, TopicImage topic, BrokerLimits broker) {
         return switch (name) {
             case "min.insync.replicas" ->
                 above(value, InSyncMinimum.replicaCount(topic.partitions()), "the replication factor");
             case "max.message.bytes" ->
-                above(value, TopicConfigs.batchLimitBytes(nodeMaxMessageBytes), "the brokers' limit for a batch");
+                above(value, TopicConfigs.batchLimitBytes(broker.maxMessageBytes()), "the brokers' limit for a batch");
             case "max.decompressed.message.bytes" ->
                 above(value, BatchRecords.DECOMPRESSED_MAX_BYTES, "the brokers' limit for a decompressed batch");
-            case "internal.segment.bytes" ->
+            case "segment.bytes", "internal.segment.bytes" ->
                 Long.parseLong(value) < TopicConfigs.SEGMENT_MIN_BYTES
                         ? "is below the smallest segment size; " + TopicConfigs.SEGMENT_MIN_BYTES + " applies"
-                        : null;
+                        : above(
+                                value,
+                                broker.segmentMaxBytes(),
+                                "the limit for the volume of broker " + broker.brokerId());
             default -> null;
         };
     }
 
-    private static @Nullable String above(String value, int limit, String what) {
+    private static @Nullable String above(String value, long limit, String what) {
         return Long.parseLong(value) > limit ? "exceeds " + what + "; at most " + limit + " applies" : null;
     }
 }

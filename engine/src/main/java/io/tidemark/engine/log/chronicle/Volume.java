@@ -19,8 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Volume {
     private static final Logger LOGGER = LoggerFactory.getLogger(Volume.class);
-    private static final long SEGMENT_MIN_BYTES = 1 << 20;
-    /** Neither one segment nor one preallocation takes more than this fraction of what there is. */
+    /** One preallocation takes no more than this fraction of what there is. */
     private static final int SHARES = 64;
     /** A reclaim takes about 50 KiB until its deletion is done, so these fit in the {@link SpaceReserve}. */
     private static final int RECLAIMS_MAX = 8;
@@ -157,9 +156,8 @@ final class Volume {
      * entirely.
      */
     LogConfig fit(LogConfig config) {
-        long size = totalBytes;
-        long limitBytes = Math.max(SEGMENT_MIN_BYTES, size / SHARES);
-        return size == 0 || config.segmentBytes() <= limitBytes
+        long limitBytes = DiskHeadroom.segmentLimitBytes(totalBytes);
+        return config.segmentBytes() <= limitBytes
                 ? config
                 : new LogConfig(limitBytes, config.segmentMs(), config.maxBatchBytes());
     }

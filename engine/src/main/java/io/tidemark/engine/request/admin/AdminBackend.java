@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -34,6 +35,7 @@ import java.util.function.Supplier;
  * @param replicationFactor default replication factor of new topics
  * @param nodeConfigs topic configs whose default is set in this node's configuration, by topic config name
  * @param snapshot captures the state of this broker's replicas; may block briefly
+ * @param diskTotalBytes the size of this broker's volume; 0 if unknown
  */
 public record AdminBackend(
         MetadataClient metadata,
@@ -45,8 +47,35 @@ public record AdminBackend(
         int replicationFactor,
         Map<String, String> nodeConfigs,
         Supplier<BrokerSnapshot> snapshot,
-        Authorizer authorizer) {
+        Authorizer authorizer,
+        LongSupplier diskTotalBytes) {
     private static final long TIMEOUT_MS = 15_000;
+
+    /** For a broker whose volume has an unknown size. */
+    public AdminBackend(
+            MetadataClient metadata,
+            ImageProgress progress,
+            StartingBrokers starting,
+            BrokerIdentity identity,
+            String clusterId,
+            int partitionCount,
+            int replicationFactor,
+            Map<String, String> nodeConfigs,
+            Supplier<BrokerSnapshot> snapshot,
+            Authorizer authorizer) {
+        this(
+                metadata,
+                progress,
+                starting,
+                identity,
+                clusterId,
+                partitionCount,
+                replicationFactor,
+                nodeConfigs,
+                snapshot,
+                authorizer,
+                () -> 0);
+    }
 
     int minInsyncReplicas() {
         return nodeDefault(TopicConfigs.MIN_IN_SYNC_REPLICAS);

@@ -2,6 +2,7 @@
 package io.tidemark.engine.request.admin;
 
 import com.google.protobuf.Message;
+import io.tidemark.engine.log.DiskHeadroom;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.PartitionRef;
@@ -235,6 +236,10 @@ public final class TopicRequests {
                         .toList();
         List<PartitionKey> rackBroken = RackSpread.broken(image);
         DescribeTopicsResponse.Builder response = DescribeTopicsResponse.newBuilder();
+        ConfigNotes.BrokerLimits limits = new ConfigNotes.BrokerLimits(
+                backend.identity().brokerId(),
+                backend.maxMessageBytes(),
+                DiskHeadroom.segmentLimitBytes(backend.diskTotalBytes().getAsLong()));
         Set<String> seen = new HashSet<>();
         long repeated = 0;
         for (String name : names) {
@@ -247,8 +252,8 @@ public final class TopicRequests {
             } else {
                 repeated += seen.add(name) ? 0 : topic.partitions().size();
                 ControlLimits.check(repeated, ControlLimits.ENTRIES_MAX, "partitions in repeated topics");
-                response.addTopics(Descriptions.of(
-                        topic, rackBroken, ConfigNotes.of(topic, image.clusterConfigs(), backend.maxMessageBytes())));
+                response.addTopics(
+                        Descriptions.of(topic, rackBroken, ConfigNotes.of(topic, image.clusterConfigs(), limits)));
             }
         }
         return response.build();
