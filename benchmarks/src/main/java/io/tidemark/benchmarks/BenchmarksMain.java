@@ -4,6 +4,7 @@ package io.tidemark.benchmarks;
 import io.tidemark.benchmarks.aged.RestoreCostBenchmark;
 import io.tidemark.benchmarks.backup.BackupBenchmark;
 import io.tidemark.benchmarks.micro.AclCost;
+import io.tidemark.benchmarks.peer.QuietPartitions;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Command;
             LogFillCommand.class,
             MirrorCommand.class,
             SwitchesCommand.class,
+            QuietPartitions.class,
             TlsCommand.class,
             AclCost.class
         })
