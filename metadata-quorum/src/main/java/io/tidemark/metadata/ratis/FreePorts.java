@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** Finds unused loopback ports for nodes that run on one machine. Any thread. */
@@ -21,11 +23,19 @@ public final class FreePorts {
 
     private static final int SLICES = 8;
 
+    private static final int RECENT_MAX = 1_000;
+
+    /** The ports that were returned last. They can be free and still belong to a node that is stopped or not started yet. */
+    private static final Set<Integer> RECENT = new LinkedHashSet<>();
+
     private FreePorts() {}
 
-    /** Returns distinct free ports; see {@link #take(int, RandomGenerator)}. */
-    public static List<Integer> take(int count) {
-        return take(count, RandomGenerator.getDefault());
+    /** Returns distinct free ports that no recent call has returned; see {@link #take(int, RandomGenerator)}. */
+    public static synchronized List<Integer> take(int count) {
+        List<Integer> ports = take(count, RandomGenerator.getDefault(), RECENT);
+        RECENT.addAll(ports);
+        RECENT.stream().limit(Math.max(0, RECENT.size() - RECENT_MAX)).toList().forEach(RECENT::remove);
+        return ports;
     }
 
     /**
@@ -35,12 +45,16 @@ public final class FreePorts {
      * @throws IllegalStateException if too few are free
      */
     public static List<Integer> take(int count, RandomGenerator random) {
+        return take(count, random, Set.of());
+    }
+
+    private static List<Integer> take(int count, RandomGenerator random, Set<Integer> excluded) {
         Integer slice = Integer.getInteger(SLICE_PROPERTY);
         int width = (HIGHEST - LOWEST) / (slice == null ? 1 : SLICES);
         int first = LOWEST + (slice == null ? 0 : Math.floorMod(slice, SLICES) * width);
         List<Integer> ports = random.ints(first, first + width)
                 .limit(ATTEMPTS)
-                .filter(FreePorts::isFree)
+                .filter(port -> !excluded.contains(port) && isFree(port))
                 .distinct()
                 .limit(count)
                 .boxed()

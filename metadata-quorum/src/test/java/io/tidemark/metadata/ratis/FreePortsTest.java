@@ -23,6 +23,12 @@ class FreePortsTest {
     }
 
     @Test
+    void doesNotReturnAPortAgainThatIsNotBoundYet() {
+        assertThat(IntStream.range(0, 900).mapToObj(call -> FreePorts.take(1).get(0)))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
     void passesOverAPortThatIsListenedOn() throws IOException {
         try (ServerSocket taken = new ServerSocket(SOME, 1, InetAddress.getLoopbackAddress())) {
             assertThat(FreePorts.take(1, drawing(taken.getLocalPort(), OTHER))).containsExactly(OTHER);
