@@ -7,6 +7,7 @@ import io.tidemark.cli.terminal.Table;
 import io.tidemark.cli.terminal.Units;
 import io.tidemark.client.admin.SecurityAdmin;
 import io.tidemark.security.Acls;
+import io.tidemark.security.QuotaEntity;
 import io.tidemark.v1.Quota;
 import io.tidemark.v1.QuotaChange;
 import java.util.List;
@@ -21,12 +22,13 @@ import picocli.CommandLine.Option;
 /** {@code tidemark quota}. */
 @Command(
         name = "quota",
-        description = "Limit the bytes per second that a user produces and fetches on each broker.",
+        description = "Limit the bytes per second and the request time of a user or a client id on each broker.",
         footer = {
             "",
             "Examples:",
             "  tidemark quota set --user alice --produce 10MB/s --consume 20MB/s",
-            "  tidemark quota set --default --produce 1MB/s"
+            "  tidemark quota set --default --produce 1MB/s",
+            "  tidemark quota set --user alice --client-id etl --request-percentage 50"
         })
 public final class QuotaCommand {
     private QuotaCommand() {}
@@ -39,16 +41,22 @@ public final class QuotaCommand {
                 .addSubcommand(new Delete(session));
     }
 
-    /** The default quota has no user. */
+    /** The default user is null, as is the user of a client id that all users share. The default client id is empty. */
     record Row(
             @Nullable String user,
             @Nullable Long producerByteRate,
-            @Nullable Long consumerByteRate) {
+            @Nullable Long consumerByteRate,
+            @Nullable Double requestPercentage,
+            @Nullable String clientId,
+            boolean allUsers) {
         static Row of(Quota quota) {
             return new Row(
                     quota.getUser().isEmpty() ? null : quota.getUser(),
                     ifSet(quota.getProducerByteRate()),
-                    ifSet(quota.getConsumerByteRate()));
+                    ifSet(quota.getConsumerByteRate()),
+                    quota.getRequestPercentage() == 0 ? null : quota.getRequestPercentage(),
+                    quota.hasClientId() ? quota.getClientId() : null,
+                    quota.getAllUsers());
         }
 
         private static @Nullable Long ifSet(long rate) {
@@ -66,28 +74,57 @@ public final class QuotaCommand {
         @Option(names = "--default", description = "Each user that has no rate of its own.")
         private boolean isDefault;
 
+        @Option(
+                names = "--client-id",
+                paramLabel = "ID",
+                description =
+                        "Only clients with this client.id. Without --user or --default, all users share the rate.")
+        private @Nullable String clientId;
+
+        @Option(names = "--default-client-id", description = "Each client id that has no rate of its own.")
+        private boolean isDefaultClient;
+
         OneQuota(Session session) {
             super(session);
         }
 
-        void apply(SecurityAdmin security, QuotaChange.Builder change, String verb) {
-            if (isDefault == (user != null)) {
-                throw CommandException.usage("pass either --user or --default");
+        QuotaEntity entity() {
+            if ((isDefault && user != null) || (isDefaultClient && clientId != null)) {
+                throw CommandException.usage(
+                        "pass either --user or --default, and either --client-id or --default-client-id");
             }
-            String name = user == null ? "" : AccessNames.user(user);
-            if (name.equals(Acls.WILDCARD)) {
+            String name = user == null ? null : AccessNames.user(user);
+            if (Acls.WILDCARD.equals(name)) {
                 throw CommandException.usage("quotas have no wildcard; use --default");
             }
-            security.alterQuotas(List.of(change.setUser(name).build()));
-            Quota now = security.describeQuotas().stream()
-                    .filter(quota -> quota.getUser().equals(name))
+            if ("".equals(clientId)) {
+                throw CommandException.usage("--client-id must not be empty; use --default-client-id");
+            }
+            QuotaEntity entity = new QuotaEntity(isDefault ? "" : name, isDefaultClient ? "" : clientId);
+            if (entity.user() == null && entity.clientId() == null) {
+                throw CommandException.usage("pass --user, --default, --client-id or --default-client-id");
+            }
+            return entity;
+        }
+
+        Quota stored(SecurityAdmin security) {
+            QuotaEntity entity = entity();
+            return security.describeAllQuotas().stream()
+                    .filter(quota -> QuotaEntity.of(quota).equals(entity))
                     .findFirst()
-                    .orElseGet(() -> Quota.newBuilder().setUser(name).build());
-            print(Row.of(now), verb + (isDefault ? " the default quota." : " the quota of " + name + "."));
+                    .orElseGet(() -> entity.newQuota().build());
+        }
+
+        void apply(SecurityAdmin security, QuotaChange.Builder change, String verb) {
+            security.alterQuotas(List.of(change.build()));
+            String ofUser = isDefault ? "the default quota" : "the quota of " + change.getUser();
+            print(
+                    Row.of(stored(security)),
+                    verb + " " + (change.hasClientId() ? "the quota of " + entity() : ofUser) + ".");
         }
     }
 
-    @Command(name = "set", description = "Set one or both rates. A rate that is not given stays as it is.")
+    @Command(name = "set", description = "Set rates. A rate that is not given stays as it is.")
     static final class SetQuota extends OneQuota {
         @Option(
                 names = {"--produce", "--producer-byte-rate"},
@@ -103,23 +140,32 @@ public final class QuotaCommand {
                 description = "Limit for reads; 0 removes it.")
         private @Nullable Long consume;
 
+        @Option(
+                names = "--request-percentage",
+                paramLabel = "PERCENT",
+                description = "Limit for the time spent on requests, in percent of one thread; 0 removes it.")
+        private @Nullable Double requestPercentage;
+
         SetQuota(Session session) {
             super(session);
         }
 
         @Override
         void run(SecurityAdmin security) {
-            if (produce == null && consume == null) {
-                throw CommandException.usage("nothing to set: pass --produce or --consume");
+            if (produce == null && consume == null && requestPercentage == null) {
+                throw CommandException.usage("nothing to set: pass --produce, --consume or --request-percentage");
             }
-            QuotaChange.Builder change = QuotaChange.newBuilder();
+            QuotaChange.Builder change = entity().newChange();
             Optional.ofNullable(produce).ifPresent(change::setProducerByteRate);
             Optional.ofNullable(consume).ifPresent(change::setConsumerByteRate);
+            Optional.ofNullable(requestPercentage).ifPresent(change::setRequestPercentage);
             apply(security, change, "Set");
         }
     }
 
-    @Command(name = "delete", description = "Remove both rates. A user then has the default quota, if there is one.")
+    @Command(
+            name = "delete",
+            description = "Remove all rates. The next less specific quota then applies, if there is one.")
     static final class Delete extends OneQuota {
         Delete(Session session) {
             super(session);
@@ -127,11 +173,17 @@ public final class QuotaCommand {
 
         @Override
         void run(SecurityAdmin security) {
-            apply(security, QuotaChange.newBuilder().setProducerByteRate(0).setConsumerByteRate(0), "Deleted");
+            QuotaChange.Builder change =
+                    entity().newChange().setProducerByteRate(0).setConsumerByteRate(0);
+            // A cluster below feature level 8 refuses this field.
+            if (stored(security).getRequestPercentage() > 0) {
+                change.setRequestPercentage(0);
+            }
+            apply(security, change, "Deleted");
         }
     }
 
-    @Command(name = "list", description = "List the quotas, in bytes per second.")
+    @Command(name = "list", description = "List the quotas.")
     static final class ListQuotas extends AccessCommand {
         ListQuotas(Session session) {
             super(session);
@@ -139,12 +191,14 @@ public final class QuotaCommand {
 
         @Override
         void run(SecurityAdmin security) {
-            List<Row> rows = security.describeQuotas().stream().map(Row::of).toList();
-            Table table = new Table("USER", "PRODUCE-BYTES/S", "CONSUME-BYTES/S");
+            List<Row> rows = security.describeAllQuotas().stream().map(Row::of).toList();
+            Table table = new Table("USER", "PRODUCE-BYTES/S", "CONSUME-BYTES/S", "REQUEST-%", "CLIENT-ID");
             rows.forEach(row -> table.row(
-                    Objects.toString(row.user(), "(default)"),
+                    Objects.toString(row.user(), row.allUsers() ? "(all)" : "(default)"),
                     Objects.toString(row.producerByteRate(), "-"),
-                    Objects.toString(row.consumerByteRate(), "-")));
+                    Objects.toString(row.consumerByteRate(), "-"),
+                    Objects.toString(row.requestPercentage(), "-"),
+                    "".equals(row.clientId()) ? "(default)" : Objects.toString(row.clientId(), "(all)")));
             print(Map.of("quotas", rows), table);
         }
     }

@@ -99,7 +99,12 @@ class SecuredCommandsTest {
         site.admin("quota set --user dave --produce 1KiB/s");
         site.admin("quota set --user User:dave --consume 2KiB");
         assertThat(site.admin("quota list")).containsPattern("dave +1024 +2048");
+        site.admin("quota set --user dave --client-id etl --request-percentage 2.5");
         site.admin("quota delete --user dave");
+        assertThat(site.admin("quota list"))
+                .containsPattern("dave +- +- +2.5 +etl")
+                .doesNotContain("1024");
+        site.admin("quota delete --user dave --client-id etl");
         assertThat(site.admin("quota list -o json")).doesNotContain("dave");
     }
 

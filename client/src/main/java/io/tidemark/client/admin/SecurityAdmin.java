@@ -2,7 +2,10 @@
 package io.tidemark.client.admin;
 
 import io.grpc.MethodDescriptor;
+import io.tidemark.client.Outcome;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.AnyNodeCalls;
+import io.tidemark.security.QuotaEntity;
 import io.tidemark.security.ScramVerifiers;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.AclFilter;
@@ -18,6 +21,7 @@ import io.tidemark.v1.DeleteAclsRequest;
 import io.tidemark.v1.DeleteAclsResponse;
 import io.tidemark.v1.DescribeAclsRequest;
 import io.tidemark.v1.DescribeQuotasRequest;
+import io.tidemark.v1.DescribeQuotasResponse;
 import io.tidemark.v1.DescribeTopicsRequest;
 import io.tidemark.v1.DescribeUsersRequest;
 import io.tidemark.v1.ErrorCode;
@@ -158,6 +162,15 @@ public final class SecurityAdmin {
 
     /** Applies up to 1,000 changes, all or none. */
     public void alterQuotas(List<QuotaChange> changes) {
+        // An older broker would ignore the client id and change the quota of the whole user.
+        if (changes.stream().anyMatch(QuotaEntity::needsClientQuotas)
+                && !quotas(false).getSupportsClientQuotas()) {
+            throw new TidemarkException(
+                    ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
+                    "alter quotas: client ids and request percentages need feature level 8; upgrade all nodes,"
+                            + " then run `tidemark features upgrade`",
+                    Outcome.NOT_WRITTEN);
+        }
         change(
                 "alter quotas",
                 SecurityServiceGrpc.getAlterQuotasMethod(),
@@ -166,13 +179,23 @@ public final class SecurityAdmin {
                 AlterQuotasResponse::getErrorMessage);
     }
 
-    /** All quotas, in name order. The default quota has an empty name. */
+    /** The quotas of users, in name order. The default quota has an empty name. */
     public List<Quota> describeQuotas() {
+        return quotas(false).getQuotasList();
+    }
+
+    /** The quotas of users, then those that have a client id. */
+    public List<Quota> describeAllQuotas() {
+        return quotas(true).getQuotasList();
+    }
+
+    private DescribeQuotasResponse quotas(boolean withClientIds) {
         return read(
-                        "describe quotas",
-                        SecurityServiceGrpc.getDescribeQuotasMethod(),
-                        DescribeQuotasRequest.getDefaultInstance())
-                .getQuotasList();
+                "describe quotas",
+                SecurityServiceGrpc.getDescribeQuotasMethod(),
+                DescribeQuotasRequest.newBuilder()
+                        .setWithClientIds(withClientIds)
+                        .build());
     }
 
     private <Q, R> R read(String what, MethodDescriptor<Q, R> method, Q request) {

@@ -28,9 +28,9 @@ public final class ClientKeys {
             ValueType.of("a comma-separated list of HOST:PORT", NodeAddress::parseList),
             "Nodes to contact first. Producers and consumers discover the others. An admin client may use only these, so list several.");
 
-    /** Name of this client in thread names and logs. */
+    /** Name of this client for quotas, the audit log and thread names. */
     public static final ConfigKey<String> CLIENT_ID =
-            define("client.id", "", ValueType.TEXT, "Name of this client in thread names and logs.");
+            define("client.id", "", ValueType.TEXT, "Name of this client for quotas, the audit log and thread names.");
 
     /** Acknowledgement that a write waits for: none (0), the leader (1) or all in-sync replicas (all). */
     public static final ConfigKey<Acks> ACKS = define(

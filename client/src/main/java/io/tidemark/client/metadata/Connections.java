@@ -2,10 +2,12 @@
 package io.tidemark.client.metadata;
 
 import io.grpc.ChannelCredentials;
+import io.grpc.ClientInterceptor;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
@@ -19,6 +21,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tidemark.client.security.RejectionFilter;
 import io.tidemark.socket.SocketSizes;
+import io.tidemark.wire.ClientIdHeader;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -122,7 +125,8 @@ public final class Connections implements AutoCloseable {
     @SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 pins, has only these event loop groups.
     private Connections(
             String clientId, LongSupplier nowMs, int windowBytes, Function<NodeAddress, NettyChannelBuilder> builders) {
-        this.builders = builders;
+        ClientInterceptor naming = MetadataUtils.newAttachHeadersInterceptor(ClientIdHeader.of(clientId));
+        this.builders = node -> builders.apply(node).intercept(naming);
         this.nowMs = nowMs;
         this.windowBytes = windowBytes;
         boolean hasEpoll = Epoll.isAvailable();

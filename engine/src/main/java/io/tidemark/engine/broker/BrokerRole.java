@@ -42,6 +42,7 @@ import io.tidemark.engine.transport.GrpcServer;
 import io.tidemark.engine.transport.ProduceService;
 import io.tidemark.engine.transport.ReplicaFetchClient;
 import io.tidemark.engine.transport.ReplicaFetchService;
+import io.tidemark.engine.transport.RequestTimeCalls;
 import io.tidemark.engine.transport.SecurityService;
 import io.tidemark.engine.transport.TopicStateService;
 import io.tidemark.engine.transport.TransferService;
@@ -177,7 +178,7 @@ final class BrokerRole {
         BrokerContext context = context(authorizer);
         DataPath shared = context.dataPath();
         samples = new BrokerSamples(context, groups);
-        return new GrpcServer.Services(
+        GrpcServer.Services services = new GrpcServer.Services(
                         List.of(
                                 new ProduceService(shared, settings, context.producerIds(), parts.clock()),
                                 new FetchService(shared),
@@ -191,6 +192,7 @@ final class BrokerRole {
                                 new DrillService(new DrillRequests(context.admin())),
                                 new TopicStateService(new TopicStateRequests(context.admin()))))
                 .withDirect(extensions.open(context));
+        return RequestTimeCalls.limit(services, shared.quotas().requests());
     }
 
     private BrokerContext context(Authorizer authorizer) {

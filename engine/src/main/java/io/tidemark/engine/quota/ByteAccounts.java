@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.quota;
 
+import io.tidemark.engine.memory.FairShare;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A token bucket per user that may go into debt, so that a batch of any size passes and is paid for afterwards. An idle user
@@ -13,6 +15,7 @@ public final class ByteAccounts {
 
     private final int capacity;
     private final Map<String, Account> accounts = new HashMap<>();
+    private final Map<String, Integer> openedBy = new HashMap<>();
     /** Shared by the users that do not fit. Evicting an account instead would forgive its debt. */
     private final Account overflow = new Account();
 
@@ -22,6 +25,9 @@ public final class ByteAccounts {
         double usedBytes;
         long rate;
         long atMs;
+
+        @Nullable
+        String opener;
 
         double usedAt(long nowMs) {
             return Math.max(0, usedBytes - (nowMs - atMs) / 1e3 * rate);
@@ -40,22 +46,57 @@ public final class ByteAccounts {
      * @param bytes 0 to query, negative to refund
      */
     public int charge(String user, long rate, long bytes, long nowMs) {
-        Account account = accountOf(user, nowMs);
+        return charge(accountOf(user, null, nowMs), rate, bytes, nowMs);
+    }
+
+    /**
+     * As {@link #charge(String, long, long, long)}, for an account whose name the caller is free to invent. Beyond the {@link
+     * FairShare} of accounts of {@code opener}, its further names share one.
+     */
+    public int chargeInvented(String opener, String name, long rate, long bytes, long nowMs) {
+        return charge(accountOf(name, opener, nowMs), rate, bytes, nowMs);
+    }
+
+    private static int charge(Account account, long rate, long bytes, long nowMs) {
         account.usedBytes = Math.max(0, account.usedAt(nowMs) + bytes);
         account.rate = rate;
         account.atMs = nowMs;
         return (int) Math.ceil(Math.max(0, account.usedBytes - rate) * 1e3 / rate);
     }
 
-    private Account accountOf(String user, long nowMs) {
-        Account known = accounts.get(user);
+    private Account accountOf(String name, @Nullable String opener, long nowMs) {
+        Account known = accounts.get(name);
         if (known != null) {
             return known;
         }
         if (nowMs >= nextSweepMs) {
             nextSweepMs = nowMs + SWEEP_INTERVAL_MS;
-            accounts.values().removeIf(account -> account.usedAt(nowMs) == 0);
+            sweep(nowMs);
         }
-        return accounts.size() < capacity ? accounts.computeIfAbsent(user, unused -> new Account()) : overflow;
+        if (opener != null
+                && !FairShare.allows(openedBy.getOrDefault(opener, 0) + 1L, accounts.size() + 1L, capacity)) {
+            // No user name contains a control character.
+            return accountOf("\t" + opener, null, nowMs);
+        }
+        if (accounts.size() >= capacity) {
+            return overflow;
+        }
+        Account opened = new Account();
+        opened.opener = opener;
+        accounts.put(name, opened);
+        countOpener(opened);
+        return opened;
+    }
+
+    private void sweep(long nowMs) {
+        accounts.values().removeIf(account -> account.usedAt(nowMs) == 0);
+        openedBy.clear();
+        accounts.values().forEach(this::countOpener);
+    }
+
+    private void countOpener(Account account) {
+        if (account.opener != null) {
+            openedBy.merge(account.opener, 1, Integer::sum);
+        }
     }
 }

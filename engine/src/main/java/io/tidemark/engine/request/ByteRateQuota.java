@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.IntConsumer;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,13 +18,13 @@ public final class ByteRateQuota {
     public static final int DELAY_MAX_MS = 2_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(ByteRateQuota.class);
-    private static final int USERS_MAX = 4_096;
+    private static final int ACCOUNTS_MAX = 4_096;
 
-    private final ToLongFunction<String> rates;
+    private final QuotaAccount.Lookup lookup;
     private final Clock clock;
     private final Executor nextTick;
     private final IntConsumer throttledMs;
-    private final ByteAccounts accounts = new ByteAccounts(USERS_MAX);
+    private final ByteAccounts accounts = new ByteAccounts(ACCOUNTS_MAX);
     private final DelayQueues<Runnable> delayed;
     private volatile boolean ticking;
 
@@ -37,7 +38,15 @@ public final class ByteRateQuota {
      */
     public ByteRateQuota(
             ToLongFunction<String> rates, Clock clock, Executor nextTick, long delayedBytes, IntConsumer throttledMs) {
-        this.rates = rates;
+        this(clock, nextTick, delayedBytes, throttledMs, caller -> {
+            long rate = rates.applyAsLong(caller.principal().name());
+            return rate == 0 ? null : new QuotaAccount(caller.principal().name(), rate, false);
+        });
+    }
+
+    ByteRateQuota(
+            Clock clock, Executor nextTick, long delayedBytes, IntConsumer throttledMs, QuotaAccount.Lookup lookup) {
+        this.lookup = lookup;
         this.clock = clock;
         this.nextTick = nextTick;
         this.throttledMs = throttledMs;
@@ -46,8 +55,13 @@ public final class ByteRateQuota {
 
     /** Bytes per second; 0 if unlimited, as nodes always are. */
     long rate(RequestContext caller) {
-        long rate = rates.applyAsLong(caller.principal().name());
-        return rate == 0 || caller.isLocal() || caller.principal().isNode() ? 0 : rate;
+        QuotaAccount account = accountOf(caller);
+        return account == null ? 0 : account.rate();
+    }
+
+    private @Nullable QuotaAccount accountOf(RequestContext caller) {
+        QuotaAccount account = lookup.of(caller);
+        return account == null || caller.isLocal() || caller.principal().isNode() ? null : account;
     }
 
     /** Whether the caller's responses have to pass {@link #runAt}. Some may still wait after its quota was removed. */
@@ -62,13 +76,16 @@ public final class ByteRateQuota {
 
     /** Charges bytes, or refunds a negative number, and returns {@link #throttleMs}. */
     int charge(RequestContext caller, long bytes) {
-        long rate = rate(caller);
-        if (rate == 0) {
+        QuotaAccount account = accountOf(caller);
+        if (account == null) {
             return 0;
         }
         int throttleMs;
         synchronized (this) {
-            throttleMs = accounts.charge(caller.principal().name(), rate, bytes, clock.monotonicMs());
+            long nowMs = clock.monotonicMs();
+            throttleMs = account.invented()
+                    ? accounts.chargeInvented(caller.principal().name(), account.name(), account.rate(), bytes, nowMs)
+                    : accounts.charge(account.name(), account.rate(), bytes, nowMs);
         }
         if (bytes > 0) {
             throttledMs.accept(throttleMs);
@@ -82,8 +99,12 @@ public final class ByteRateQuota {
 
     /** Runs a task that keeps {@code bytes} alive after the caller's earlier ones. It runs early if memory is short. */
     void runAt(RequestContext caller, long dueMs, long bytes, Runnable task) {
+        // A user's throttled client must not delay its other clients. The queues of invented ids would evade the user's
+        // limit.
+        QuotaAccount account = accountOf(caller);
+        String queue = caller.principal() + (account == null || account.invented() ? "" : account.clientPart());
         synchronized (this) {
-            if (delayed.offer(caller.principal().toString(), task, bytes, dueMs, clock.monotonicMs())) {
+            if (delayed.offer(queue, task, bytes, dueMs, clock.monotonicMs())) {
                 if (!ticking) {
                     ticking = true;
                     nextTick.execute(this::tick);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param memory the node's budgets, shared by all listeners
  * @param metrics counts requests
  * @param decoding decompresses records for consumers that ask for plain ones
- * @param quotas the byte-rate quotas, shared by all listeners
+ * @param quotas the clients' quotas, shared by all listeners
  */
 public record DataPath(
         PartitionDirectory directory,

@@ -10,6 +10,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.wire.ClientIdHeader;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Objects;
@@ -42,7 +43,8 @@ final class CallContext implements ServerInterceptor {
                 PRINCIPAL.get(),
                 LISTENER,
                 peerOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
-                Objects.requireNonNullElse(headers.get(USER_AGENT), ""),
+                Objects.requireNonNullElseGet(
+                        ClientIdHeader.read(headers), () -> Objects.requireNonNullElse(headers.get(USER_AGENT), "")),
                 NETWORK.get());
 
         return Contexts.interceptCall(Context.current().withValue(KEY, context), call, headers, next);

@@ -140,15 +140,36 @@ class KafkaSecurityAdminTest {
     }
 
     @Test
+    void setsFiltersAndRemovesQuotasWithClientIds() throws Exception {
+        var client = new ClientQuotaEntity(Map.of("client-id", "etl"));
+        var pair = new ClientQuotaEntity(Map.of("user", "frank", "client-id", "etl"));
+        var byId = ClientQuotaFilterComponent.ofEntity("client-id", "etl");
+        ADMIN.alterClientQuotas(quota(client, RATE, 1e6)).all().get();
+        ADMIN.alterClientQuotas(quota(pair, "request_percentage", 2.5)).all().get();
+
+        assertThat(quotas(byId)).isEqualTo(Map.of(client, Map.of(RATE, 1e6), pair, Map.of("request_percentage", 2.5)));
+        assertThat(quotas(byId, ClientQuotaFilterComponent.ofEntityType("user")))
+                .containsOnlyKeys(pair);
+        assertThat(ADMIN.describeClientQuotas(ClientQuotaFilter.containsOnly(List.of(byId)))
+                        .entities()
+                        .get())
+                .containsOnlyKeys(client);
+
+        ADMIN.alterClientQuotas(quota(client, RATE, null)).all().get();
+        ADMIN.alterClientQuotas(quota(pair, "request_percentage", null)).all().get();
+        assertThat(quotas(byId)).isEmpty();
+    }
+
+    @Test
     void refusesQuotasThatWouldNotBeEnforced() {
         for (double rate : new double[] {0, -1, 0.5, 1.5, Double.NaN, Double.POSITIVE_INFINITY}) {
             fails(ADMIN.alterClientQuotas(quota(user("x"), RATE, rate)).all(), Errors.INVALID_REQUEST);
         }
-        for (var entity : List.of(user(""), new ClientQuotaEntity(Map.of("client-id", "x")))) {
+        for (var entity : List.of(user(""), new ClientQuotaEntity(Map.of("ip", "127.0.0.1")))) {
             fails(ADMIN.alterClientQuotas(quota(entity, RATE, 1e6)).all(), Errors.INVALID_REQUEST);
         }
         fails(
-                ADMIN.alterClientQuotas(quota(user("x"), "request_percentage", 5.0))
+                ADMIN.alterClientQuotas(quota(user("x"), "controller_mutation_rate", 5.0))
                         .all(),
                 Errors.INVALID_REQUEST);
     }

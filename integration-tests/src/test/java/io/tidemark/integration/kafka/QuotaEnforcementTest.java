@@ -2,13 +2,20 @@
 package io.tidemark.integration.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;
+import io.tidemark.client.metadata.Connections;
+import io.tidemark.client.metadata.Lane;
+import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.security.QuotaEntity;
 import io.tidemark.testkit.EmbeddedCluster;
+import io.tidemark.v1.AdminServiceGrpc;
+import io.tidemark.v1.ListTopicsRequest;
 import io.tidemark.v1.QuotaChange;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,5 +111,31 @@ class QuotaEnforcementTest {
             assertThat(read).isEqualTo(sizes);
         }
         limit(1L << 40);
+    }
+
+    @Test
+    void aRequestQuotaRefusesOnlyTheJavaClientWithItsId() throws Exception {
+        admin.security()
+                .alterQuotas(List.of(new QuotaEntity(null, "büro")
+                        .newChange()
+                        .setRequestPercentage(1e-6)
+                        .build()));
+        try (Connections limited = new Connections("büro");
+                Connections other = new Connections("other")) {
+            DataClients.await(() ->
+                    String.valueOf(catchThrowable(() -> listTopics(limited))).contains("request quota"));
+            listTopics(other);
+            listTopics(other);
+        }
+    }
+
+    private static void listTopics(Connections connections) {
+        String[] address = Objects.requireNonNull(
+                        cluster.clientConfig().values().get("bootstrap.servers"))
+                .split(":", -1);
+        var node = new NodeAddress(address[0], Integer.parseInt(address[1]));
+        assertThat(AdminServiceGrpc.newBlockingStub(connections.channel(node, Lane.CONTROL))
+                        .listTopics(ListTopicsRequest.getDefaultInstance()))
+                .isNotNull();
     }
 }

@@ -6,10 +6,13 @@ import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.admin.SecurityRequests;
 import io.tidemark.kafka.api.KafkaCall;
+import io.tidemark.security.QuotaEntity;
 import io.tidemark.v1.AlterQuotasRequest;
 import io.tidemark.v1.DescribeQuotasRequest;
 import io.tidemark.v1.Quota;
 import io.tidemark.v1.QuotaChange;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,10 +33,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
 
-/** DescribeClientQuotas and AlterClientQuotas (KIP-546) for users. The default user is null in Kafka and empty here. */
+/** DescribeClientQuotas and AlterClientQuotas (KIP-546) for users and client ids. A default's name is null in Kafka and empty here. */
 final class QuotaApis {
     private static final String PRODUCER_RATE = "producer_byte_rate";
     private static final String CONSUMER_RATE = "consumer_byte_rate";
+    private static final String REQUEST_PERCENTAGE = "request_percentage";
+    private static final List<String> TYPES = List.of(ClientQuotaEntity.USER, ClientQuotaEntity.CLIENT_ID);
 
     private final AdminCalls calls;
 
@@ -45,7 +50,11 @@ final class QuotaApis {
             KafkaCall call, DescribeClientQuotasRequestData request) {
         return calls.run(call, () -> calls.requests()
                         .security()
-                        .describeQuotas(call.context(), DescribeQuotasRequest.getDefaultInstance()))
+                        .describeQuotas(
+                                call.context(),
+                                DescribeQuotasRequest.newBuilder()
+                                        .setWithClientIds(true)
+                                        .build()))
                 .thenApplyAsync(
                         all -> new DescribeClientQuotasResponseData()
                                 .setEntries(all.getQuotasList().stream()
@@ -79,47 +88,90 @@ final class QuotaApis {
     }
 
     private static Predicate<Quota> filter(DescribeClientQuotasRequestData request) {
-        if (request.components().isEmpty()) {
-            return quota -> !request.strict();
+        Map<String, Predicate<String>> wanted = new HashMap<>();
+        for (ComponentData component : request.components()) {
+            if (component.entityType().isEmpty() || wanted.put(component.entityType(), matcher(component)) != null) {
+                throw Errors.INVALID_REQUEST.exception("each component of a filter needs an entity type of its own");
+            }
         }
-        ComponentData component = request.components().get(0);
-        if (request.components().size() > 1 || !component.entityType().equals(ClientQuotaEntity.USER)) {
-            return quota -> false;
+        for (String type : wanted.keySet()) {
+            if (!TYPES.contains(type) && !type.equals(ClientQuotaEntity.IP)) {
+                throw Errors.UNSUPPORTED_VERSION.exception("unknown entity type " + type);
+            }
+        }
+        if (wanted.containsKey(ClientQuotaEntity.IP) && wanted.size() > 1) {
+            throw Errors.INVALID_REQUEST.exception("a filter cannot combine an IP with a user or a client id");
+        }
+        return quota -> {
+            Map<String, String> names = names(quota);
+            return (!request.strict() || names.size() == wanted.size())
+                    && wanted.entrySet().stream()
+                            .allMatch(part -> names.containsKey(part.getKey())
+                                    && part.getValue().test(names.get(part.getKey())));
+        };
+    }
+
+    private static Predicate<String> matcher(ComponentData component) {
+        if ((component.match() == null) == (component.matchType() == DescribeClientQuotasRequest.MATCH_TYPE_EXACT)) {
+            throw Errors.INVALID_REQUEST.exception("an exact match needs a name, and other match types take none");
         }
         return switch (component.matchType()) {
             case DescribeClientQuotasRequest.MATCH_TYPE_EXACT ->
-                quota -> !quota.getUser().isEmpty() && quota.getUser().equals(component.match());
-            case DescribeClientQuotasRequest.MATCH_TYPE_DEFAULT ->
-                quota -> quota.getUser().isEmpty();
-            case DescribeClientQuotasRequest.MATCH_TYPE_SPECIFIED -> quota -> true;
+                name -> !name.isEmpty() && name.equals(component.match());
+            case DescribeClientQuotasRequest.MATCH_TYPE_DEFAULT -> String::isEmpty;
+            case DescribeClientQuotasRequest.MATCH_TYPE_SPECIFIED -> name -> true;
             default -> throw Errors.INVALID_REQUEST.exception("unknown match type " + component.matchType());
         };
     }
 
-    private static QuotaChange change(EntryData entry) {
-        List<EntityData> entity = entry.entity();
-        if (entity.size() != 1
-                || !entity.get(0).entityType().equals(ClientQuotaEntity.USER)
-                || "".equals(entity.get(0).entityName())) {
-            throw Errors.INVALID_REQUEST.exception(
-                    "a quota applies to one named user or to the default user; client ids and IPs are not supported");
+    /** The parts of a quota's entity, by type. */
+    private static Map<String, String> names(Quota quota) {
+        Map<String, String> names = new LinkedHashMap<>();
+        if (!quota.getAllUsers()) {
+            names.put(ClientQuotaEntity.USER, quota.getUser());
         }
+        if (quota.hasClientId()) {
+            names.put(ClientQuotaEntity.CLIENT_ID, quota.getClientId());
+        }
+        return names;
+    }
+
+    private static QuotaEntity entity(List<EntityData> parts) {
+        Map<String, String> names = new HashMap<>();
+        parts.stream()
+                .filter(part -> TYPES.contains(part.entityType()) && !"".equals(part.entityName()))
+                .forEach(part -> names.put(part.entityType(), Objects.requireNonNullElse(part.entityName(), "")));
+        if (names.isEmpty() || names.size() < parts.size()) {
+            throw Errors.INVALID_REQUEST.exception(
+                    "a quota applies to a user, a client id or one of each, and no name is empty; IPs are not supported");
+        }
+        return new QuotaEntity(names.get(ClientQuotaEntity.USER), names.get(ClientQuotaEntity.CLIENT_ID));
+    }
+
+    private static QuotaChange change(EntryData entry) {
+        QuotaChange.Builder change = entity(entry.entity()).newChange();
         if (entry.ops().stream().map(OpData::key).distinct().count()
                 < entry.ops().size()) {
             throw Errors.INVALID_REQUEST.exception("the request changes a quota more than once");
         }
-        QuotaChange.Builder change = QuotaChange.newBuilder()
-                .setUser(Objects.requireNonNullElse(entity.get(0).entityName(), ""));
         for (OpData op : entry.ops()) {
             switch (op.key()) {
                 case PRODUCER_RATE -> change.setProducerByteRate(rate(op));
                 case CONSUMER_RATE -> change.setConsumerByteRate(rate(op));
+                case REQUEST_PERCENTAGE -> change.setRequestPercentage(percentage(op));
                 default ->
-                    throw Errors.INVALID_REQUEST.exception("the supported quotas are " + PRODUCER_RATE + " and "
-                            + CONSUMER_RATE + ", not " + op.key());
+                    throw Errors.INVALID_REQUEST.exception("the supported quotas are " + PRODUCER_RATE + ", "
+                            + CONSUMER_RATE + " and " + REQUEST_PERCENTAGE + ", not " + op.key());
             }
         }
         return change.build();
+    }
+
+    private static double percentage(OpData op) {
+        if (!op.remove() && op.value() <= 0) {
+            throw Errors.INVALID_REQUEST.exception(op.key() + " must be positive, not " + op.value());
+        }
+        return op.remove() ? 0 : op.value();
     }
 
     /** The engine removes a rate of 0. */
@@ -135,16 +187,19 @@ final class QuotaApis {
     }
 
     private static DescribeClientQuotasResponseData.EntryData described(Quota quota) {
-        var entity = new DescribeClientQuotasResponseData.EntityData()
-                .setEntityType(ClientQuotaEntity.USER)
-                .setEntityName(quota.getUser().isEmpty() ? null : quota.getUser());
+        var entity = names(quota).entrySet().stream()
+                .map(part -> new DescribeClientQuotasResponseData.EntityData()
+                        .setEntityType(part.getKey())
+                        .setEntityName(part.getValue().isEmpty() ? null : part.getValue()))
+                .toList();
         List<ValueData> rates = Stream.of(
                         new ValueData().setKey(PRODUCER_RATE).setValue((double) quota.getProducerByteRate()),
-                        new ValueData().setKey(CONSUMER_RATE).setValue((double) quota.getConsumerByteRate()))
+                        new ValueData().setKey(CONSUMER_RATE).setValue((double) quota.getConsumerByteRate()),
+                        new ValueData().setKey(REQUEST_PERCENTAGE).setValue(quota.getRequestPercentage()))
                 .filter(rate -> rate.value() > 0)
                 .toList();
         return new DescribeClientQuotasResponseData.EntryData()
-                .setEntity(List.of(entity))
+                .setEntity(entity)
                 .setValues(rates);
     }
 

@@ -107,6 +107,7 @@ final class Exchange implements KafkaCall {
         }
         outcome = new CompletableFuture<>();
         connection.errors().count(key, response);
+        connection.requestPause().onResponse(context, key, version, response);
         return silent ? null : WireCodec.encode(correlationId, version, response, limitBytes, allocator);
     }
 

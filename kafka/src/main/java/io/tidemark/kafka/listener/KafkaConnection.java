@@ -33,7 +33,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -76,7 +75,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     private final FrameReader frames;
     private final ResponseQueue responses;
-    private final ToIntFunction<RequestContext> produceThrottleMs;
+    private final CallerQuotas quotas;
+    private final RequestPause requestPause;
     private final ProducePause pause;
     private final Map<Class<?>, KafkaCall.ConnectionState> states = new HashMap<>();
     private final AtomicBoolean advancePlanned = new AtomicBoolean();
@@ -86,18 +86,20 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     /** What the complete frame at hand needs of the budget for open requests; 0 unless it waits for that. */
     private long awaitedBytes;
 
+    /** That of the previous request, since a Produce request is held back before its header is read. */
+    private String clientId = "";
+
     private int idleChecks;
     private boolean advancing;
     private boolean inputEnded;
     private boolean closed;
 
-    /** @param produceThrottleMs the time until a caller is within its produce quota */
     KafkaConnection(
             Channel channel,
             ApiTable apis,
             NodeMemory memory,
             int produceFrameBytes,
-            ToIntFunction<RequestContext> produceThrottleMs,
+            CallerQuotas quotas,
             @Nullable KafkaLogin login) {
         this.login = login;
         if (login != null) {
@@ -105,7 +107,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         }
         this.channel = channel;
         this.apis = apis;
-        this.produceThrottleMs = produceThrottleMs;
+        this.quotas = quotas;
+        this.requestPause = new RequestPause(quotas, channel.eventLoop(), this::advance);
         this.pause = new ProducePause(channel.eventLoop(), this::advance);
         this.memory = memory;
         this.produceFrameBytes = produceFrameBytes;
@@ -205,6 +208,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     private void advance() {
         advancing = true;
+        requestPause.beginWork();
         try {
             if (login != null && responses.isFetching()) {
                 // A long poll must not return records that were written after its session ended.
@@ -229,6 +233,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         } catch (RuntimeException | LinkageError | OutOfMemoryError failed) {
             fail(failed);
         } finally {
+            requestPause.endWork();
             advancing = false;
         }
     }
@@ -288,12 +293,16 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     /** A frame that already has memory is completed. */
     private boolean isThrottled(ApiKeys key) {
+        if (requestPause.holds() && !inputEnded && !frames.isAccepted()) {
+            return true;
+        }
         if (key != ApiKeys.PRODUCE || frames.isAccepted()) {
             return false;
         }
         Principal caller = login == null ? Principal.ANONYMOUS : login.principal();
         return pause.holds(
-                produceThrottleMs.applyAsInt(new RequestContext(caller, BrokerListeners.KAFKA, peer, "")), inputEnded);
+                quotas.produceThrottleMs(new RequestContext(caller, BrokerListeners.KAFKA, peer, clientId)),
+                inputEnded);
     }
 
     private long limitBytes(ApiKeys key) {
@@ -335,6 +344,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         }
         Principal caller = login == null ? Principal.ANONYMOUS : login.onRequest(api.key());
         Exchange exchange = new Exchange(this, api.key(), request, caller, peer, lease);
+        clientId = exchange.context().clientId();
         responses.add(exchange);
         ApiMessage body = request.body();
         exchange.start(() -> body == null
@@ -382,6 +392,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     String listener() {
         return Objects.requireNonNullElse(channel.attr(KafkaProtocol.LISTENER).get(), BrokerListeners.KAFKA);
+    }
+
+    RequestPause requestPause() {
+        return requestPause;
     }
 
     ResponseErrors errors() {

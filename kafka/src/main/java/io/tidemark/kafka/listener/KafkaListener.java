@@ -6,7 +6,6 @@ import io.netty.channel.ChannelHandler;
 import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.engine.broker.KafkaSettings;
 import io.tidemark.engine.memory.NodeMemory;
-import io.tidemark.engine.request.ByteRateQuota;
 import io.tidemark.engine.security.login.Peer;
 import io.tidemark.engine.transport.connection.KafkaRoute;
 import io.tidemark.engine.transport.login.Logins;
@@ -30,10 +29,10 @@ public final class KafkaListener implements KafkaProtocol {
         NodeMemory memory = broker.dataPath().memory();
         int frameBytes = Math.max(Math.max(FrameReader.ORDINARY_BYTES, 2 * settings.maxMessageBytes()), (int)
                 memory.limits().largeRequestBytes());
-        ByteRateQuota quota = broker.dataPath().quotas().produce();
+        CallerQuotas quotas = CallerQuotas.of(broker.dataPath().quotas());
         Logins node = broker.loops().logins();
         if (node == null) {
-            return channel -> new KafkaConnection(channel, table, memory, frameBytes, quota::throttleMs, null);
+            return channel -> new KafkaConnection(channel, table, memory, frameBytes, quotas, null);
         }
         return channel -> {
             boolean routed = channel.hasAttr(LISTENER);
@@ -43,7 +42,7 @@ public final class KafkaListener implements KafkaProtocol {
                     table,
                     memory,
                     frameBytes,
-                    quota::throttleMs,
+                    quotas,
                     new KafkaLogin(logins.authenticator(), logins.unauthenticated(), broker.clock(), channel, peer));
             if (routed) {
                 // The client port has already terminated TLS.

@@ -21,6 +21,7 @@ import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.request.RejectedRequestException;
+import io.tidemark.engine.request.RequestContext;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaCall;
 import java.nio.ByteBuffer;
@@ -65,6 +66,19 @@ class KafkaConnectionTest {
             new EngineMetrics(new SimpleMeterRegistry()));
 
     private int throttleMs;
+    private int requestDelayMs;
+
+    private final CallerQuotas quotas = new CallerQuotas() {
+        @Override
+        public int produceThrottleMs(RequestContext caller) {
+            return throttleMs;
+        }
+
+        @Override
+        public int chargeRequest(RequestContext caller, long nanos) {
+            return requestDelayMs;
+        }
+    };
 
     private record Started(KafkaCall call, ApiMessage request, CompletableFuture<ApiMessage> response) {
         void respond() {
@@ -90,7 +104,7 @@ class KafkaConnectionTest {
     private EmbeddedChannel connect(int frameLimit) {
         EmbeddedChannel channel = new EmbeddedChannel(DefaultChannelId.newInstance());
         channel.freezeTime();
-        channel.pipeline().addLast(new KafkaConnection(channel, apis, memory, frameLimit, caller -> throttleMs, null));
+        channel.pipeline().addLast(new KafkaConnection(channel, apis, memory, frameLimit, quotas, null));
         channels.add(channel);
         return channel;
     }
@@ -390,5 +404,22 @@ class KafkaConnectionTest {
         channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
         assertThat(channel.isOpen()).isFalse();
         assertThat(started).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 12})
+    void aCallerOverItsRequestQuotaGetsItsResponseAndIsNotReadForTheDelay(int version) {
+        requestDelayMs = 1_000;
+        EmbeddedChannel channel = send(connect(), frame(1, version, METADATA));
+        send(channel, frame(2, version, METADATA));
+        MetadataResponseData response = new MetadataResponseData();
+        started.get(0).response().complete(response);
+        channel.runPendingTasks();
+
+        assertThat(channel.outboundMessages()).isNotEmpty();
+        assertThat(response.throttleTimeMs()).isEqualTo(version == 1 ? 0 : 1_000);
+        assertThat(started).hasSize(1);
+        passSeconds(2);
+        assertThat(started).hasSize(2);
     }
 }

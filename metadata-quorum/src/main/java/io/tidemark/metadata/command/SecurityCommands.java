@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.command;
 
+import io.tidemark.metadata.image.ClientQuotaRules;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.SecurityTables;
 import io.tidemark.v1.Acl;
@@ -36,8 +37,17 @@ public final class SecurityCommands {
                             FeatureLevel.SECURITY,
                             CommandCase.ALTER_QUOTAS,
                             (command, entry) -> entry.getAlterQuotasBuilder().addAllChanges(command.changes()),
-                            entry -> new AlterQuotas(entry.getAlterQuotas().getChangesList())))
-            .withTables(SecurityTables.USERS, SecurityTables.ACLS, SecurityTables.QUOTAS);
+                            entry -> new AlterQuotas(entry.getAlterQuotas().getChangesList())),
+                    new CommandType<>(
+                            AlterClientQuotas.class,
+                            Caller.ADMIN,
+                            FeatureLevel.CLIENT_QUOTAS,
+                            CommandCase.ALTER_CLIENT_QUOTAS,
+                            (command, entry) ->
+                                    entry.getAlterClientQuotasBuilder().addAllChanges(command.changes()),
+                            entry -> new AlterClientQuotas(
+                                    entry.getAlterClientQuotas().getChangesList())))
+            .withTables(SecurityTables.USERS, SecurityTables.ACLS, SecurityTables.QUOTAS, ClientQuotaRules.TABLE);
 
     private SecurityCommands() {}
 
@@ -53,6 +63,9 @@ public final class SecurityCommands {
     /** Removes ACLs, then adds others. */
     public record AlterAcls(List<Acl> add, List<Acl> remove) implements ClusterCommand.Extension {}
 
-    /** Sets and removes byte rates. */
+    /** Sets and removes the byte rates of users. */
     public record AlterQuotas(List<QuotaChange> changes) implements ClusterCommand.Extension {}
+
+    /** Sets and removes any quotas. */
+    public record AlterClientQuotas(List<QuotaChange> changes) implements ClusterCommand.Extension {}
 }

@@ -79,6 +79,7 @@ public final class ClusterController {
             on(SecurityCommands.AlterUsers.class, SecurityChanges::alterUsers),
             on(SecurityCommands.AlterAcls.class, SecurityChanges::alterAcls),
             on(SecurityCommands.AlterQuotas.class, SecurityChanges::alterQuotas),
+            on(SecurityCommands.AlterClientQuotas.class, SecurityChanges::alterClientQuotas),
             on(AllocateProducerIds.class, ProducerIdBlocks::decide),
             on(ReportRecoveredLogs.class, ClusterController::rejectReport),
             on(NoOp.class, (draft, command) -> draft.done()));

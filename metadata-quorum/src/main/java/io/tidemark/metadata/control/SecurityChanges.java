@@ -8,10 +8,11 @@ import static io.tidemark.metadata.image.SecurityTables.USERS;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnknownFieldSet;
 import io.tidemark.metadata.command.SecurityCommands;
+import io.tidemark.metadata.image.ClientQuotaRules;
 import io.tidemark.metadata.image.FeatureLevel;
-import io.tidemark.metadata.image.SecurityTables;
 import io.tidemark.metadata.image.Table;
 import io.tidemark.security.Acls;
+import io.tidemark.security.QuotaEntity;
 import io.tidemark.security.ScramVerifiers;
 import io.tidemark.security.SecurityNames;
 import io.tidemark.v1.Acl;
@@ -125,34 +126,71 @@ final class SecurityChanges {
         return withinLimits(cluster, ACLS, ACLS_MAX);
     }
 
+    /** Ignores the fields that a voter of release 0.2.0 ignores. */
     static Decision alterQuotas(ClusterDraft cluster, SecurityCommands.AlterQuotas command) {
-        Set<String> seen = new HashSet<>();
-        Map<String, Quota> stored = cluster.before().rows(QUOTAS);
-        for (QuotaChange change : command.changes()) {
-            String problem = seen.add(change.getUser()) ? problem(change) : "a user is listed twice";
+        return alterQuotas(
+                cluster,
+                command.changes().stream()
+                        .map(change -> change.toBuilder()
+                                .clearClientId()
+                                .clearAllUsers()
+                                .clearRequestPercentage()
+                                .build())
+                        .toList());
+    }
+
+    static Decision alterClientQuotas(ClusterDraft cluster, SecurityCommands.AlterClientQuotas command) {
+        return alterQuotas(cluster, command.changes());
+    }
+
+    private static Decision alterQuotas(ClusterDraft cluster, List<QuotaChange> changes) {
+        Set<QuotaEntity> seen = new HashSet<>();
+        for (QuotaChange change : changes) {
+            String problem = seen.add(QuotaEntity.of(change)) ? problem(change) : "a quota is listed twice";
             if (problem != null) {
                 return invalid(cluster, problem);
             }
-            Quota.Builder quota = stored.getOrDefault(change.getUser(), Quota.getDefaultInstance()).toBuilder()
-                    .setUser(change.getUser());
-            if (change.hasProducerByteRate()) {
-                quota.setProducerByteRate(change.getProducerByteRate());
+            if (change.hasClientId()) {
+                apply(cluster, ClientQuotaRules.TABLE, change);
+            } else {
+                apply(cluster, QUOTAS, change);
             }
-            if (change.hasConsumerByteRate()) {
-                quota.setConsumerByteRate(change.getConsumerByteRate());
-            }
-            store(cluster, QUOTAS, quota.build(), quota.getProducerByteRate() > 0 || quota.getConsumerByteRate() > 0);
         }
-        return withinLimits(cluster, QUOTAS, QUOTAS_MAX);
+        Decision users = withinLimits(cluster, QUOTAS, QUOTAS_MAX);
+        return users.answer().isOk() ? withinLimits(cluster, ClientQuotaRules.TABLE, QUOTAS_MAX) : users;
+    }
+
+    private static <K extends Comparable<K>> void apply(
+            ClusterDraft cluster, Table<K, Quota> table, QuotaChange change) {
+        Quota unlimited = QuotaEntity.of(change).newQuota().build();
+        Quota.Builder quota = cluster.rows(table).getOrDefault(table.keyOf(unlimited), unlimited).toBuilder();
+        if (change.hasProducerByteRate()) {
+            quota.setProducerByteRate(change.getProducerByteRate());
+        }
+        if (change.hasConsumerByteRate()) {
+            quota.setConsumerByteRate(change.getConsumerByteRate());
+        }
+        if (change.hasRequestPercentage()) {
+            // Protobuf treats -0.0 as a value that is set.
+            quota.setRequestPercentage(Math.abs(change.getRequestPercentage()));
+        }
+        store(cluster, table, quota.build(), !quota.build().equals(unlimited));
     }
 
     private static @Nullable String problem(QuotaChange change) {
         if (change.getProducerByteRate() < 0 || change.getConsumerByteRate() < 0) {
             return "a byte rate must not be negative; 0 removes it";
         }
-        return change.getUser().equals(SecurityTables.DEFAULT_QUOTA)
-                ? null
-                : SecurityNames.problem("a user name", change.getUser());
+        if (change.getRequestPercentage() < 0 || !Double.isFinite(change.getRequestPercentage())) {
+            return "a request percentage must be a positive number; 0 removes it";
+        }
+        if (change.getAllUsers() && !(change.hasClientId() && change.getUser().isEmpty())) {
+            return "a quota of all users needs a client id and no user name";
+        }
+        String problem = change.getUser().isEmpty() ? null : SecurityNames.problem("a user name", change.getUser());
+        return problem != null || change.getClientId().isEmpty()
+                ? problem
+                : SecurityNames.problem("a client id", change.getClientId());
     }
 
     private static <K extends Comparable<K>, V extends MessageLite> void store(

@@ -53,6 +53,12 @@ public final class FeatureLevel {
     /** A backup can lower or withdraw the restorable point that it reported. */
     public static final int BACKUP_LOCATIONS = 8;
 
+    /** Quotas by client id, and on the time for handling requests. */
+    public static final int CLIENT_QUOTAS = 8;
+
+    /** The user of a group and the creator of a partition are stored, for their fair shares. */
+    public static final int STORED_SHARES = 8;
+
     /** Producer ids that do not repeat in another cluster, or in a copy of this one. */
     public static final int PRODUCER_STATE = 8;
 

@@ -36,5 +36,11 @@ final class SecuritySamples {
                 new SecurityCommands.AlterAcls(
                         List.of(acl), List.of(acl.toBuilder().setHost("::1").build())));
         commands.put("alter-quotas", new SecurityCommands.AlterQuotas(List.of(quota)));
+        commands.put(
+                "alter-client-quotas",
+                new SecurityCommands.AlterClientQuotas(List.of(quota.toBuilder()
+                        .setClientId("etl")
+                        .setRequestPercentage(12.5)
+                        .build())));
     }
 }

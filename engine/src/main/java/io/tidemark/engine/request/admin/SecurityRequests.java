@@ -6,10 +6,15 @@ import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.SecurityCommands;
+import io.tidemark.metadata.image.ClientQuotaRules;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.SecurityTables;
 import io.tidemark.security.Acls;
+import io.tidemark.security.QuotaEntity;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.AlterQuotasRequest;
 import io.tidemark.v1.AlterQuotasResponse;
@@ -25,6 +30,7 @@ import io.tidemark.v1.DescribeQuotasRequest;
 import io.tidemark.v1.DescribeQuotasResponse;
 import io.tidemark.v1.DescribeUsersRequest;
 import io.tidemark.v1.DescribeUsersResponse;
+import io.tidemark.v1.QuotaChange;
 import io.tidemark.v1.ScramVerifier;
 import io.tidemark.v1.UserDescription;
 import io.tidemark.v1.UserRecord;
@@ -125,12 +131,15 @@ public final class SecurityRequests {
         return DescribeAclsResponse.newBuilder().addAllAcls(acls).build();
     }
 
-    /** Sets and removes byte rates, all or none, or only validates the request. */
+    /** Sets and removes quotas, all or none, or only validates the request. */
     public CompletionStage<AlterQuotasResponse> alterQuotas(RequestContext context, AlterQuotasRequest request) {
         authorizer.require(context, Permission.CLUSTER_ALTER_CONFIGS, Authorizer.CLUSTER);
         checkSize(request, request.getChangesCount(), "quotas");
-        CompletionStage<CommandAnswer> done =
-                backend.submit(new SecurityCommands.AlterQuotas(request.getChangesList()), request.getValidateOnly());
+        List<QuotaChange> changes = request.getChangesList();
+        ClusterCommand command = changes.stream().anyMatch(QuotaEntity::needsClientQuotas)
+                ? new SecurityCommands.AlterClientQuotas(changes)
+                : new SecurityCommands.AlterQuotas(changes);
+        CompletionStage<CommandAnswer> done = backend.submit(command, request.getValidateOnly());
         return backend.audited(context, request, done, request.getValidateOnly())
                 .thenApply(answer -> AlterQuotasResponse.newBuilder()
                         .setError(answer.error())
@@ -141,9 +150,14 @@ public final class SecurityRequests {
     /** Lists all quotas. */
     public DescribeQuotasResponse describeQuotas(RequestContext context, DescribeQuotasRequest request) {
         authorizer.require(context, Permission.CLUSTER_DESCRIBE_CONFIGS, Authorizer.CLUSTER);
+        ClusterImage image = backend.metadata().image();
         return DescribeQuotasResponse.newBuilder()
+                .addAllQuotas(image.rows(SecurityTables.QUOTAS).values())
                 .addAllQuotas(
-                        backend.metadata().image().rows(SecurityTables.QUOTAS).values())
+                        request.getWithClientIds()
+                                ? image.rows(ClientQuotaRules.TABLE).values()
+                                : List.of())
+                .setSupportsClientQuotas(image.featureLevel() >= FeatureLevel.CLIENT_QUOTAS)
                 .build();
     }
 
