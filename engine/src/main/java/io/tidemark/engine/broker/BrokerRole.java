@@ -208,6 +208,7 @@ final class BrokerRole {
                         parts.clock(),
                         parts.loops().memory().limits(),
                         parts.metrics()));
+        int partitions = (int) config.number(ConfigKey.MAX_BROKER_PARTITIONS);
         AdminBackend admin = new AdminBackend(
                 parts.metadata(),
                 progress,
@@ -219,7 +220,8 @@ final class BrokerRole {
                 config.explicitTopicDefaults(),
                 this::snapshot,
                 shared.authorizer(),
-                directory.path().toFile()::getTotalSpace);
+                directory.path().toFile()::getTotalSpace,
+                partitions > 0 ? partitions : shared.memory().limits().partitions());
         return new BrokerContext(
                 config,
                 identity,

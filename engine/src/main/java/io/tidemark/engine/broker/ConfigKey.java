@@ -125,6 +125,12 @@ final class ConfigKey {
             "Number of threads that own partitions. Defaults to half of the processors, at most one for each 512 MiB of heap, and from 2 to 32.");
     static final Setting<Long> NUM_PARTITIONS =
             ALL.define("num.partitions", "1", number(1, 10_000), "Default partition count of new topics.");
+    static final Setting<Long> MAX_BROKER_PARTITIONS = ALL.define(
+            "max.broker.partitions",
+            "0",
+            number(0, Integer.MAX_VALUE),
+            "Partitions of one broker, of which each user can create its fair share. 0 means one for every 32 KiB of heap."
+                    + " It does not limit super users or a cluster without users.");
     static final Setting<Long> DEFAULT_REPLICATION_FACTOR = ALL.define(
             "default.replication.factor",
             "3",

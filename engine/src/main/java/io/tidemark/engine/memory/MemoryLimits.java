@@ -86,6 +86,11 @@ public record MemoryLimits(long heapBytes, long directBytes) {
         return (int) Math.min(heapBytes / (80 << 10), directBytes / (56 << 10));
     }
 
+    /** The partitions of which users get shares. */
+    public int partitions() {
+        return (int) (heapBytes / (32 << 10));
+    }
+
     /** Open calls of all clients together. */
     public int calls() {
         return (int) (heapBytes / (16 << 10));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.quota;
 
-import io.tidemark.engine.memory.FairShare;
+import io.tidemark.security.FairShare;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
-import io.tidemark.engine.memory.FairShare;
+import io.tidemark.security.FairShare;
 import io.tidemark.v1.AuthorizationMode;
 import io.tidemark.v1.ErrorCode;
 import org.jspecify.annotations.Nullable;

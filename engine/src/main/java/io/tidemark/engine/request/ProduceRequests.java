@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
-import io.tidemark.engine.memory.FairShare;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.replication.ProduceInput;
 import io.tidemark.engine.runtime.Clock;
@@ -13,6 +12,7 @@ import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.security.FairShare;
 import io.tidemark.v1.Acks;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.InitProducerIdResponse;

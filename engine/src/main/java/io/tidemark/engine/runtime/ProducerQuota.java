@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
-import io.tidemark.engine.memory.FairShare;
 import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.security.FairShare;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashMap;

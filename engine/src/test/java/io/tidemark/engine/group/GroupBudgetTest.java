@@ -4,8 +4,8 @@ package io.tidemark.engine.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.tidemark.engine.memory.FairShare;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.security.FairShare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;

@@ -3,6 +3,7 @@ package io.tidemark.engine.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.security.FairShare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

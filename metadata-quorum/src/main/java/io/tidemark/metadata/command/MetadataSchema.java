@@ -17,6 +17,7 @@ final class MetadataSchema {
             SecurityCommands.FAMILY,
             TopicCommands.FAMILY,
             TopicStateCommands.FAMILY,
+            AddWithinShare.FAMILY,
             PartitionCommands.FAMILY,
             RecoveryCommands.FAMILY);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
+import io.tidemark.metadata.command.AddWithinShare;
 import io.tidemark.metadata.command.BackupCommands.RecordBackups;
 import io.tidemark.metadata.command.Caller;
 import io.tidemark.metadata.command.ClusterCommand;
@@ -63,6 +64,7 @@ public final class ClusterController {
             on(UndeleteTopic.class, TopicDeletion::undelete),
             on(PurgeTopics.class, TopicDeletion::purge),
             on(AddPartitions.class, PartitionAddition::decide),
+            on(AddWithinShare.class, PartitionShares::decide),
             on(ReassignPartitions.class, Reassignment::decide),
             on(ReportFailedReplicas.class, FailedReplicas::decide),
             on(ElectRecovered.class, RecoveredElections::decide),
@@ -101,6 +103,10 @@ public final class ClusterController {
                             + ", but the cluster is at level " + image.featureLevel()
                             + "; run `tidemark features upgrade` first");
         }
+        return applyRule(draft, command);
+    }
+
+    static Decision applyRule(ClusterDraft draft, ClusterCommand command) {
         for (Rule<?> rule : RULES) {
             if (rule.type().isInstance(command)) {
                 return rule.apply(draft, command);

@@ -11,6 +11,7 @@ import io.tidemark.v1.ScramMechanism;
 import io.tidemark.v1.UserChange;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 
 /** One sample of each security command. */
 final class SecuritySamples {
@@ -35,6 +36,9 @@ final class SecuritySamples {
                 "alter-acls",
                 new SecurityCommands.AlterAcls(
                         List.of(acl), List.of(acl.toBuilder().setHost("::1").build())));
+        commands.put(
+                "add-within-share",
+                new AddWithinShare("alice", 1_000, new ClusterCommand.AddPartitions(new UUID(1, 2), 6, List.of())));
         commands.put("alter-quotas", new SecurityCommands.AlterQuotas(List.of(quota)));
         commands.put(
                 "alter-client-quotas",

@@ -9,14 +9,18 @@ import io.tidemark.engine.runtime.BrokerIdentity;
 import io.tidemark.engine.runtime.ImageProgress;
 import io.tidemark.engine.runtime.StartingBrokers;
 import io.tidemark.metadata.client.MetadataClient;
+import io.tidemark.metadata.command.AddWithinShare;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.control.ClusterController;
 import io.tidemark.metadata.control.KafkaTopicConfigs;
+import io.tidemark.metadata.control.PartitionShares;
 import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.security.FairShare;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +40,7 @@ import java.util.function.Supplier;
  * @param nodeConfigs topic configs whose default is set in this node's configuration, by topic config name
  * @param snapshot captures the state of this broker's replicas; may block briefly
  * @param diskTotalBytes the size of this broker's volume; 0 if unknown
+ * @param brokerPartitions the partitions of one broker, of which users get shares
  */
 public record AdminBackend(
         MetadataClient metadata,
@@ -48,10 +53,11 @@ public record AdminBackend(
         Map<String, String> nodeConfigs,
         Supplier<BrokerSnapshot> snapshot,
         Authorizer authorizer,
-        LongSupplier diskTotalBytes) {
+        LongSupplier diskTotalBytes,
+        int brokerPartitions) {
     private static final long TIMEOUT_MS = 15_000;
 
-    /** For a broker whose volume has an unknown size. */
+    /** For a broker whose volume has an unknown size, and without a limit on the partitions of users. */
     public AdminBackend(
             MetadataClient metadata,
             ImageProgress progress,
@@ -74,7 +80,8 @@ public record AdminBackend(
                 nodeConfigs,
                 snapshot,
                 authorizer,
-                () -> 0);
+                () -> 0,
+                Integer.MAX_VALUE);
     }
 
     int minInsyncReplicas() {
@@ -104,6 +111,26 @@ public record AdminBackend(
     /** As {@link #submit(ClusterCommand)}, or only validates the command. */
     CompletionStage<CommandAnswer> submit(ClusterCommand command, boolean validateOnly) {
         return validateOnly ? CompletableFuture.completedFuture(validate(command)) : submit(command);
+    }
+
+    /** Submits or validates a command that adds partitions, within the caller's share. */
+    CompletionStage<CommandAnswer> add(RequestContext context, ClusterCommand addition, boolean validateOnly) {
+        String user = authorizer.shareOf(context);
+        if (user.equals(FairShare.EXEMPT) || metadata.image().featureLevel() < FeatureLevel.STORED_SHARES) {
+            return submit(addition, validateOnly);
+        }
+        ClusterCommand command = new AddWithinShare(user, brokerPartitions, addition);
+        // A user that keeps asking beyond its share must not fill the metadata log.
+        CommandAnswer expected = validate(command);
+        CompletionStage<CommandAnswer> done = validateOnly || PartitionShares.isRefusal(expected)
+                ? CompletableFuture.completedFuture(expected)
+                : submit(command);
+        return done.thenApply(answer -> {
+            if (PartitionShares.isRefusal(answer) && !validateOnly) {
+                authorizer.refusals().add("partitions", user);
+            }
+            return answer;
+        });
     }
 
     /** Writes the outcome of a request to the audit log, unless it was only validated. */

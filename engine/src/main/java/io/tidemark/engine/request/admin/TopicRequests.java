@@ -94,7 +94,7 @@ public final class TopicRequests {
         return backend.audited(
                         context,
                         audited,
-                        create(request, configProblems.apply(request.getConfigsMap()), command)
+                        create(context, request, configProblems.apply(request.getConfigsMap()), command)
                                 .thenCompose(revise),
                         request.getValidateOnly())
                 .thenApply(answer -> {
@@ -113,7 +113,10 @@ public final class TopicRequests {
     }
 
     private CompletionStage<CommandAnswer> create(
-            CreateTopicRequest request, List<String> problems, Supplier<ClusterCommand> command) {
+            RequestContext context,
+            CreateTopicRequest request,
+            List<String> problems,
+            Supplier<ClusterCommand> command) {
         if (TopicAccess.isInternal(request.getName())) {
             return AdminBackend.refuse(
                     ErrorCode.ERROR_CODE_INVALID_TOPIC_NAME,
@@ -123,8 +126,8 @@ public final class TopicRequests {
             return ConfigRequests.refuse(problems);
         }
         return request.getValidateOnly()
-                ? CompletableFuture.completedFuture(backend.validate(command.get()))
-                : backend.starting().settled().thenCompose(unused -> backend.submit(command.get()));
+                ? backend.add(context, command.get(), true)
+                : backend.starting().settled().thenCompose(unused -> backend.add(context, command.get(), false));
     }
 
     /** The partition count, replication factor and configs that a valid request results in. Its topic id is zero. */
@@ -185,14 +188,15 @@ public final class TopicRequests {
     public CompletionStage<CreatePartitionsResponse> createPartitions(
             RequestContext context, CreatePartitionsRequest request, boolean validateOnly) {
         authorizer.require(context, Permission.TOPIC_ALTER, request.getTopic());
-        return backend.audited(context, request, addPartitions(request, validateOnly), validateOnly)
+        return backend.audited(context, request, addPartitions(context, request, validateOnly), validateOnly)
                 .thenApply(answer -> CreatePartitionsResponse.newBuilder()
                         .setError(answer.error())
                         .setErrorMessage(answer.message())
                         .build());
     }
 
-    private CompletionStage<CommandAnswer> addPartitions(CreatePartitionsRequest request, boolean validateOnly) {
+    private CompletionStage<CommandAnswer> addPartitions(
+            RequestContext context, CreatePartitionsRequest request, boolean validateOnly) {
         if (TopicAccess.isInternal(request.getTopic())) {
             return AdminBackend.refuse(
                     ErrorCode.ERROR_CODE_INVALID_REQUEST,
@@ -208,7 +212,7 @@ public final class TopicRequests {
         }
         return topic == null
                 ? AdminBackend.noSuchTopic(request.getTopic())
-                : backend.submit(TopicChanges.addPartitions(image, request), validateOnly);
+                : backend.add(context, TopicChanges.addPartitions(image, request), validateOnly);
     }
 
     /** Lists the live or the restorable topics that the caller may describe. */

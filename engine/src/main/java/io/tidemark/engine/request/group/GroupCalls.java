@@ -4,11 +4,11 @@ package io.tidemark.engine.request.group;
 import io.tidemark.engine.group.GroupError;
 import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupRequest;
-import io.tidemark.engine.memory.FairShare;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.ShareRefusals;
 import io.tidemark.engine.runtime.GroupHost;
+import io.tidemark.security.FairShare;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

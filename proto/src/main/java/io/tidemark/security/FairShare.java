@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.engine.memory;
+package io.tidemark.security;
 
 /**
  * How much of a limit one user may take, where nothing can be taken back. A user may hold eight times what it leaves free. So a
  * single user gets about 86 %, and one that holds little still grows while a larger one no longer can. A 32nd is reserved for nodes
- * and super users.
+ * and super users. Every voter applies this rule to partitions, so a change needs a feature level.
  */
 public final class FairShare {
     /** The user of a caller that is subject to no share. */

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.metadata.command;
+
+import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.Table;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.v1.CommandRecord;
+import io.tidemark.v1.CommandRecord.CommandCase;
+import io.tidemark.v1.PartitionCreatorRecord;
+
+/**
+ * Creates a topic or adds partitions, unless that exceeds a user's share of a broker.
+ *
+ * @param brokerPartitions the partitions of one broker, of which users get shares
+ * @param addition a {@link CreateTopic}, a {@link TopicStateCommands.Create} or an {@link AddPartitions}
+ */
+public record AddWithinShare(String user, int brokerPartitions, ClusterCommand addition)
+        implements ClusterCommand.Extension {
+    /** The users that added partitions, by the first partition of each addition. */
+    public static final Table<PartitionKey, PartitionCreatorRecord> CREATORS = Table.of(
+                    "partition_creators",
+                    PartitionCreatorRecord.parser(),
+                    row -> new PartitionKey(Uuids.of(row.getTopicId()), row.getFirstPartition()))
+            .ownedByTopic(row -> Uuids.of(row.getTopicId()));
+
+    static final CommandFamily FAMILY = CommandFamily.of(new CommandType<>(
+                    AddWithinShare.class,
+                    Caller.ADMIN,
+                    FeatureLevel.STORED_SHARES,
+                    CommandCase.ADD_WITHIN_SHARE,
+                    AddWithinShare::write,
+                    entry -> read(entry.getAddWithinShare())))
+            .withTables(CREATORS);
+
+    private static void write(AddWithinShare command, CommandRecord.Builder entry) {
+        CommandRecord.Builder inner = CommandRecord.newBuilder();
+        MetadataSchema.typeOf(command.addition()).write(command.addition(), inner);
+        var message = entry.getAddWithinShareBuilder()
+                .setUser(command.user())
+                .setBrokerPartitions(command.brokerPartitions());
+        switch (inner.getCommandCase()) {
+            case CREATE_TOPIC -> message.setCreateTopic(inner.getCreateTopic());
+            case CREATE_TOPIC_IN_STATE -> message.setCreateTopicInState(inner.getCreateTopicInState());
+            case ADD_PARTITIONS -> message.setAddPartitions(inner.getAddPartitions());
+            default -> throw new IllegalArgumentException(inner.getCommandCase() + " adds no partitions");
+        }
+    }
+
+    private static ClusterCommand read(io.tidemark.v1.AddWithinShare message) throws MetadataFormatException {
+        CommandRecord.Builder inner = CommandRecord.newBuilder();
+        CommandRecord entry =
+                switch (message.getAdditionCase()) {
+                    case CREATE_TOPIC ->
+                        inner.setCreateTopic(message.getCreateTopic()).build();
+                    case CREATE_TOPIC_IN_STATE ->
+                        inner.setCreateTopicInState(message.getCreateTopicInState())
+                                .build();
+                    case ADD_PARTITIONS ->
+                        inner.setAddPartitions(message.getAddPartitions()).build();
+                    case ADDITION_NOT_SET -> inner.build();
+                };
+        return new AddWithinShare(
+                message.getUser(),
+                message.getBrokerPartitions(),
+                MetadataSchema.typeOf(entry).reader().read(entry));
+    }
+}

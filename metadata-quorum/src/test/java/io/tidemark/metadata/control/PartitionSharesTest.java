@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.metadata.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.metadata.command.AddWithinShare;
+import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.metadata.command.CommandAnswer;
+import io.tidemark.metadata.command.CommandContext;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.ClusterImages;
+import io.tidemark.metadata.image.FeatureLevel;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.pcollections.TreePMap;
+
+class PartitionSharesTest {
+    private ClusterImage image = new ClusterImage(
+            0,
+            "c",
+            TestCluster.of(3).image.brokers(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            0,
+            FeatureLevel.LATEST);
+
+    @Test
+    void aUserThatHasTakenItsShareIsNamedAndLeavesRoom() {
+        assertThat(add("greedy", topic("a", 850, 3)).isOk()).isTrue();
+
+        CommandAnswer refused = add("greedy", topic("b", 20, 3));
+        assertThat(refused).matches(PartitionShares::isRefusal);
+        assertThat(refused.message()).startsWith("User:greedy has used up its share");
+        assertThat(image.topic("b")).isNull();
+        assertThat(add("tenant", topic("b", 100, 3)).isOk()).isTrue();
+    }
+
+    @Test
+    void addedPartitionsCountForTheUserThatAddedThem() {
+        add("tenant", topic("a", 1, 3));
+        assertThat(add("greedy", new ClusterCommand.AddPartitions(id("a"), 850, List.of()))
+                        .isOk())
+                .isTrue();
+
+        assertThat(add("greedy", new ClusterCommand.AddPartitions(id("a"), 900, List.of())))
+                .matches(PartitionShares::isRefusal);
+        assertThat(add("tenant", new ClusterCommand.AddPartitions(id("a"), 900, List.of()))
+                        .isOk())
+                .isTrue();
+    }
+
+    @Test
+    void anAssignmentCannotFillOneBroker() {
+        var onOne = new ClusterCommand.CreateTopic(
+                "a", id("a"), 900, 1, new TreeMap<>(), Collections.nCopies(900, List.of(1)));
+
+        assertThat(add("greedy", onOne)).matches(PartitionShares::isRefusal);
+        assertThat(add("greedy", topic("a", 900, 1)).isOk()).isTrue();
+    }
+
+    @Test
+    void aRetryIsNotCountedTwiceAndOnlyAPurgeReturnsTheShare() {
+        add("greedy", topic("a", 800, 3));
+        assertThat(add("greedy", topic("a", 800, 3)).isOk()).isTrue();
+        apply(new ClusterCommand.DeleteTopic(id("a"), 0L));
+        assertThat(image.rows(AddWithinShare.CREATORS)).isEmpty();
+
+        assertThat(add("greedy", topic("b", 800, 3)).isOk()).isTrue();
+        apply(new ClusterCommand.DeleteTopic(id("b"), 60_000L));
+        assertThat(add("greedy", topic("c", 100, 3))).matches(PartitionShares::isRefusal);
+    }
+
+    private CommandAnswer add(String user, ClusterCommand addition) {
+        return apply(new AddWithinShare(user, 1_000, addition));
+    }
+
+    private CommandAnswer apply(ClusterCommand command) {
+        Decision decision = ClusterController.decide(image, command, new CommandContext(image.index() + 1, 0, 0, 0));
+        if (decision.delta() != null) {
+            image = ClusterImages.apply(image, Objects.requireNonNull(decision.delta()));
+        }
+        return decision.answer();
+    }
+
+    private static ClusterCommand topic(String name, int partitions, int replicas) {
+        return new ClusterCommand.CreateTopic(name, id(name), partitions, replicas, new TreeMap<>(), List.of());
+    }
+
+    private static UUID id(String name) {
+        return new UUID(1, name.hashCode());
+    }
+}
