@@ -23,6 +23,7 @@ public final class GroupBudget {
     private String caller = "";
     private volatile GroupUsage used = GroupUsage.NONE;
     private long uncommittedBytes;
+    private boolean storesUsers;
 
     /** Decides how much of a limit one user may hold. */
     @FunctionalInterface
@@ -36,7 +37,7 @@ public final class GroupBudget {
         this(limitBytes, coordinators, (held, used, capacity) -> true);
     }
 
-    /** Also keeps the groups of each user within a share. A group counts for the first user that changes it on this broker. */
+    /** Also keeps the groups of each user within a share. A group counts for the first user that changes it. */
     public GroupBudget(long limitBytes, int coordinators, Share share) {
         this.share = share;
         this.limitBytes = limitBytes;
@@ -84,6 +85,15 @@ public final class GroupBudget {
         }
     }
 
+    /** From now on, the coordinators write each group's user to the log. For the group thread only. */
+    public void storeUsers() {
+        storesUsers = true;
+    }
+
+    boolean storesUsers() {
+        return storesUsers;
+    }
+
     String caller() {
         return caller;
     }
@@ -101,7 +111,7 @@ public final class GroupBudget {
     }
 
     /**
-     * Nobody knows whose the groups are that were loaded and not changed since. They count for every user that is not small, or
+     * Groups from before feature level 8 have no stored user. Groups without a user count for every user that is not small, or
      * each failover would grant a new share.
      */
     private boolean fits(

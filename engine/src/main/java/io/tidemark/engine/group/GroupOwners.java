@@ -3,8 +3,9 @@ package io.tidemark.engine.group;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** Which user each group of one coordinator counts for in the {@link GroupBudget}. It is not stored in the log. */
+/** Which user each group of one coordinator counts for in the {@link GroupBudget}. */
 final class GroupOwners {
     private record Charge(String user, GroupUsage usage) {}
 
@@ -32,10 +33,18 @@ final class GroupOwners {
         }
     }
 
-    /** Forgets all users; the state is about to be replaced. */
-    void clear() {
+    /** The user that the log should have for a group; null for none. */
+    @Nullable
+    String userToStore(String groupId) {
+        Charge charge = byGroup.get(groupId);
+        return charge == null || !budget.storesUsers() ? null : charge.user();
+    }
+
+    /** Continues with the users that these groups have stored. */
+    void restart(Groups read) {
         byGroup.values().forEach(charge -> budget.attribute(charge.user(), GroupUsage.NONE.minus(charge.usage())));
         byGroup.clear();
+        read.users().forEach((groupId, user) -> set(groupId, user, GroupSizes.of(read.group(groupId))));
     }
 
     private void set(String groupId, String user, GroupUsage usage) {

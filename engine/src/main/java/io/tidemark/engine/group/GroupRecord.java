@@ -13,6 +13,7 @@ public sealed interface GroupRecord
                 GroupRecord.Target,
                 GroupRecord.Current,
                 GroupRecord.Offset,
+                GroupRecord.User,
                 ClassicRecord {
     /** The group; empty for what is about the partition. */
     String groupId();
@@ -38,6 +39,9 @@ public sealed interface GroupRecord
     /** What a member reads. */
     record Current(
             String groupId, String memberId, @Nullable CurrentAssignment value) implements GroupRecord {}
+
+    /** The user whose share the group counts towards. */
+    record User(String groupId, @Nullable String value) implements GroupRecord {}
 
     /** A committed offset. */
     record Offset(

@@ -17,6 +17,7 @@ import io.tidemark.v1.GroupOffsetValue;
 import io.tidemark.v1.GroupPartitions;
 import io.tidemark.v1.GroupRecordKey;
 import io.tidemark.v1.GroupTargetValue;
+import io.tidemark.v1.GroupUserValue;
 import io.tidemark.v1.KafkaMemberValue;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -51,6 +52,8 @@ public final class GroupRecordCodec {
                     .setGroupId(it.groupId())
                     .setTopicId(toWire(it.key().topicId()))
                     .setPartition(it.key().partition()));
+        } else if (record instanceof GroupRecord.User it) {
+            key.setUser(GroupEpochKey.newBuilder().setGroupId(it.groupId()));
         } else if (record instanceof ClassicRecord.State it) {
             key.setClassicState(GroupEpochKey.newBuilder().setGroupId(it.groupId()));
         } else if (record instanceof ClassicRecord.Joined it) {
@@ -81,6 +84,8 @@ public final class GroupRecordCodec {
             value = toWire(it.value());
         } else if (record instanceof GroupRecord.Offset it && it.value() != null) {
             value = toWire(it.value());
+        } else if (record instanceof GroupRecord.User it && it.value() != null) {
+            value = GroupUserValue.newBuilder().setUser(it.value()).build();
         } else if (record instanceof ClassicRecord it) {
             value = ClassicRecordCodec.value(it);
         }
@@ -136,6 +141,13 @@ public final class GroupRecordCodec {
                     ClassicRecordCodec.state(parsed.getClassicState().getGroupId(), value);
                 case CLASSIC_MEMBER -> ClassicRecordCodec.member(parsed.getClassicMember(), value);
                 case CLASSIC_ASSIGNMENT -> ClassicRecordCodec.assignment(parsed.getClassicAssignment(), value);
+                // Many groups have the same user.
+                case USER ->
+                    new GroupRecord.User(
+                            parsed.getUser().getGroupId(),
+                            value == null
+                                    ? null
+                                    : GroupUserValue.parseFrom(value).getUser().intern());
                 case KIND_NOT_SET -> null;
             };
         } catch (InvalidProtocolBufferException malformed) {

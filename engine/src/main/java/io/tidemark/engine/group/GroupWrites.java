@@ -52,7 +52,7 @@ final class GroupWrites {
 
     /** Begins with what was read. */
     void restart(Groups read) {
-        owners.clear();
+        owners.restart(read);
         waiting.clear();
         underWay = null;
         committed = read;
@@ -102,6 +102,11 @@ final class GroupWrites {
     void decide(GroupDraft draft) {
         addUsage(draft.growth());
         owners.onDecided(draft);
+        String groupId = draft.group().groupId();
+        // The user is removed first and written last, so that no prefix of the log has a user without its group.
+        if (draft.group().isNothing() && decided.users().containsKey(groupId)) {
+            enqueueUser(draft.group(), null);
+        }
         List<GroupRecord> records = new ArrayList<>();
         int sizeBytes = 0;
         for (GroupRecord record : draft.records()) {
@@ -115,6 +120,15 @@ final class GroupWrites {
             sizeBytes += recordBytes;
         }
         enqueue(draft.group(), records, sizeBytes);
+        String user = owners.userToStore(groupId);
+        if (user != null && !records.isEmpty() && !decided.users().containsKey(groupId)) {
+            enqueueUser(draft.group(), user);
+        }
+    }
+
+    private void enqueueUser(Group group, @Nullable String user) {
+        GroupRecord record = new GroupRecord.User(group.groupId(), user);
+        enqueue(group, List.of(record), GroupRecordCodec.sizeBytes(record));
     }
 
     private void enqueue(Group group, List<GroupRecord> records, int sizeBytes) {
@@ -177,7 +191,7 @@ final class GroupWrites {
         return underWay == null
                 ? Collections.emptySortedSet()
                 : underWay.records.stream()
-                        .filter(record -> !(record instanceof GroupRecord.Offset))
+                        .filter(record -> !(record instanceof GroupRecord.Offset || record instanceof GroupRecord.User))
                         .map(GroupRecord::groupId)
                         .collect(Collectors.toCollection(TreeSet::new));
     }

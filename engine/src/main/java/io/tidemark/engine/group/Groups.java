@@ -7,10 +7,16 @@ import org.pcollections.TreePMap;
  * The groups of one partition of the offsets topic at one point of its log. Immutable.
  *
  * @param byId groups by id; one of which nothing is known is not there
+ * @param users the stored users by group id
  */
-public record Groups(TreePMap<String, Group> byId) {
+public record Groups(TreePMap<String, Group> byId, TreePMap<String, String> users) {
     /** Before the first record. */
     public static final Groups NONE = new Groups(TreePMap.empty());
+
+    /** Groups without stored users. */
+    public Groups(TreePMap<String, Group> byId) {
+        this(byId, TreePMap.empty());
+    }
 
     /** A group, which may have nothing. */
     Group group(String groupId) {
@@ -20,12 +26,16 @@ public record Groups(TreePMap<String, Group> byId) {
 
     /** The groups after a record. */
     public Groups with(GroupRecord record) {
+        if (record instanceof GroupRecord.User user) {
+            return new Groups(byId, Group.put(users, user.groupId(), user.value()));
+        }
         return record instanceof GroupRecord.Began
                 ? this
                 : with(group(record.groupId()).with(record));
     }
 
     private Groups with(Group changed) {
-        return new Groups(changed.isNothing() ? byId.minus(changed.groupId()) : byId.plus(changed.groupId(), changed));
+        return new Groups(
+                changed.isNothing() ? byId.minus(changed.groupId()) : byId.plus(changed.groupId(), changed), users);
     }
 }

@@ -14,6 +14,7 @@ import io.tidemark.metadata.client.ImageListener;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.SecurityTables;
@@ -38,6 +39,10 @@ import org.slf4j.LoggerFactory;
  * partition, and drops it when that leadership ends. Thread-safe.
  */
 public final class GroupHost implements ImageListener {
+    /** The reply to a request that exceeds the limit on pending requests, or its user's share of that. */
+    public static final GroupReply TOO_MANY_PENDING =
+            new GroupReply.Failed(GroupError.COORDINATOR_NOT_AVAILABLE, "too many group requests are pending");
+
     private static final Logger LOG = LoggerFactory.getLogger(GroupHost.class);
     private static final int TICK_MS = 50;
     private static final long CREATE_TIMEOUT_MS = 10_000;
@@ -122,6 +127,9 @@ public final class GroupHost implements ImageListener {
 
     private void follow(ClusterImage image) {
         hasNewImage = true;
+        if (image.featureLevel() >= FeatureLevel.STORED_SHARES) {
+            budget.storeUsers();
+        }
         TopicImage offsets = image.topic(OffsetsTopic.NAME);
         SortedMap<PartitionKey, Integer> led = new TreeMap<>();
         if (offsets != null) {
@@ -177,10 +185,10 @@ public final class GroupHost implements ImageListener {
         request(FairShare.EXEMPT, request, reply);
     }
 
-    /** The same, within this user's share of the memory for groups. */
+    /** The same, within this user's shares of the memory for groups and of the pending requests. */
     public void request(String user, GroupRequest request, Consumer<GroupReply> reply) {
         PartitionKey key = partitionOf(request.groupId());
-        submit(request, reply, counted -> {
+        submit(user, request, reply, counted -> {
             HostedGroups groups = key == null ? null : hosted.get(key);
             if (groups == null) {
                 counted.accept(HostedGroups.notCoordinator());
@@ -220,11 +228,11 @@ public final class GroupHost implements ImageListener {
                 () -> hosted.values().stream().map(HostedGroups::committed).toList(), thread);
     }
 
-    private void submit(GroupRequest request, Consumer<GroupReply> reply, Consumer<Consumer<GroupReply>> work) {
-        PendingGroupRequests.Charge charge = pending.admit(request);
+    private void submit(
+            String user, GroupRequest request, Consumer<GroupReply> reply, Consumer<Consumer<GroupReply>> work) {
+        PendingGroupRequests.Charge charge = pending.admit(user, request);
         if (charge == null) {
-            reply.accept(
-                    new GroupReply.Failed(GroupError.COORDINATOR_NOT_AVAILABLE, "too many group requests are pending"));
+            reply.accept(TOO_MANY_PENDING);
             return;
         }
         Consumer<GroupReply> counted = answer -> {

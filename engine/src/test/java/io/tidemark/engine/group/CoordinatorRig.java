@@ -113,6 +113,10 @@ final class CoordinatorRig {
         coordinator.onTopics(topics, now(), this::take);
     }
 
+    Groups log() {
+        return log;
+    }
+
     Group group() {
         return log.group("g");
     }

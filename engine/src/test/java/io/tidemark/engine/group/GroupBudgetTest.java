@@ -101,6 +101,29 @@ class GroupBudgetTest {
     }
 
     @Test
+    void storedUsersKeepTheirOwnSharesAfterAFailoverAndLeaveWithTheirGroups() {
+        CoordinatorRig shared = new CoordinatorRig(new GroupBudget(200_000, 2, FairShare::allows), 0);
+        shared.budget.storeUsers();
+        createGroups(shared, "greedy", "a");
+
+        shared.failOver(false);
+        assertThat(createGroups(shared, "greedy", "b")).isZero();
+        // Without the stored users, the first user's groups would count for this one too, and allow it a single group.
+        assertThat(createGroups(shared, "tenant", "c")).isGreaterThan(5);
+
+        shared.failOver(false);
+        IntStream.range(0, 120).forEach(i -> shared.call(new GroupRequest.Delete("a" + i)));
+        Groups left = shared.log();
+        assertThat(left.users()).containsOnlyKeys(left.byId().keySet()).doesNotContainValue("greedy");
+        assertThat(left.users().entrySet()).isNotEmpty().allSatisfy(user -> {
+            GroupRecord record = new GroupRecord.User(user.getKey(), user.getValue());
+            assertThat(GroupRecordCodec.decode(GroupRecordCodec.key(record), GroupRecordCodec.value(record)))
+                    .isEqualTo(record);
+        });
+        shared.assertBudgetMatchesLog();
+    }
+
+    @Test
     void deletingItsGroupsReturnsAUsersShare() {
         CoordinatorRig shared = new CoordinatorRig(new GroupBudget(200_000, 2, FairShare::allows), 0);
         long first = createGroups(shared, "greedy", "a");

@@ -7,7 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.KafkaGroupRequest;
+import io.tidemark.security.FairShare;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PendingGroupRequestsTest {
@@ -22,17 +26,34 @@ class PendingGroupRequestsTest {
 
     @Test
     void aQueuedLargeRequestKeepsOutOnlyLargeOnes() {
-        assertThat(pending.admit(LARGE_SYNC)).isNotNull();
-        assertThat(pending.admit(LARGE_SYNC)).isNull();
-        assertThat(pending.admit(new GroupRequest.Describe("g"))).isNotNull();
+        assertThat(pending.admit(FairShare.EXEMPT, LARGE_SYNC)).isNotNull();
+        assertThat(pending.admit(FairShare.EXEMPT, LARGE_SYNC)).isNull();
+        assertThat(pending.admit(FairShare.EXEMPT, new GroupRequest.Describe("g")))
+                .isNotNull();
     }
 
     @Test
     void aSyncThatWaitsForItsLeaderReturnsItsBytesOnce() {
-        var waiting = requireNonNull(pending.admit(LARGE_SYNC));
+        var waiting = requireNonNull(pending.admit(FairShare.EXEMPT, LARGE_SYNC));
         waiting.onHandled();
-        assertThat(pending.admit(LARGE_SYNC)).isNotNull();
+        assertThat(pending.admit(FairShare.EXEMPT, LARGE_SYNC)).isNotNull();
         waiting.onAnswered();
-        assertThat(pending.admit(LARGE_SYNC)).isNull();
+        assertThat(pending.admit(FairShare.EXEMPT, LARGE_SYNC)).isNull();
+    }
+
+    @Test
+    void oneUserLeavesRoomInNumberAndSizeAndGetsItsShareBack() {
+        PendingGroupRequests shared = new PendingGroupRequests(100_000);
+        for (GroupRequest request : List.of(LARGE_SYNC, new GroupRequest.Describe("g"))) {
+            var admitted = Stream.generate(() -> shared.admit("greedy", request))
+                    .takeWhile(Objects::nonNull)
+                    .toList();
+            assertThat(admitted).hasSizeBetween(35, PendingGroupRequests.REQUESTS_MAX * 9 / 10);
+            assertThat(shared.admit("tenant", request)).isNotNull();
+            assertThat(shared.admit("tenant", request)).isNotNull();
+
+            admitted.forEach(charge -> requireNonNull(charge).onAnswered());
+            assertThat(shared.admit("greedy", request)).isNotNull();
+        }
     }
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 /** Passes requests to the coordinators on behalf of their users. */
 record GroupCalls(GroupHost host, Authorizer authorizer) {
     private static final String LIMIT = "memory for groups";
+    private static final String PENDING = "pending group requests";
 
     CompletionStage<GroupReply> submit(RequestContext context, GroupRequest request) {
         String user = authorizer.shareOf(context);
@@ -24,6 +25,10 @@ record GroupCalls(GroupHost host, Authorizer authorizer) {
     }
 
     private GroupReply naming(String user, GroupReply reply) {
+        if (!user.equals(FairShare.EXEMPT) && reply.equals(GroupHost.TOO_MANY_PENDING)) {
+            authorizer.refusals().add(PENDING, user);
+            return new GroupReply.Failed(GroupError.COORDINATOR_NOT_AVAILABLE, ShareRefusals.message(user, PENDING));
+        }
         if (user.equals(FairShare.EXEMPT)
                 || !(reply instanceof GroupReply.Failed failed && failed.error() == GroupError.STATE_LIMIT_REACHED)) {
             return reply;
