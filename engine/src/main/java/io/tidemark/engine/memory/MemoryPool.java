@@ -16,9 +16,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Any legal batch has to pass, however small the pool. So an owner's only lease may exceed the share, and it needs no more
  * than half the capacity to be free. Usage therefore never exceeds the capacity, or half of it plus the largest lease.
  *
+ * <p>A user can fill the pool with requests that it sends or reads slowly. While it does, the waiting leases of all others may
+ * take a quarter of the capacity, even if that overdraws the pool.
+ *
  * <p>Thread-safe.
  */
 public final class MemoryPool {
+    private static final int OVERDRAFT_FRACTION = 4;
+
     private final String name;
     private final long capacityBytes;
     private final long shareBytes;
@@ -99,7 +104,7 @@ public final class MemoryPool {
         }
         List<Runnable> granted = new ArrayList<>();
         Map.Entry<Lease, Wait> next = nextInTurn();
-        while (next != null && next.getKey().fitsCapacity(next.getValue().bytes())) {
+        while (next != null && next.getKey().mayBeGranted(next.getValue().bytes())) {
             Lease lease = next.getKey();
             lease.set(next.getValue().bytes());
             granted.add(next.getValue().granted());
@@ -136,13 +141,25 @@ public final class MemoryPool {
     /** A resizable claim on the pool. It can be used again after a release. */
     public final class Lease {
         private final String owner;
-        private final String user;
+        private volatile String user;
         private long bytes;
         private volatile boolean overUserShare;
 
         private Lease(String owner, String user) {
             this.user = user;
             this.owner = owner;
+        }
+
+        /** Moves the lease to the user that has logged in on its connection. */
+        public void chargeTo(String loggedIn) {
+            if (!loggedIn.equals(user)) {
+                synchronized (MemoryPool.this) {
+                    long held = bytes;
+                    set(0);
+                    user = loggedIn;
+                    set(held);
+                }
+            }
         }
 
         /** The bytes that it holds. */
@@ -225,6 +242,20 @@ public final class MemoryPool {
             }
             long others = heldByUser.getOrDefault(user, 0L) - bytes;
             return others == 0 || FairShare.allows(others + totalBytes, usedBytes - bytes + totalBytes, capacityBytes);
+        }
+
+        private boolean mayBeGranted(long totalBytes) {
+            return fitsCapacity(totalBytes) || (hasUsers && fitsOverdraft(totalBytes));
+        }
+
+        private boolean fitsOverdraft(long totalBytes) {
+            long largestOther = 0;
+            for (Map.Entry<String, Long> held : heldByUser.entrySet()) {
+                if (!held.getKey().equals(user) && !held.getKey().equals(FairShare.EXEMPT)) {
+                    largestOther = Math.max(largestOther, held.getValue());
+                }
+            }
+            return usedBytes - largestOther - bytes + totalBytes <= capacityBytes / OVERDRAFT_FRACTION;
         }
 
         private boolean fitsCapacity(long totalBytes) {

@@ -47,7 +47,7 @@ public final class ProducerRequests {
             List<PartitionRef> partitions,
             Consumer<Runnable> atEnd,
             Responder<List<Listing>> out) {
-        MemoryPool.Lease lease = path.memory().open().lease(context.peer());
+        MemoryPool.Lease lease = path.lease(path.memory().open(), context);
         int requestBytes = partitions.stream()
                 .mapToInt(partition -> partition.topic().length())
                 .sum();

@@ -45,11 +45,10 @@ class MemoryPoolTest {
                 .mapToObj(connection -> shared.lease("greedy" + connection, "greedy"))
                 .toList();
         greedy.forEach(lease -> lease.await(100, () -> granted.add("greedy")));
-        shared.lease("second", "second").await(100, () -> granted.add("second"));
+        shared.lease("second", "second").await(300, () -> granted.add("second"));
         granted.clear();
 
-        greedy.get(0).release();
-        greedy.get(1).release();
+        greedy.subList(0, 4).forEach(MemoryPool.Lease::release);
 
         assertThat(granted).containsExactly("second", "greedy");
     }
@@ -114,5 +113,22 @@ class MemoryPoolTest {
         leases.forEach(MemoryPool.Lease::release);
         assertThat(pool.usedBytes()).isZero();
         assertThat(pool.isExhausted()).isFalse();
+    }
+
+    @Test
+    void aUserThatFillsThePoolAndStallsLeavesOthersAQuarter() {
+        MemoryPool shared = new MemoryPool("receive", 1_000, 2);
+        List<String> served = new ArrayList<>();
+        MemoryPool.Lease stalled = shared.lease("first");
+        assertThat(stalled.tryHold(2_000)).isTrue();
+        stalled.chargeTo("greedy");
+
+        shared.lease("second", "greedy").await(10, () -> served.add("greedy"));
+        IntStream.range(0, 3).forEach(i -> shared.lease("tenant" + i, "tenant").await(100, () -> served.add("tenant")));
+        assertThat(served).containsExactly("tenant", "tenant");
+
+        stalled.release();
+        assertThat(served).hasSize(4);
+        assertThat(shared.usedBytes()).isEqualTo(310);
     }
 }

@@ -143,7 +143,11 @@ final class ProduceApi {
             this.refused = call.connectionState(
                     RefusedSequences.class,
                     () -> new RefusedSequences(
-                            path.memory().open().lease(call.context().peer()),
+                            path.memory()
+                                    .open()
+                                    .lease(
+                                            call.context().peer(),
+                                            path.authorizer().shareOf(call.context())),
                             clock::monotonicMs,
                             ProduceApi.this::topicId));
         }

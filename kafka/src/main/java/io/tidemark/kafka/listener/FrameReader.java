@@ -57,6 +57,13 @@ final class FrameReader {
         this.budgeted = budgeted;
     }
 
+    /** The user whose share of the pools the frames count towards. */
+    void chargeTo(String user) {
+        ordinary.chargeTo(user);
+        large.chargeTo(user);
+        parked.chargeTo(user);
+    }
+
     /** Lends the reader a network buffer while {@code consume} runs, and copies what is left of it. */
     void offer(ByteBuf bytes, Runnable consume) {
         if (!bytes.isReadable()) {

@@ -14,6 +14,7 @@ import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.transport.connection.ConnectionShares;
 import io.tidemark.engine.transport.connection.Progress;
 import io.tidemark.kafka.KafkaProtocol;
 import io.tidemark.kafka.api.KafkaApi;
@@ -265,13 +266,14 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             // A connection that found no room when it arrived may have got its place just now.
             anonymous = !login.isIdentified();
             frames.setBudgeted(!anonymous);
+            frames.chargeTo(ConnectionShares.userOf(channel));
         }
         ByteBuffer frame = isThrottled(api.key()) ? null : frames.read();
         if (frame == null) {
             return false;
         }
         // The engine charges the same request to the peer, whose share this lease must not use up.
-        MemoryPool.Lease lease = memory.open().lease("requests of " + peer);
+        MemoryPool.Lease lease = memory.open().lease("requests of " + peer, ConnectionShares.userOf(channel));
         if (awaitedBytes > 0 && !hold(lease, awaitedBytes)) {
             return false;
         }
@@ -331,7 +333,11 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     /** One small request is covered by the connection limit, so that heartbeats pass on a crowded node. */
     private boolean hold(MemoryPool.Lease lease, long bytes) {
-        return (bytes <= FrameReader.SMALL_BYTES && responses.isEmpty()) || lease.tryHold(bytes);
+        boolean held = (bytes <= FrameReader.SMALL_BYTES && responses.isEmpty()) || lease.tryHold(bytes);
+        if (!held) {
+            ConnectionShares.onRefused(channel, lease, "memory for open requests");
+        }
+        return held;
     }
 
     private void dispatch(KafkaApi api, WireCodec.Request request, MemoryPool.Lease lease) {

@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
+import io.tidemark.engine.transport.connection.ConnectionShares;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Future;
@@ -103,7 +104,9 @@ final class ResponseQueue {
     private void chargeUnsent() {
         if (unsentBytes > FrameReader.SMALL_BYTES) {
             leased = true;
+            unsentLease.chargeTo(ConnectionShares.userOf(channel));
             if (!unsentLease.tryHold(unsentBytes)) {
+                ConnectionShares.onRefused(channel, unsentLease, "memory for unsent responses");
                 throw new BadConnectionException("there is no memory for the responses that it has not read");
             }
         }

@@ -96,8 +96,7 @@ final class ConnectionGuard extends ChannelDuplexHandler {
         this.maxMessageBytes = maxMessageBytes;
         this.aligner = new FrameAligner(channel.alloc(), this::deliver);
         MemoryPool pool = kind == ConnectionKind.CLIENT ? memory.receive() : memory.nodeReceive();
-        this.budget =
-                new ReceiveBudget(pool, memory.paused(), String.valueOf(channel.remoteAddress()), this::settleLater);
+        this.budget = new ReceiveBudget(pool, memory.paused(), channel, this::settleLater);
         this.connectionBytes = Math.max(
                 pool.shareBytes(), (long) maxMessageBytes + memory.limits().windowBytes());
         this.sendPool = switch (kind) {
@@ -279,7 +278,7 @@ final class ConnectionGuard extends ChannelDuplexHandler {
 
     private @Nullable ByteBuf nextFrame(LoginAllowance limit) {
         return limit.next(
-                streams.size(),
+                streams.keySet(),
                 receiving.stream().mapToLong(StreamMeter::bufferedBytes).sum());
     }
 

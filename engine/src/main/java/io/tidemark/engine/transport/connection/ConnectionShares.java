@@ -4,6 +4,7 @@ package io.tidemark.engine.transport.connection;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.AttributeKey;
+import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
@@ -14,6 +15,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectionShares {
     private static final String LIMIT = "connections";
     private static final AttributeKey<ConnectionShares> SHARES = AttributeKey.valueOf(ConnectionShares.class, "shares");
+
+    private static final AttributeKey<String> USER = AttributeKey.valueOf(ConnectionShares.class, "user");
 
     private final int limit;
     private final Authorizer authorizer;
@@ -51,8 +55,23 @@ public final class ConnectionShares {
         return shares == null ? null : shares.add(connection, principal);
     }
 
+    /** The user whose {@link FairShare} of the memory the connection's buffers count towards. */
+    public static String userOf(Channel connection) {
+        return Objects.requireNonNullElse(connection.attr(USER).get(), FairShare.EXEMPT);
+    }
+
+    /** Records a refusal of the connection's user at this limit, if its share made the lease fail. */
+    public static void onRefused(Channel connection, MemoryPool.Lease lease, String limit) {
+        ConnectionShares shares = connection.attr(SHARES).get();
+        String user = lease.refusedUser();
+        if (shares != null && user != null) {
+            shares.authorizer.refusals().add(limit, user);
+        }
+    }
+
     private @Nullable String add(Channel connection, Principal principal) {
-        boolean privileged = principal.isNode() || authorizer.isSuperUser(new RequestContext(principal, "", "", ""));
+        RequestContext caller = new RequestContext(principal, "", "", "");
+        boolean privileged = principal.isNode() || authorizer.isSuperUser(caller);
         String user = privileged ? FairShare.EXEMPT : principal.name();
         String loser;
         Channel displaced = null;
@@ -69,6 +88,7 @@ public final class ConnectionShares {
             }
             if (users.size() < limit && connection.isOpen()) {
                 users.put(connection, user);
+                connection.attr(USER).set(authorizer.shareOf(caller));
                 byUser.computeIfAbsent(user, first -> new ArrayDeque<>()).add(connection);
             }
         }

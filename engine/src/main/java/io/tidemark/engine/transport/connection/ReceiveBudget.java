@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.transport.connection;
 
+import io.netty.channel.Channel;
 import io.tidemark.engine.memory.MemoryPool;
 
 /**
@@ -9,6 +10,7 @@ import io.tidemark.engine.memory.MemoryPool;
  * stops reading until its turn. It holds nothing of the first pool meanwhile, so connections cannot deadlock.
  */
 final class ReceiveBudget {
+    private final Channel connection;
     private final MemoryPool pool;
     private final MemoryPool.Lease reserved;
     private final MemoryPool.Lease parked;
@@ -17,7 +19,9 @@ final class ReceiveBudget {
     private long awaitedBytes;
 
     /** @param granted called on any thread; must cause a call of {@link #adjust} on the connection's thread */
-    ReceiveBudget(MemoryPool pool, MemoryPool pausedPool, String peer, Runnable granted) {
+    ReceiveBudget(MemoryPool pool, MemoryPool pausedPool, Channel connection, Runnable granted) {
+        String peer = String.valueOf(connection.remoteAddress());
+        this.connection = connection;
         this.pool = pool;
         this.reserved = pool.lease(peer);
         this.parked = pausedPool.lease(peer);
@@ -49,11 +53,12 @@ final class ReceiveBudget {
         if (isPaused()) {
             if (neededBytes > 0 && neededBytes <= awaitedBytes && reserved.bytes() == 0) {
                 // TLS delivers one read as several records, and the later ones arrive after the pause.
-                return parked.tryHold(bufferedBytes);
+                return park(bufferedBytes);
             }
         } else if (neededBytes == reservedBytes && (neededBytes == 0 || !turnOver)) {
             return true;
         }
+        reserved.chargeTo(ConnectionShares.userOf(connection));
         if (neededBytes > 0 && turnOver && pool.isExhausted() && pause(neededBytes, bufferedBytes)) {
             return true;
         }
@@ -70,13 +75,22 @@ final class ReceiveBudget {
     }
 
     private boolean pause(long neededBytes, long bufferedBytes) {
-        if (!parked.tryHold(bufferedBytes)) {
+        if (!park(bufferedBytes)) {
             return false;
         }
         reservedBytes = 0;
         awaitedBytes = neededBytes;
         reserved.await(neededBytes, granted);
         return true;
+    }
+
+    private boolean park(long bufferedBytes) {
+        parked.chargeTo(ConnectionShares.userOf(connection));
+        boolean held = parked.tryHold(bufferedBytes);
+        if (!held) {
+            ConnectionShares.onRefused(connection, parked, "memory for receiving requests");
+        }
+        return held;
     }
 
     void close() {
