@@ -31,7 +31,7 @@ final class NodeAccess implements AutoCloseable {
     NodeAccess(NodeConfig config, MetadataClient metadata, MeterRegistry registry, ShareRefusals refusals)
             throws StartupException {
         this.metadata = metadata;
-        this.audit = startAudit(config, registry);
+        this.audit = startAudit(config, registry, refusals);
         this.authorizer = new AclAuthorizer(
                 ConfigKey.ACCESS.mode(config),
                 ConfigKey.ACCESS.superUsers(config),
@@ -40,7 +40,8 @@ final class NodeAccess implements AutoCloseable {
         metadata.addListener(authorizer);
     }
 
-    private static @Nullable AuditFiles startAudit(NodeConfig config, MeterRegistry registry) throws StartupException {
+    private static @Nullable AuditFiles startAudit(NodeConfig config, MeterRegistry registry, ShareRefusals refusals)
+            throws StartupException {
         AuditFiles.Settings settings = ConfigKey.ACCESS.audit(config).orElse(null);
         if (settings == null) {
             return null;
@@ -51,7 +52,8 @@ final class NodeAccess implements AutoCloseable {
                     config.nodeId(),
                     Clock.system(),
                     Metric.AUTHORIZATION_DENIALS.counter(registry),
-                    Metric.AUDIT_EVENTS_DROPPED.counter(registry));
+                    Metric.AUDIT_EVENTS_DROPPED.counter(registry),
+                    refusals);
             files.start();
             return files;
         } catch (IOException unusable) {

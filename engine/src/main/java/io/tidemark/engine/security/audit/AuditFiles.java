@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.Counter;
 import io.tidemark.engine.request.AuditLog;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.ShareRefusals;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.engine.security.audit.PendingEvents.Batch;
@@ -42,10 +43,13 @@ public final class AuditFiles implements AuditLog, AutoCloseable {
 
     private static final long DENIALS_LEAVE_BYTES = 24L << 20;
 
+    private static final String LIMIT = "audit queue";
+
     private final int nodeId;
     private final Clock clock;
     private final Counter denialCount;
     private final Counter dropCount;
+    private final ShareRefusals refusals;
     private final Sink changes;
     private final Sink denials;
     private final PendingEvents pending = new PendingEvents();
@@ -63,6 +67,14 @@ public final class AuditFiles implements AuditLog, AutoCloseable {
     /** Creates the files, so that an unusable directory fails the node's start. */
     public AuditFiles(Settings settings, int nodeId, Clock clock, Counter denialCount, Counter dropCount)
             throws IOException {
+        this(settings, nodeId, clock, denialCount, dropCount, ShareRefusals.NONE);
+    }
+
+    /** Also records the users whose events are dropped at their share. */
+    public AuditFiles(
+            Settings settings, int nodeId, Clock clock, Counter denialCount, Counter dropCount, ShareRefusals refusals)
+            throws IOException {
+        this.refusals = refusals;
         this.nodeId = nodeId;
         this.clock = clock;
         this.denialCount = denialCount;
@@ -104,15 +116,21 @@ public final class AuditFiles implements AuditLog, AutoCloseable {
         }
         json.add("request", RequestJson.of(request));
         String line = json.toString();
+        boolean added;
         synchronized (pending) {
-            pending.addChange(line);
+            added = pending.addChange(context.principal().toString(), line);
+        }
+        if (!added) {
+            refusals.add(LIMIT, context.principal().name());
         }
     }
 
     @Override
     public void denied(RequestContext context, Permission permission, String resource, boolean enforced) {
         denialCount.increment();
-        add(new Denial(new Caller(context), permission, RequestJson.bounded(resource), enforced));
+        if (!add(new Denial(new Caller(context), permission, RequestJson.bounded(resource), enforced))) {
+            refusals.add(LIMIT, context.principal().name());
+        }
     }
 
     @Override
@@ -120,9 +138,9 @@ public final class AuditFiles implements AuditLog, AutoCloseable {
         add(new Denial(new Caller(context), null, RequestJson.bounded(reason), true));
     }
 
-    private void add(Denial denial) {
+    private boolean add(Denial denial) {
         synchronized (pending) {
-            pending.addDenial(denial);
+            return pending.addDenial(denial);
         }
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.engine.security.audit;
 
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.security.FairShare;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The audit events since the last write. Repeated denials are counted, and no host can crowd out the others. Not thread-safe. */
+/** The audit events since the last write. Repeated denials are counted, and no user or host can crowd out the others. Not thread-safe. */
 final class PendingEvents {
     static final int CHANGES_MAX_CHARS = 4 << 20;
     static final int DENIALS_MAX = 1_024;
@@ -25,6 +26,7 @@ final class PendingEvents {
     private final Map<Denial, Long> denials = new LinkedHashMap<>();
     private final Room permissions = new Room(DENIALS_MAX, DENIALS_PER_HOST_MAX);
     private final Room logins = new Room(LOGINS_MAX, LOGINS_PER_HOST_MAX);
+    private final Map<String, Long> changeCharsByPrincipal = new HashMap<>();
     private long changeChars;
     private long droppedChanges;
     private long droppedDenials;
@@ -39,28 +41,40 @@ final class PendingEvents {
     /** A missing permission on the resource {@code detail}; without a permission, a failed login and its reason. */
     record Denial(Caller caller, @Nullable Permission permission, String detail, boolean enforced) {}
 
-    void addChange(String line) {
-        if (changeChars + line.length() > CHANGES_MAX_CHARS) {
+    /** Returns false if the event is dropped. A principal's first change may use the reserve of the {@link FairShare}. */
+    boolean addChange(String principal, String line) {
+        long held = changeCharsByPrincipal.getOrDefault(principal, 0L);
+        long used = changeChars + line.length();
+        if (held == 0 ? used > CHANGES_MAX_CHARS : !FairShare.allows(held + line.length(), used, CHANGES_MAX_CHARS)) {
             droppedChanges++;
-        } else {
-            changeChars += line.length();
-            changes.add(line);
+            return false;
         }
+        changeCharsByPrincipal.put(principal, held + line.length());
+        changeChars = used;
+        changes.add(line);
+        return true;
     }
 
-    void addDenial(Denial denial) {
-        Room room = denial.permission() == null ? logins : permissions;
-        if (denials.containsKey(denial) || room.take(denial.caller().host())) {
+    /** Returns false if the event is dropped. */
+    boolean addDenial(Denial denial) {
+        Caller caller = denial.caller();
+        // The name in a failed login is unverified, so only its host counts.
+        if (denials.containsKey(denial)
+                || (denial.permission() == null
+                        ? logins.take(FairShare.EXEMPT, caller.host())
+                        : permissions.take(caller.principal(), caller.host()))) {
             denials.merge(denial, 1L, Long::sum);
-        } else {
-            droppedDenials++;
+            return true;
         }
+        droppedDenials++;
+        return false;
     }
 
     /** Removes the changes. */
     Batch<String> takeChanges() {
         Batch<String> batch = new Batch<>(List.copyOf(changes), droppedChanges);
         changes.clear();
+        changeCharsByPrincipal.clear();
         changeChars = 0;
         droppedChanges = 0;
         return batch;
@@ -81,7 +95,8 @@ final class PendingEvents {
     private static final class Room {
         private final int totalMax;
         private final int hostMax;
-        private final Map<String, Integer> byHost = new HashMap<>();
+        private final Map<String, Integer> byUser = new HashMap<>();
+        private final Map<List<String>, Integer> byUserAndHost = new HashMap<>();
         private int total;
 
         Room(int totalMax, int hostMax) {
@@ -89,17 +104,22 @@ final class PendingEvents {
             this.hostMax = hostMax;
         }
 
-        boolean take(String host) {
-            if (total >= totalMax || byHost.getOrDefault(host, 0) >= hostMax) {
+        boolean take(String user, String host) {
+            if (total >= totalMax
+                    || !(user.equals(FairShare.EXEMPT)
+                            || FairShare.allows(byUser.getOrDefault(user, 0), total, totalMax))
+                    || byUserAndHost.getOrDefault(List.of(user, host), 0) >= hostMax) {
                 return false;
             }
-            byHost.merge(host, 1, Integer::sum);
+            byUser.merge(user, 1, Integer::sum);
+            byUserAndHost.merge(List.of(user, host), 1, Integer::sum);
             total++;
             return true;
         }
 
         void clear() {
-            byHost.clear();
+            byUser.clear();
+            byUserAndHost.clear();
             total = 0;
         }
     }

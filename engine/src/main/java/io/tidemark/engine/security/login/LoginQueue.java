@@ -48,7 +48,8 @@ final class LoginQueue {
     /** Starts the login on the worker. It counts until its future completes. Throws {@link LoginException} at a limit. */
     synchronized <T> CompletableFuture<T> submit(Peer peer, String user, Supplier<CompletableFuture<T>> login) {
         if (!hasRoom(peer, user)) {
-            throw LoginException.busy("too many logins are in progress");
+            throw LoginException.busy("too many logins are in progress, " + ofHost.getOrDefault(peer.host(), 0)
+                    + " of them from " + peer.host());
         }
         count(peer, user, 1);
         CompletableFuture<Boolean> start = new CompletableFuture<>();
