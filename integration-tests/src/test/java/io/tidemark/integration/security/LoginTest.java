@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
@@ -390,5 +391,18 @@ class LoginTest {
         } catch (IOException failed) {
             return !(failed instanceof SocketTimeoutException);
         }
+    }
+
+    @Test
+    void aConnectionWithAHealthWatchCanLogInAfterManyRefusedCalls() throws IOException {
+        Channel channel = node.connect(null);
+        var watch = HealthGrpc.newBlockingStub(channel).watch(HealthCheckRequest.getDefaultInstance());
+        assertThat(watch.next()).isNotNull();
+        for (int i = 0; i < 4; i++) {
+            assertThat(whoAmI(LoginCluster.with(channel, "Unknown " + "#".repeat(6_000) + i)))
+                    .contains("UNAUTHENTICATED");
+        }
+
+        assertThat(whoAmI(LoginCluster.with(channel, basic("alice", PASSWORD)))).isEqualTo("User:alice");
     }
 }

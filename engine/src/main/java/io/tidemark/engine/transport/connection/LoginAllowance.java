@@ -7,6 +7,9 @@ import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,11 +30,14 @@ public final class LoginAllowance {
     static final int FRAMES_PER_CHECK = 16;
 
     private static final int TYPE_OFFSET = 3;
+    private static final int STREAM_OFFSET = 5;
 
     private final Deque<ByteBuf> held = new ArrayDeque<>();
+    /** By stream id. */
+    private final Map<Integer, Integer> headerBytes = new HashMap<>();
+
     private boolean prefaceRead;
     private int frames;
-    private long headerBytes;
     private boolean lifted;
 
     LoginAllowance() {}
@@ -59,7 +65,7 @@ public final class LoginAllowance {
 
     /** The next frame; null if there is none or it has to wait. */
     @Nullable
-    ByteBuf next(int openStreams, long requestBytes) {
+    ByteBuf next(Set<Integer> openStreams, long requestBytes) {
         ByteBuf first = held.peek();
         if (first == null || lifted) {
             return held.poll();
@@ -71,7 +77,7 @@ public final class LoginAllowance {
                 return held.poll();
             }
             bytes = Http2CodecUtil.FRAME_HEADER_LENGTH + first.getUnsignedMedium(first.readerIndex());
-            if (!admit(first.getByte(first.readerIndex() + TYPE_OFFSET), bytes, openStreams, requestBytes)) {
+            if (!admit(first, bytes, openStreams, requestBytes)) {
                 return null;
             }
         }
@@ -79,20 +85,26 @@ public final class LoginAllowance {
         return bytes >= first.readableBytes() ? held.poll() : first.readRetainedSlice(bytes);
     }
 
-    private boolean admit(byte type, int bytes, int openStreams, long requestBytes) {
-        if (openStreams == 0) {
-            headerBytes = 0;
-        }
+    private boolean admit(ByteBuf frame, int bytes, Set<Integer> openStreams, long requestBytes) {
+        byte type = frame.getByte(frame.readerIndex() + TYPE_OFFSET);
         if (frames >= FRAMES_BURST
-                || (type == Http2FrameTypes.HEADERS && (openStreams >= STREAMS_MAX || headerBytes >= BYTES_MAX))
+                || (type == Http2FrameTypes.HEADERS
+                        && (openStreams.size() >= STREAMS_MAX || headerBytesOf(openStreams) >= BYTES_MAX))
                 || (type == Http2FrameTypes.DATA && requestBytes >= BYTES_MAX)) {
             return false;
         }
         frames++;
         if (type == Http2FrameTypes.HEADERS || type == Http2FrameTypes.CONTINUATION) {
-            headerBytes += bytes;
+            headerBytes.merge(
+                    frame.getInt(frame.readerIndex() + STREAM_OFFSET) & Integer.MAX_VALUE, bytes, Integer::sum);
         }
         return true;
+    }
+
+    /** Forgets the calls that have ended, so that refused calls beside a health watch do not use up the allowance. */
+    private int headerBytesOf(Set<Integer> openStreams) {
+        headerBytes.keySet().retainAll(openStreams);
+        return headerBytes.values().stream().mapToInt(Integer::intValue).sum();
     }
 
     /** Renews the frames that may be processed. */
