@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.overload;
 
+import io.tidemark.chaos.overload.shares.Protocol;
+import io.tidemark.chaos.overload.shares.ShareRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -21,6 +25,7 @@ import picocli.CommandLine.Option;
         description = "Overload real nodes. Exits with 1 if a node exits or is fenced, or a well-behaved client fails.")
 public final class Overload implements Callable<Integer> {
     private static final double MAX_FACTOR = 100;
+    private static final int MAX_FILL_SECONDS = 600;
 
     @Option(names = "--home", description = "directory of the distribution (${DEFAULT-VALUE})")
     private Path home = Path.of("cli", "target", "tidemark");
@@ -39,6 +44,18 @@ public final class Overload implements Callable<Integer> {
 
     @Option(names = "--clients", description = "factor on the number of clients (${DEFAULT-VALUE})")
     private double clients = 1;
+
+    @Option(names = "--shares", description = "run only the cases in which a greedy caller competes with a tenant")
+    private boolean onlyShares;
+
+    @Option(names = "--protocol", split = ",", description = "protocols of those cases: grpc, kafka (both)")
+    private List<Protocol> protocols = new ArrayList<>(List.of(Protocol.values()));
+
+    @Option(
+            names = "--fill-time",
+            paramLabel = "SECONDS",
+            description = "longest wait of such a case for its limit (${DEFAULT-VALUE})")
+    private int fillSeconds = 5;
 
     private Overload() {}
 
@@ -59,13 +76,18 @@ public final class Overload implements Callable<Integer> {
             System.err.println("error: --backlog and --clients must be above 0 and at most " + MAX_FACTOR);
             return CommandLine.ExitCode.USAGE;
         }
+        if (fillSeconds < 1 || fillSeconds > MAX_FILL_SECONDS) {
+            System.err.println("error: --fill-time must be 1 to " + MAX_FILL_SECONDS);
+            return CommandLine.ExitCode.USAGE;
+        }
         boolean passed = true;
         for (OverloadRun.Profile profile : profiles) {
             for (Load load : Load.ALL) {
-                if (names.contains(load.name())) {
+                if (!onlyShares && names.contains(load.name())) {
                     passed &= run(load, profile);
                 }
             }
+            passed &= new ShareReport(home, directory, profile, Duration.ofSeconds(fillSeconds)).run(names, protocols);
         }
         return passed ? 0 : 1;
     }
@@ -90,6 +112,7 @@ public final class Overload implements Callable<Integer> {
     }
 
     private static List<String> knownNames() {
-        return Load.ALL.stream().map(Load::name).toList();
+        return Stream.concat(Load.ALL.stream().map(Load::name), ShareRun.names(Protocol.GRPC).stream())
+                .toList();
     }
 }

@@ -41,6 +41,10 @@ final class OverloadRun implements AutoCloseable {
             @Nullable Duration slowestWrite) {}
 
     OverloadRun(Path home, Path directory, int nodeCount, Profile profile) throws IOException {
+        cluster = ProcessCluster.start(setup(home, directory, nodeCount, profile), new LoopbackNetwork());
+    }
+
+    static ClusterSetup setup(Path home, Path directory, int nodeCount, Profile profile) {
         Path options =
                 home.toAbsolutePath().resolve("conf/jvm-" + profile.name().toLowerCase(Locale.ROOT) + ".options");
         List<String> jvmOptions = new ArrayList<>(List.of("@" + options));
@@ -49,9 +53,7 @@ final class OverloadRun implements AutoCloseable {
             jvmOptions.addAll(
                     List.of("-Xms1g", "-Xmx1g", "-XX:MaxDirectMemorySize=512m", "-Dio.netty.allocator.maxOrder=11"));
         }
-        cluster = ProcessCluster.start(
-                new ClusterSetup(home, directory, nodeCount, Storage.PLAIN, jvmOptions, false, Map.of()),
-                new LoopbackNetwork());
+        return new ClusterSetup(home, directory, nodeCount, Storage.PLAIN, jvmOptions, false, Map.of());
     }
 
     Result apply(Load load, Scale scale) {

@@ -73,7 +73,8 @@ public final class ClusterCredentials {
         return files.nodeSettings(nodeId);
     }
 
-    ClientConfig asAdministrator(ClientConfig config) {
+    /** The super user. */
+    public ClientConfig asAdministrator(ClientConfig config) {
         return withCertificate(config, CertificateDirectory.ADMIN);
     }
 

@@ -77,15 +77,20 @@ public final class NodePages {
 
     /** The value of a series, given with its labels; empty if the node does not respond or does not report it. */
     public static OptionalDouble metric(NodePlan node, String name) {
+        return metric(metrics(node), name);
+    }
+
+    /** The metrics page; empty if the node does not respond. */
+    public static String metrics(NodePlan node) {
         try {
             HttpURLConnection connection = open(node, "/metrics", LONG_LIMIT_MS);
             try {
-                return metric(text(connection.getInputStream()), name);
+                return text(connection.getInputStream());
             } finally {
                 connection.disconnect();
             }
         } catch (IOException e) {
-            return OptionalDouble.empty(); // Dead, frozen or cut off.
+            return ""; // Dead, frozen or cut off.
         }
     }
 
