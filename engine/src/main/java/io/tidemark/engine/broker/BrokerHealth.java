@@ -3,15 +3,16 @@ package io.tidemark.engine.broker;
 
 import io.tidemark.engine.health.DiskProbe;
 import io.tidemark.engine.health.HealthChecks;
+import io.tidemark.engine.health.NetworkLag;
 import io.tidemark.engine.health.Progress;
 import io.tidemark.engine.runtime.NamedThreads;
+import io.tidemark.engine.transport.EventLoops;
 import io.tidemark.engine.transport.PeerProbeClient;
 import io.tidemark.metadata.client.ImageListener;
 import io.tidemark.metadata.control.HealthGrade;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;
-import io.tidemark.tls.NodeDialer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -27,12 +28,13 @@ final class BrokerHealth implements ImageListener {
     private final PeerProbeClient peers;
     private final HealthChecks checks;
 
-    BrokerHealth(NodeConfig config, Path dataDirectory, List<Progress> workers, NodeDialer dialer) {
+    BrokerHealth(NodeConfig config, Path dataDirectory, List<Progress> workers, EventLoops loops) {
         long timeoutMs = config.number(ConfigKey.BROKER_STALL_TIMEOUT_MS);
         brokerId = config.nodeId();
         disk = new DiskProbe(dataDirectory, new NamedThreads("tidemark-disk-probe"));
-        peers = new PeerProbeClient(2 * timeoutMs, dialer);
-        checks = new HealthChecks(brokerId, timeoutMs, workers, disk::start, peers);
+        peers = new PeerProbeClient(2 * timeoutMs, loops.dialer());
+        checks = new HealthChecks(
+                brokerId, timeoutMs, workers, disk::start, peers, new NetworkLag(loops.listenerThreads()));
     }
 
     HealthChecks checks() {
@@ -40,7 +42,7 @@ final class BrokerHealth implements ImageListener {
     }
 
     HealthGrade storage() {
-        return checks.report().storage();
+        return checks.storage();
     }
 
     /** The broker's gray failure in one line; empty if it has none. A broker on probation works, so it is ready. */

@@ -152,8 +152,7 @@ final class BrokerRole {
                         parts.fatal()),
                 directory.path(),
                 parts.loops());
-        health = new BrokerHealth(
-                config, directory.path(), engine.workers(), parts.loops().dialer());
+        health = new BrokerHealth(config, directory.path(), engine.workers(), parts.loops());
         groups = new GroupHost(
                 new GroupHost.Settings(
                         config.groups(),

@@ -32,11 +32,13 @@ public final class HealthChecks {
     private final List<StallTimer> workers;
     private final Supplier<Future<?>> diskProbe;
     private final PeerChecks peers;
+    private final NetworkLag lag;
     private long lastTickMs;
     private long observedMs;
     private @Nullable Future<?> diskWrite;
     private long diskWriteStartedMs;
     private boolean hasWorkerFailed;
+    private volatile HealthGrade storage = HealthGrade.OK;
     private volatile HealthReport report = HealthReport.NONE;
 
     /**
@@ -48,6 +50,18 @@ public final class HealthChecks {
      */
     public HealthChecks(
             int brokerId, long timeoutMs, List<Progress> workers, Supplier<Future<?>> diskProbe, PeerProbe peerProbe) {
+        this(brokerId, timeoutMs, workers, diskProbe, peerProbe, new NetworkLag(List.of()));
+    }
+
+    /** Also reports the broker as slow while its network threads lag, so that its peers' probes do not count against it. */
+    public HealthChecks(
+            int brokerId,
+            long timeoutMs,
+            List<Progress> workers,
+            Supplier<Future<?>> diskProbe,
+            PeerProbe peerProbe,
+            NetworkLag lag) {
+        this.lag = lag;
         this.timeoutMs = timeoutMs;
         this.intervalMs = Math.max(MAX_TICK_MS, timeoutMs / PROBES_PER_TIMEOUT);
         this.workers = workers.stream().map(StallTimer::new).toList();
@@ -62,8 +76,13 @@ public final class HealthChecks {
         }
         observedMs += Math.max(0, Math.min(nowMs - lastTickMs, MAX_TICK_MS));
         lastTickMs = nowMs;
-        HealthGrade storage = checkDisk().worse(checkWorkers());
-        report = new HealthReport(storage, peers.check(image, observedMs));
+        storage = checkDisk().worse(checkWorkers());
+        report = new HealthReport(storage.worse(lag.check(nowMs, timeoutMs)), peers.check(image, observedMs));
+    }
+
+    /** The grade of the storage alone, without the lag that {@link #report} includes. */
+    public HealthGrade storage() {
+        return storage;
     }
 
     /** The results as of the last tick. */

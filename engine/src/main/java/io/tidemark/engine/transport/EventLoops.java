@@ -38,6 +38,7 @@ import io.tidemark.wire.ConnectionKind;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -121,6 +122,14 @@ public final class EventLoops implements Helpers, AutoCloseable {
     /** The limits on connections. */
     public ConnectionLimits clients() {
         return connections;
+    }
+
+    /** The threads that accept and serve the connections of clients and of other brokers' probes. */
+    public List<Executor> listenerThreads() {
+        List<Executor> threads = new ArrayList<>();
+        accepting.forEach(threads::add);
+        serving.forEach(threads::add);
+        return threads;
     }
 
     /** The node's budgets. */

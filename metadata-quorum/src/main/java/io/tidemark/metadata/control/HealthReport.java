@@ -8,7 +8,7 @@ import java.util.TreeMap;
 /**
  * The results of a broker's health checks, sent with each heartbeat.
  *
- * @param storage whether its shards, its fsyncs and its disk make progress
+ * @param storage whether its shards, its fsyncs and its disk make progress; also slow while its network threads lag
  * @param peers whether the brokers that it probes respond at their advertised addresses, by broker id
  */
 public record HealthReport(HealthGrade storage, SortedMap<Integer, HealthGrade> peers) {

@@ -37,7 +37,7 @@ public final class ShareRun implements AutoCloseable {
      * @param reachedLimit false if the node's metrics never showed the limit, so that the case proves nothing about it
      * @param keptPercent the tenant's throughput relative to that on the quiet cluster
      * @param requests those of the greedy caller
-     * @param disturbedNodes whether a node exited, was fenced or was demoted, so that further cases need a new cluster
+     * @param disturbedNodes whether further cases need a new cluster, as after a node was fenced
      */
     public record Result(
             List<String> failures, boolean reachedLimit, long keptPercent, long requests, boolean disturbedNodes) {}
@@ -66,6 +66,14 @@ public final class ShareRun implements AutoCloseable {
                 .filter(each -> each.name().equals(name))
                 .findFirst()
                 .orElseThrow();
+        try {
+            return apply(load, protocol, fillTime);
+        } catch (RuntimeException failed) {
+            return new Result(List.of(failed.toString()), false, 0, 0, true);
+        }
+    }
+
+    private Result apply(ShareCase load, Protocol protocol, Duration fillTime) throws IOException {
         Tenant tenant = tenants.computeIfAbsent(protocol, this::warmUp);
         QuotaChange quota = load.quota();
         if (quota != null) {
