@@ -19,6 +19,7 @@ public final class GroupBudget {
     private final int coordinators;
     private final Share share;
     private final Map<String, GroupUsage> byUser = new HashMap<>();
+    private final Map<String, Long> uncommittedByUser = new HashMap<>();
     private GroupUsage ofUsers = GroupUsage.NONE;
     private String caller = "";
     private volatile GroupUsage used = GroupUsage.NONE;
@@ -132,9 +133,21 @@ public final class GroupBudget {
         return offsetBytes() > offsetLimitBytes() / 2;
     }
 
-    /** Whether too many records are waiting for replication. */
+    /**
+     * Whether too many records are waiting for replication. The change that takes a user beyond its share can be large, so the
+     * other users may exceed the limit by half.
+     */
     boolean isBacklogged() {
-        return uncommittedBytes > limitBytes / 2;
+        long limit = limitBytes / 2;
+        return caller.isEmpty()
+                ? uncommittedBytes > limit
+                : uncommittedBytes > limit + limit / 2 || isBacklogged(caller);
+    }
+
+    /** Whether a user's records that wait for replication exceed its share. For the group thread only. */
+    public boolean isBacklogged(String user) {
+        Long held = user.isEmpty() ? null : uncommittedByUser.get(user);
+        return held != null && !share.allows(held, uncommittedBytes, limitBytes / 2);
     }
 
     void add(GroupUsage growth) {
@@ -142,7 +155,9 @@ public final class GroupBudget {
         used = before.plus(growth);
     }
 
-    void addUncommitted(long bytes) {
+    void addUncommitted(String user, long bytes) {
+        uncommittedByUser.merge(user, bytes, Long::sum);
+        uncommittedByUser.remove(user, 0L);
         uncommittedBytes += bytes;
     }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -26,11 +27,13 @@ final class GroupWrites {
     private final GroupBudget budget;
     private final GroupOwners owners;
     private final Deque<Step> waiting = new ArrayDeque<>();
+    /** The caller and the size of each step that is not committed, oldest first. */
+    private final Deque<Map.Entry<String, Long>> uncommitted = new ArrayDeque<>();
+
     private @Nullable Step underWay;
     private Groups committed = Groups.NONE;
     private Groups decided = Groups.NONE;
     private GroupUsage usage = GroupUsage.NONE;
-    private long uncommittedBytes;
     private int refusals;
 
     /** Records that stand and fall together, what is known once they are committed, and who is told then. */
@@ -58,7 +61,7 @@ final class GroupWrites {
         committed = read;
         decided = read;
         addUsage(GroupSizes.of(read).minus(usage));
-        addUncommitted(-uncommittedBytes);
+        releaseUncommitted(Long.MAX_VALUE);
     }
 
     private void addUsage(GroupUsage growth) {
@@ -66,9 +69,13 @@ final class GroupWrites {
         budget.add(growth);
     }
 
-    private void addUncommitted(long bytes) {
-        uncommittedBytes += bytes;
-        budget.addUncommitted(bytes);
+    /** Releases the oldest steps, which have this size together. */
+    private void releaseUncommitted(long bytes) {
+        for (long left = bytes; left > 0 && !uncommitted.isEmpty(); ) {
+            Map.Entry<String, Long> step = uncommitted.remove();
+            budget.addUncommitted(step.getKey(), -step.getValue());
+            left -= step.getValue();
+        }
     }
 
     /** Starts a change to the newest state of a group. */
@@ -140,7 +147,8 @@ final class GroupWrites {
             decided = decided.with(record);
             heapBytes += GroupSizes.entry(group, record).totalBytes();
         }
-        addUncommitted(heapBytes);
+        uncommitted.add(Map.entry(budget.caller(), heapBytes));
+        budget.addUncommitted(budget.caller(), heapBytes);
         waiting.add(new Step(records, sizeBytes, heapBytes, decided, new ArrayList<>()));
     }
 
@@ -204,7 +212,7 @@ final class GroupWrites {
         }
         underWay = null;
         committed = done.after;
-        addUncommitted(-done.heapBytes);
+        releaseUncommitted(done.heapBytes);
         done.answers.forEach(out);
     }
 

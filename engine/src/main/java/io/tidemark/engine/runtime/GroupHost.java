@@ -197,9 +197,18 @@ public final class GroupHost implements ImageListener {
                     // Offsets must reflect a fork that was recorded since the last tick.
                     refreshTopics();
                 }
-                budget.onBehalfOf(user, () -> groups.onRequest(request, counted));
+                budget.onBehalfOf(
+                        user, () -> groups.onRequest(request, answer -> counted.accept(explained(user, answer))));
             }
         });
+    }
+
+    private GroupReply explained(String user, GroupReply reply) {
+        return reply instanceof GroupReply.Failed failed
+                        && failed.error() == GroupError.COORDINATOR_NOT_AVAILABLE
+                        && budget.isBacklogged(user)
+                ? TOO_MANY_PENDING
+                : reply;
     }
 
     /** Describes all groups that are coordinated here: one answer for each coordinator, all at once. */

@@ -12,6 +12,7 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,6 +78,20 @@ class GroupBudgetTest {
         assertThat(replies.get(29)).isCompletedWithValue(Membership.failed(GroupError.COORDINATOR_NOT_AVAILABLE));
         rig.commitAll();
         assertThat(rig.error(commit("g", 0, 50))).isEqualTo(GroupError.NONE);
+    }
+
+    @Test
+    void oneUsersUnreplicatedCommitsLeaveRoomForAnothers() {
+        CoordinatorRig shared = new CoordinatorRig(new GroupBudget(200_000, 2, FairShare::allows), 0);
+        List<CompletableFuture<GroupReply>> replies = new ArrayList<>();
+        shared.budget.onBehalfOf(
+                "greedy", () -> IntStream.range(0, 30).forEach(i -> replies.add(shared.submit(commit("g", 0, 50)))));
+        assertThat(replies.get(29)).isCompletedWithValue(Membership.failed(GroupError.COORDINATOR_NOT_AVAILABLE));
+        assertThat(shared.budget.isBacklogged("greedy")).isTrue();
+
+        shared.budget.onBehalfOf(
+                "tenant", () -> assertThat(shared.error(commit("t", 0, 50))).isEqualTo(GroupError.NONE));
+        assertThat(shared.budget.isBacklogged("greedy")).isFalse();
     }
 
     /** The number of groups of 10 offsets that the user can create. */

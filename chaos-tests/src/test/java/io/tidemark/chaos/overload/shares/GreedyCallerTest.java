@@ -7,6 +7,7 @@ import io.tidemark.chaos.process.ProcessCluster;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;
+import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.testkit.EmbeddedCluster;
 import io.tidemark.tls.ClientTls;
 import java.net.InetSocketAddress;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.apache.kafka.clients.admin.AdminClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -32,6 +34,9 @@ class GreedyCallerTest {
         cluster = EmbeddedCluster.secure(1, Map.of("offsets.topic.num.partitions", "1"));
         admin = Admin.create(cluster.security().certificateConfig("admin"));
         admin.createTopic(SharedCluster.WRITTEN, 1, 1, Map.of());
+        admin.createTopic(SharedCluster.STORED, 1, 1, Map.of());
+        admin.createTopic(SharedCluster.WIDE, SharedCluster.WIDE_PARTITIONS, 1, Map.of());
+        admin.security().setPassword("admin", "secret");
     }
 
     @AfterAll
@@ -50,6 +55,28 @@ class GreedyCallerTest {
             for (Requests writes : List.of(Requests.NEW_PRODUCERS, Requests.LARGE_WRITES)) {
                 long before = end.getAsLong();
                 floodUntil(writes, protocol, () -> end.getAsLong() > before + 5);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void itsGroupsAppearBesideThatOfATenant(Protocol protocol) throws Exception {
+        ClientConfig login = cluster.security().passwordConfig("admin", "secret");
+        try (TenantClients tenant = protocol == Protocol.GRPC
+                        ? new GrpcTenant(login, SharedCluster.STORED)
+                        : new KafkaTenant(login, cluster.bootstrapServers(), SharedCluster.STORED);
+                var kafka = AdminClient.create(cluster.security().kafkaSettings("admin"))) {
+            tenant.startGroup("tenant-" + protocol);
+            LongSupplier groups = () -> kafka.listGroups()
+                    .all()
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .join()
+                    .size();
+            for (Requests requests : List.of(Requests.NEW_GROUPS, Requests.JOINS)) {
+                long before = groups.getAsLong();
+                floodUntil(requests, protocol, () -> groups.getAsLong() > before + 1);
             }
         }
     }
