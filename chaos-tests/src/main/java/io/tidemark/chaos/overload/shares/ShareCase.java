@@ -124,7 +124,7 @@ record ShareCase(
                         "producer-ids",
                         Requests.NEW_PRODUCERS,
                         new Flood(REPEAT, 4, 200, 20_000),
-                        Evidence.grows("tidemark_requests_overloaded_total")),
+                        Evidence.refused("memory for producer ids")),
                 new ShareCase(
                         PARTITIONS, Requests.NEW_TOPICS, new Flood(REPEAT, 4, 1, 100), Evidence.refused(PARTITIONS)));
     }
