@@ -90,11 +90,29 @@ public final class MemoryPool {
         return new Lease(owner, user);
     }
 
-    /** Whether the pool is filled to at most this size, and the user's leases are within its share of that. */
+    /**
+     * Whether the pool is filled to at most this size, and the user's leases are within its share of that. The largest other user
+     * counts with at most three quarters of the size, since leases that skip this check can take it beyond.
+     */
     public synchronized boolean isWithin(long limitBytes, String user) {
+        return isWithin(limitBytes, user, usedBytes)
+                || isWithin(limitBytes, user, usedBytes - Math.max(0, largestUserBytes(user) - limitBytes / 4 * 3));
+    }
+
+    private boolean isWithin(long limitBytes, String user, long countedBytes) {
         return user.equals(FairShare.EXEMPT)
-                ? usedBytes <= limitBytes
-                : FairShare.allows(heldByUser.getOrDefault(user, 0L), usedBytes, limitBytes);
+                ? countedBytes <= limitBytes
+                : FairShare.allows(heldByUser.getOrDefault(user, 0L), countedBytes, limitBytes);
+    }
+
+    private long largestUserBytes(String except) {
+        long largest = 0;
+        for (Map.Entry<String, Long> held : heldByUser.entrySet()) {
+            if (!held.getKey().equals(except) && !held.getKey().equals(FairShare.EXEMPT)) {
+                largest = Math.max(largest, held.getValue());
+            }
+        }
+        return largest;
     }
 
     /** Grants what fits, and returns the callbacks to run outside the lock. */
@@ -249,13 +267,7 @@ public final class MemoryPool {
         }
 
         private boolean fitsOverdraft(long totalBytes) {
-            long largestOther = 0;
-            for (Map.Entry<String, Long> held : heldByUser.entrySet()) {
-                if (!held.getKey().equals(user) && !held.getKey().equals(FairShare.EXEMPT)) {
-                    largestOther = Math.max(largestOther, held.getValue());
-                }
-            }
-            return usedBytes - largestOther - bytes + totalBytes <= capacityBytes / OVERDRAFT_FRACTION;
+            return usedBytes - largestUserBytes(user) - bytes + totalBytes <= capacityBytes / OVERDRAFT_FRACTION;
         }
 
         private boolean fitsCapacity(long totalBytes) {

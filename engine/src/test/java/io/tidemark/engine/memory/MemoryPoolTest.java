@@ -131,4 +131,15 @@ class MemoryPoolTest {
         assertThat(served).hasSize(4);
         assertThat(shared.usedBytes()).isEqualTo(310);
     }
+
+    @Test
+    void aUserBeyondALowerLimitDoesNotKeepOthersFromIt() {
+        MemoryPool shared = new MemoryPool("open", 10_000, 2);
+        fill(shared, "greedy");
+        assertThat(shared.lease("one", "tenant").tryHold(100)).isTrue();
+
+        assertThat(shared.isWithin(7_500, "greedy")).isFalse();
+        assertThat(shared.isWithin(7_500, "tenant")).isTrue();
+        assertThat(shared.isWithin(7_500, FairShare.EXEMPT)).isTrue();
+    }
 }
