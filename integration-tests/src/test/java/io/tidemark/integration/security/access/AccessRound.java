@@ -38,7 +38,7 @@ final class AccessRound implements AutoCloseable {
     private int calls;
     private ClusterState state;
 
-    /** {@code far} is the source's only topic, which has three records. */
+    /** The source has the topic "far", with three records. */
     AccessRound(AccessCluster cluster, EmbeddedCluster source, long seed, boolean allRights) throws Exception {
         this.cluster = cluster;
         this.admin = cluster.grpc(ADMIN);
@@ -88,17 +88,13 @@ final class AccessRound implements AutoCloseable {
                     .createTopic(name, 1, 1, Map.of("retention.ms", AccessEffects.CONFIG))
                     .getTopicId();
             ids.put(name, "topic_id: \"" + TextFormat.escapeBytes(id) + "\"");
-            await(() -> !admin.call("FetchService/Fetch", "partitions { topic: '" + name + "' }")
+            String records = ("records { value: '" + AccessEffects.RECORD + AccessEffects.uuid(id) + "' }").repeat(3);
+            await(() -> !admin.call("ProduceService/Produce", "topic: '" + name + "' acks: ACKS_ALL " + records)
                     .contains("error"));
-            must(
-                    "ProduceService/Produce",
-                    "topic: '" + name + "' acks: ACKS_ALL "
-                            + ("records { value: '" + AccessEffects.RECORD + AccessEffects.uuid(id) + "' }").repeat(3));
             for (String group : groups) {
-                must(
-                        "GroupService/CommitOffsets",
-                        "group_id: '" + group + "' offsets { topic: '" + name + "' offset: 1 metadata: '"
-                                + AccessEffects.OFFSET + AccessEffects.uuid(id) + "' }");
+                String commit = "group_id: '" + group + "' offsets { topic: '" + name + "' offset: 1 metadata: '"
+                        + AccessEffects.OFFSET + AccessEffects.uuid(id) + "' }";
+                await(() -> !admin.call("GroupService/CommitOffsets", commit).contains("error"));
             }
         }
         must(

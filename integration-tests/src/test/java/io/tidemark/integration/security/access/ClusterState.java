@@ -49,9 +49,13 @@ record ClusterState(
         await(() -> topics.updateAndGet(none -> topics(admin, home)) != null);
         Map<String, DescribeGroupResponse> groups = new HashMap<>();
         for (String group : groupIds) {
-            groups.put(
-                    group,
-                    ask(admin, "GroupService/DescribeGroup", "group_id: '" + group + "'", DescribeGroupResponse.class));
+            await(() -> {
+                var described = ask(
+                        admin, "GroupService/DescribeGroup", "group_id: '" + group + "'", DescribeGroupResponse.class);
+                groups.put(group, described);
+                return described.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED
+                        || described.getError() == ErrorCode.ERROR_CODE_GROUP_NOT_FOUND;
+            });
         }
         Map<ByteString, BackupStatus> backups = new HashMap<>();
         ask(admin, "AdminService/DescribeBackups", "", DescribeBackupsResponse.class)

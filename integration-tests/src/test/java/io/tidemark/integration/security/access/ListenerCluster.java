@@ -80,6 +80,8 @@ final class ListenerCluster implements AutoCloseable {
         all.put("node.id", Integer.toString(id));
         all.put("log.dirs", directory.resolve("node-" + id).toString());
         all.put("num.shards", "1");
+        // A pause of the test machine must not fence a sole broker.
+        all.put("broker.session.timeout.ms", ids.size() == 1 ? "2m" : "1500");
         all.put("offsets.topic.num.partitions", "1");
         all.put("group.initial.rebalance.delay.ms", "0");
         all.put("kafka.client.port.enable", Boolean.toString(secure));

@@ -13,7 +13,10 @@ import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.integration.kafka.DataClients;
 import io.tidemark.integration.security.access.ListenerCluster.Port;
+import io.tidemark.text.HostPort;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -111,6 +114,22 @@ class NamedListenersTest {
         }
     }
 
+    private static void assertHandshakeFails(Port port, Path key) throws IOException {
+        HostPort address = HostPort.parse(cluster.outside(1, port));
+        try (Socket socket =
+                cluster.tls(key).jdkContext().getSocketFactory().createSocket(address.host(), address.port())) {
+            // With TLS 1.3, a client learns of the refusal only when it reads. An accepted one would get the server's
+            // settings.
+            assertThatThrownBy(() -> {
+                        socket.getOutputStream()
+                                .write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0"
+                                        .getBytes(StandardCharsets.US_ASCII));
+                        new DataInputStream(socket.getInputStream()).readByte();
+                    })
+                    .isInstanceOf(IOException.class);
+        }
+    }
+
     /** Calls everything on every broker, and returns the addresses in the responses. */
     private static Set<String> addressesSeen(ListenerCluster cluster, ByteString id) throws Exception {
         Set<String> seen = new TreeSet<>();
@@ -160,13 +179,13 @@ class NamedListenersTest {
 
         assertThat(whoAmI(Port.CERTIFICATES, true, admin)).contains("User:admin");
         assertThat(whoAmI(Port.CERTIFICATES, true, null)).startsWith("UNAUTHENTICATED");
-        assertThat(whoAmI(Port.CERTIFICATES, true, cluster.files.node(1))).startsWith("UNAVAILABLE");
+        assertHandshakeFails(Port.CERTIFICATES, cluster.files.node(1));
         assertThat(whoAmI(Port.CERTIFICATES, false, null)).contains("requires TLS");
         assertThat(whoAmI(Port.PASSWORDS, true, admin)).startsWith("UNAUTHENTICATED");
         assertThat(whoAmI(Port.PASSWORDS, true, cluster.files.node(1))).startsWith("UNAUTHENTICATED");
         assertThat(whoAmI(Port.SCRAM, false, null)).startsWith("UNAUTHENTICATED");
         assertThat(whoAmI(Port.OPEN, false, null)).contains("ANONYMOUS");
-        assertThat(whoAmI(Port.OPEN, true, admin)).startsWith("UNAVAILABLE");
+        assertHandshakeFails(Port.OPEN, admin);
         try (Admin accepted = Admin.create(withPassword(cluster, Port.PASSWORDS));
                 Admin refused = Admin.create(withPassword(cluster, Port.CERTIFICATES));
                 GrpcCaller anonymous = new GrpcCaller(cluster.outside(1, Port.OPEN), null, topicId)) {

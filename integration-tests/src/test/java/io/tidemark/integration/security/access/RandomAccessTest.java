@@ -39,7 +39,7 @@ class RandomAccessTest {
     @BeforeAll
     @Timeout(300)
     static void start(@TempDir Path directory) throws Exception {
-        source = EmbeddedCluster.of(1);
+        source = EmbeddedCluster.of(1, Map.of("kafka.listener", ""));
         try (Admin admin = Admin.create(source.clientConfig());
                 Producer producer = Producer.create(source.clientConfig())) {
             admin.createTopic("far", 1, 1, Map.of());
@@ -49,7 +49,14 @@ class RandomAccessTest {
         }
         // A member that expires would look like one that the user has removed.
         cluster = new AccessCluster(
-                directory, Map.of("auto.create.topics.enable", "true", "group.consumer.session.timeout.ms", "1h"));
+                directory,
+                Map.of(
+                        "auto.create.topics.enable",
+                        "true",
+                        "group.consumer.session.timeout.ms",
+                        "1h",
+                        "broker.stall.timeout.ms",
+                        "0"));
     }
 
     @AfterAll
