@@ -137,6 +137,7 @@ class CompanyCertificatesTest {
     void onlyTheConfiguredSpiffeIdsAreNodesAndOtherWorkloadsAreUsers() throws Exception {
         NodeTls tls = node(svid(NODES + 1), NODES + "{id}", TlsProvider.AUTO);
 
+        assertThat(tls.expiries().get(0).subject()).isEqualTo(NODES + 1);
         assertThat(connect(tls, ca, svid(NODES + 2), false).nodeId()).isEqualTo(2);
         for (String other :
                 List.of(NODES + "2/x", NODES + "02", "spiffe://example-org/tidemark/2", NodeIdentity.uri(2))) {

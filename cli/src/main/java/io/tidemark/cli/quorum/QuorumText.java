@@ -20,8 +20,8 @@ final class QuorumText {
     }
 
     static String line(QuorumVoter voter) {
-        return "Voter: " + voter.getNodeId() + "  Address: " + voter.getAddress() + "  Quorum address: "
-                + voter.getRaftAddress();
+        return "Voter: " + voter.getNodeId() + "  Address: " + voter.getAddress()
+                + (voter.getRaftAddress().isEmpty() ? "" : "  Quorum address: " + voter.getRaftAddress());
     }
 
     static List<Voter> json(List<QuorumVoter> voters) {
