@@ -37,9 +37,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Injects faults into a source, a target and their link at once, and ends with the loss of the source. Exits with 1
- * unless the target was always a prefix of the source's committed log, no group was ahead of its data, every recovery
- * point held, and copying resumed after each fault.
+ * Injects faults into a source, a target and their link at once, loses the source, and then switches back and forth.
+ * Exits with 1 unless the target was always a prefix of the source's committed log, no group was ahead of its data, every
+ * recovery point held, copying resumed after each fault, and no switch lost a record.
  */
 @Command(name = "mirror", mixinStandardHelpOptions = true, sortOptions = false)
 public final class MirrorChaos implements Callable<Integer> {
@@ -51,6 +51,11 @@ public final class MirrorChaos implements Callable<Integer> {
 
     @Option(names = "--rounds", description = "rounds of faults; every 5 cover each kind (${DEFAULT-VALUE})")
     private int rounds = 10;
+
+    @Option(
+            names = "--switches",
+            description = "switches under faults at the end; every third is a failover and failback (${DEFAULT-VALUE})")
+    private int switches = 4;
 
     @Option(names = "--nodes", description = "nodes per cluster, 1 or 3 (${DEFAULT-VALUE})")
     private int nodes = 3;
@@ -75,8 +80,9 @@ public final class MirrorChaos implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if ((nodes != 1 && nodes != 3) || rounds < 0 || seconds < 1 || rate < 1) {
-            System.err.println("--nodes must be 1 or 3, --rounds at least 0, and --seconds and --rate at least 1.");
+        if ((nodes != 1 && nodes != 3) || rounds < 0 || switches < 0 || seconds < 1 || rate < 1) {
+            System.err.println(
+                    "--nodes must be 1 or 3, --rounds and --switches at least 0, and --seconds and --rate at least 1.");
             return 2;
         }
         Path run = Files.createTempDirectory(Files.createDirectories(directory), "run-");
@@ -148,6 +154,7 @@ public final class MirrorChaos implements Callable<Integer> {
                     clients.recoveryPointChecks);
         }
         new SiteLoss(sites, histories, out).run(1 + random.nextInt(nodes));
+        new Switches(sites, random, out).run(switches);
     }
 
     private void injectRounds(Sites sites, Random random) throws IOException {

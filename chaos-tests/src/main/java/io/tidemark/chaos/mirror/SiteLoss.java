@@ -93,7 +93,7 @@ record SiteLoss(Sites sites, List<MirrorHistory> histories, PrintStream out) {
         return logs;
     }
 
-    private static List<List<Entry>> read(ProcessCluster cluster, String topic) {
+    static List<List<Entry>> read(ProcessCluster cluster, String topic) {
         List<TopicPartition> partitions = PARTITIONS.stream()
                 .map(each -> new TopicPartition(topic, each.partition()))
                 .toList();
