@@ -144,6 +144,11 @@ class IncrementalFailbackTest {
                 .contains("logs differ");
         east.awaitRecords("stock", "a", "b", "w");
         east.awaitRecords("stock.diverged.1", "a", "other");
+        assertThat(west.mirrors.describe("stock").getLink().getTailsList())
+                .singleElement()
+                .matches(
+                        tail -> tail.getForkOffset() == 0 && tail.getEndOffset() == 2,
+                        "lists the record below the fork");
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionRecord;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.TopicDescription;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -63,11 +64,13 @@ final class IncrementalFailback implements AutoCloseable {
             SwitchedTopics topics,
             Map<String, List<Long>> ends,
             boolean preview) {
-        if (link.getPhase() != MIRROR_PHASE_FAILING_BACK || !link.getOptions().getIncremental()) {
+        if (link.getPhase() != MIRROR_PHASE_FAILING_BACK) {
             return topics.reversal(target.image(), link, ends);
         }
         try (IncrementalFailback failback = new IncrementalFailback(target, control, link, topics, ends)) {
-            return failback.reversal(preview);
+            return link.getOptions().getIncremental()
+                    ? failback.reversal(preview)
+                    : topics.reversal(target.image(), link, ends, failback::rename);
         }
     }
 
@@ -119,9 +122,39 @@ final class IncrementalFailback implements AutoCloseable {
         if (obstacle.isEmpty()) {
             reversal.addTruncated(match.local(), source, endsOf(match), keptAs);
         } else {
-            reversal.add(match.local(), endsOf(match));
+            rename(reversal, match);
             reversal.explainFullCopy(source.getName(), obstacle);
         }
+    }
+
+    private void rename(Reversal reversal, SwitchedTopics.Match match) {
+        List<Long> starts = new ArrayList<>();
+        for (List<Integer> chunk :
+                Tasks.chunks(IntStream.range(0, endsOf(match).size()).boxed().toList(), TopicFollower.CHUNK)) {
+            starts.addAll(Tasks.map(pool, chunk, number -> tailStart(match, number)));
+        }
+        reversal.addRenamed(match.local(), endsOf(match), starts);
+    }
+
+    private long tailStart(SwitchedTopics.Match match, int number) {
+        long fork = match.local().forkOffset(number);
+        if (fork <= 0) {
+            return 0;
+        }
+        return CommonPrefix.tailStart(
+                fork,
+                endsOf(match).get(number),
+                CommonPrefix.Side.of(
+                        control.read(match.source(), number, fork - 1, 1).response()),
+                CommonPrefix.Side.of(target.readBatch(match.local(), number, fork - 1)),
+                copier(match, number));
+    }
+
+    private MirrorPartitionRecord copier(SwitchedTopics.Match match, int number) {
+        return target.image()
+                .rows(MirrorLinks.PARTITIONS)
+                .getOrDefault(
+                        new PartitionKey(match.local().topicId(), number), MirrorPartitionRecord.getDefaultInstance());
     }
 
     /** Why a partition's records below the fork may not be common to both clusters; empty if they all are. */
@@ -152,11 +185,7 @@ final class IncrementalFailback implements AutoCloseable {
                 CommonPrefix.Side.of(
                         control.read(match.source(), number, offset, 1).response()),
                 CommonPrefix.Side.of(target.readBatch(promoted, number, offset)),
-                target.image()
-                        .rows(MirrorLinks.PARTITIONS)
-                        .getOrDefault(
-                                new PartitionKey(promoted.topicId(), number),
-                                MirrorPartitionRecord.getDefaultInstance()));
+                copier(match, number));
     }
 
     private boolean hasTail(SwitchedTopics.Match match) {

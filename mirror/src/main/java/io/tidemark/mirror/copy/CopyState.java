@@ -38,4 +38,9 @@ public enum CopyState {
                     SOURCE_STARTS_EARLIER -> true;
         };
     }
+
+    /** Whether a stored stop reason says that the source lost records that were copied. */
+    public static boolean isTruncation(String stopReason) {
+        return StopReasons.stateOf(stopReason) == SOURCE_TRUNCATED;
+    }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.sync;
 
+import io.tidemark.mirror.copy.CopyState;
 import io.tidemark.record.Batches;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.FetchedPartition;
@@ -74,6 +75,26 @@ public final class CommonPrefix {
             return "the copy had stopped, or could not be compared with its source";
         }
         return compare(fork, old.last(), promoted.last());
+    }
+
+    /**
+     * The offset from which the old source may have records that were not mirrored. That is the fork, unless there is evidence
+     * that its log was replaced below the fork. Where the two logs diverge is then unknown, so all its records count.
+     */
+    public static long tailStart(long fork, long oldEndOffset, Side old, Side promoted, MirrorPartitionRecord copier) {
+        boolean replaced = oldEndOffset < fork
+                || CopyState.isTruncation(copier.getStopReason())
+                || (fork > 0 && differ(old.last(), promoted.last()));
+        return replaced ? Math.min(fork, Math.max(0, old.startOffset())) : fork;
+    }
+
+    /** Compaction changes a batch's checksum, but not its arrival time. */
+    private static boolean differ(@Nullable Batch old, @Nullable Batch promoted) {
+        if (old == null || promoted == null) {
+            return false;
+        }
+        boolean timed = old.arrivalMs() > 0 && promoted.arrivalMs() > 0;
+        return timed ? old.arrivalMs() != promoted.arrivalMs() : old.crc() != promoted.crc();
     }
 
     private static String compare(long fork, @Nullable Batch old, @Nullable Batch promoted) {

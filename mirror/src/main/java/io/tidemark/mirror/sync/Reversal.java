@@ -81,6 +81,13 @@ public final class Reversal {
         setAside(origin.getTopicId(), origin.getTopic(), sourceEnds, promoted::forkOffset);
     }
 
+    /** Adds a promoted topic whose source topic is renamed. {@code tailStarts} has the first offset to list in each partition. */
+    public void addRenamed(TopicImage promoted, List<Long> sourceEnds, List<Long> tailStarts) {
+        TopicOrigin origin = promoted.status().getOrigins(0);
+        addHold(promoted);
+        setAside(origin.getTopicId(), origin.getTopic(), sourceEnds, tailStarts::get);
+    }
+
     /** Whether the reversed link copies a promoted topic under the name of its source topic. */
     public boolean keepsName(TopicImage promoted) {
         return (link.getSourcePrefix() + stripped(promoted.name()))

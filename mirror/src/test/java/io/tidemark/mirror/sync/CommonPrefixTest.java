@@ -35,6 +35,27 @@ class CommonPrefixTest {
     }
 
     @Test
+    void theTailOfALogThatWasReplacedBelowTheForkBeginsAtItsStart() {
+        MirrorPartitionRecord stopped =
+                HEALTHY.toBuilder().setStopReason("the source was truncated: x").build();
+        Side compacted = with(new Batch(90, FORK, 8, true, 1_000));
+        assertThat(CommonPrefix.tailStart(FORK, 120, INTACT, INTACT, HEALTHY)).isEqualTo(FORK);
+        assertThat(CommonPrefix.tailStart(FORK, 120, INTACT, compacted, HEALTHY))
+                .isEqualTo(FORK);
+        assertThat(CommonPrefix.tailStart(FORK, 120, INTACT, new Side(FORK, 0, null), HEALTHY))
+                .isEqualTo(FORK);
+
+        assertThat(CommonPrefix.tailStart(FORK, 120, INTACT, new Side(FORK, 0, null), stopped))
+                .isEqualTo(10);
+        assertThat(CommonPrefix.tailStart(FORK, 50, new Side(10, 0, null), INTACT, HEALTHY))
+                .isEqualTo(10);
+        assertThat(CommonPrefix.tailStart(FORK, 120, INTACT, with(new Batch(90, FORK, 7, true, 2_000)), HEALTHY))
+                .isEqualTo(10);
+        assertThat(CommonPrefix.tailStart(FORK, 120, INTACT, with(new Batch(90, FORK, 8, true, -1)), HEALTHY))
+                .isEqualTo(10);
+    }
+
+    @Test
     void aLackOfEvidenceIsNoProof() {
         assertThat(obstacle(INTACT, new Side(FORK, 0, null))).contains("cannot be compared");
         assertThat(obstacle(new Side(10, FORK, null), INTACT)).contains("cannot be compared");
