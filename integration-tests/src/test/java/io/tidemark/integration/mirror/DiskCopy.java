@@ -8,19 +8,27 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /** A copy of a stopped node's data directory. */
-record DiskCopy(Path original, Path copy) {
-    static DiskCopy take(Path original, Path copy) throws IOException {
+public record DiskCopy(Path original, Path copy) {
+    public static DiskCopy take(Path original, Path copy) throws IOException {
         copyTree(original, copy);
         return new DiskCopy(original, copy);
     }
 
-    void putBack() throws IOException {
-        try (Stream<Path> files = Files.walk(original)) {
+    public void putBack() throws IOException {
+        deleteTree(original);
+        copyTree(copy, original);
+    }
+
+    public void delete() throws IOException {
+        deleteTree(copy);
+    }
+
+    private static void deleteTree(Path root) throws IOException {
+        try (Stream<Path> files = Files.walk(root)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
         }
-        copyTree(copy, original);
     }
 
     private static void copyTree(Path from, Path to) throws IOException {

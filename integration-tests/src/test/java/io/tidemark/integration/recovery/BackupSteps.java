@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.integration.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.repository.Prune;
+import io.tidemark.backup.repository.Repository;
+import io.tidemark.backup.run.Backup;
+import io.tidemark.backup.run.BackupOptions;
+import io.tidemark.backup.run.BackupProgress;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+
+/** Backs up and prunes either side, and sometimes kills the command. Each step returns its outcome. */
+final class BackupSteps implements AutoCloseable {
+    private static final int CRASH_RANGE = 90;
+
+    private record Following(Backup backup, CompletableFuture<BackupProgress> result) {}
+
+    private final World world;
+    private final RestoreSteps restores;
+    private final Map<Side, Archive> archives = new EnumMap<>(Side.class);
+    private final Map<Side, Following> following = new EnumMap<>(Side.class);
+
+    BackupSteps(World world) {
+        this.world = world;
+        this.restores = new RestoreSteps(world);
+    }
+
+    String run(Step step) {
+        SplittableRandom random = new SplittableRandom(step.seed());
+        List<Side> sides =
+                world.up().stream().filter(side -> !world.isKafka(side)).toList();
+        // Most steps use the same side, so that its repository gets a long history.
+        Side side = (world.seed / 2 % 2 == 0) == (random.nextInt(4) > 0) && !world.isKafka(Side.EAST)
+                ? Side.EAST
+                : Side.WEST;
+        boolean needsCluster = step.kind() == Step.Kind.BACKUP || step.kind() == Step.Kind.FOLLOW;
+        if (sides.isEmpty() || (needsCluster && !world.isUp(side))) {
+            return DataSteps.SKIPPED;
+        }
+        Archive archive = archive(side);
+        if (step.kind() == Step.Kind.RESTORE) {
+            return restores.restore(archive, sides.get(random.nextInt(2) % sides.size()), random);
+        }
+        Fuse fuse = random.nextInt(4) == 0 ? new Fuse(random.nextInt(CRASH_RANGE)) : Fuse.never();
+        String outcome =
+                switch (step.kind()) {
+                    case BACKUP -> backUp(archive, fuse, false);
+                    case FOLLOW -> follow(archive);
+                    case PRUNE -> prune(archive, fuse, random);
+                    default -> throw new IllegalArgumentException(step.toString());
+                };
+        check(archive, random);
+        return outcome;
+    }
+
+    /** At the end of a history, a backup of the side that takes the writes must succeed. */
+    void finish(Side side) {
+        List.copyOf(following.keySet()).forEach(each -> stopFollowing(archive(each)));
+        NotYet.await(() ->
+                NotYet.unless(backUp(archive(side), Fuse.never(), true).equals("done"), "the last backup stalls"));
+        archives.values().forEach(archive -> check(archive, new SplittableRandom(world.seed)));
+    }
+
+    private void check(Archive archive, SplittableRandom random) {
+        // The model must have seen whatever the backup has.
+        new Checks(world).run();
+        if (!following.containsKey(archive.side)) {
+            restores.check(archive, random);
+        }
+    }
+
+    private Archive archive(Side side) {
+        return archives.computeIfAbsent(side, absent -> new Archive(side, world.prefix + side));
+    }
+
+    private Backup create(Archive archive, Fuse fuse, Duration timeout) {
+        BackupOptions options = BackupOptions.defaults()
+                .withTopics(Pattern.compile(world.prefix + ".*"))
+                .withTakeOver(true)
+                .withInterval(Duration.ofMillis(500))
+                .withTimeout(timeout);
+        return Backup.create(world.cluster(archive.side).config(), archive.store(fuse), options);
+    }
+
+    /** A mirror topic is complete only as far as its link has got, so a backup of it may stall. */
+    private String backUp(Archive archive, Fuse fuse, boolean patient) {
+        stopFollowing(archive);
+        Collection<Topic> topics = world.model(archive.side).topics.values();
+        if (topics.isEmpty()
+                || (world.isSwitching()
+                        && topics.stream().noneMatch(topic -> topic.listing().isWritable()))) {
+            return patient ? "done" : DataSteps.SKIPPED;
+        }
+        boolean mayStall = world.links.stream()
+                .anyMatch(link -> link.pending != null || (link.target == archive.side && link.isSteady()));
+        long startMs = System.currentTimeMillis();
+        try (Backup backup = create(
+                archive, fuse, Duration.ofMillis(!mayStall ? 60_000 : lacksSource(archive.side) ? 500 : 5_000))) {
+            if (!fuse.survives(backup::runOnce)) {
+                promise(archive, backup.status());
+                return "killed";
+            }
+            assertThat(backup.status().lastRestorableMs())
+                    .as("the point that a complete backup reports")
+                    .isGreaterThanOrEqualTo(startMs);
+            promise(archive, backup.status());
+            return "done";
+        } catch (BackupException e) {
+            if (!mayStall || e.kind() != BackupException.Kind.UNAVAILABLE) {
+                throw e;
+            }
+            world.note(String.valueOf(e.getMessage()));
+            return "stalled";
+        }
+    }
+
+    private boolean lacksSource(Side side) {
+        return world.model(side).topics.values().stream()
+                .anyMatch(topic -> topic.listing().isMirror()
+                        && !(world.bothUp()
+                                && world.model(side.other())
+                                        .topics
+                                        .containsKey(topic.listing().origin())));
+    }
+
+    private void promise(Archive archive, BackupProgress progress) {
+        if (progress.lastRestorableMs() >= 0) {
+            archive.promises.add(progress.lastRestorableMs());
+            world.note(archive.side + " is restorable to " + progress.lastRestorableMs());
+        }
+    }
+
+    /** It runs through all steps, crashes and rollbacks until the next single backup. */
+    private String follow(Archive archive) {
+        if (following.containsKey(archive.side)) {
+            return DataSteps.SKIPPED;
+        }
+        Backup backup = create(archive, Fuse.never(), Duration.ofSeconds(60));
+        following.put(
+                archive.side, new Following(backup, CompletableFuture.supplyAsync(backup::follow, task -> new Thread(
+                                task, world.prefix + "backup")
+                        .start())));
+        return "begun";
+    }
+
+    private void stopFollowing(Archive archive) {
+        Following running = following.remove(archive.side);
+        if (running != null) {
+            try (Backup backup = running.backup()) {
+                NotYet.await(() -> NotYet.unless(
+                        running.result().isDone() || backup.status().commits() > 0, "the backup has not begun"));
+                backup.stop();
+                promise(archive, running.result().join());
+            }
+        }
+    }
+
+    private String prune(Archive archive, Fuse fuse, SplittableRandom random) {
+        if (archive.open().isEmpty()) {
+            return DataSteps.SKIPPED;
+        }
+        long beforeMs = restores.anyTime(archive, random);
+        // Whatever the cutoff, the last restorable point stays.
+        long lastMs = following.containsKey(archive.side)
+                ? beforeMs
+                : archive.open().orElseThrow().catalog().lastRestorableMs().orElse(0);
+        archive.promises.headSet(Math.min(beforeMs, lastMs)).clear();
+        world.note(archive.side + " is pruned before " + beforeMs);
+        return fuse.survives(() -> Prune.run(Repository.open(archive.store(fuse), null), beforeMs, Duration.ZERO))
+                ? "done"
+                : "killed";
+    }
+
+    @Override
+    public void close() {
+        following.values().forEach(running -> running.backup().close());
+        following.values().forEach(running -> running.result()
+                .exceptionally(failure -> null)
+                .join());
+    }
+}

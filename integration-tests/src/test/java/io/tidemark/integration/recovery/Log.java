@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.integration.recovery;
+
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * The model of a partition.
+ *
+ * @param entries by offset, including those that were removed
+ * @param committed the offset of the history's group, or -1
+ * @param ownCommit whether a client made that commit in this cluster, rather than a link
+ */
+record Log(List<Entry> entries, long committed, boolean ownCommit) {
+    static final Log EMPTY = new Log(List.of(), -1, false);
+
+    int end() {
+        return entries.size();
+    }
+
+    boolean has(int offset, Entry entry) {
+        return offset < end() && entries.get(offset).equals(entry);
+    }
+
+    /** The offsets of another log's records that this one lacks, except those that may have been removed by a time. */
+    IntStream lacks(Log other, long timeMs) {
+        return IntStream.range(0, other.end())
+                .filter(offset -> !has(offset, other.entries.get(offset))
+                        && !other.entries.get(offset).isRemovable(timeMs));
+    }
+
+    IntStream lacks(Log other) {
+        return lacks(other, System.currentTimeMillis());
+    }
+}

@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.integration.recovery;
+
+import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_NAME_CLASH;
+import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_RECREATED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorPartitionStatus;
+import java.util.List;
+import java.util.Optional;
+
+/** Compares what a link reports with the model, which {@link ContentCheck} has just compared with the clusters. */
+final class MirrorCheck {
+    /** A batch can be stamped just after the clock of its acknowledgement. */
+    static final int ROUNDING_MS = 2;
+
+    private final World world;
+
+    MirrorCheck(World world) {
+        this.world = world;
+    }
+
+    /** Each copy has every record that its source acknowledged before the recovery point. */
+    void checkRecoveryPoints(Link link, MirrorDescription description, long describedMs) {
+        for (MirrorPartitionStatus status : description.getPartitionsList()) {
+            Topic copy = world.model(link.target).topics.get(Uuids.of(status.getTopicId()));
+            Topic source = copy == null
+                    ? null
+                    : world.model(link.source()).topics.get(copy.listing().origin());
+            if (copy != null && source != null && status.getRecoveryPointMs() >= 0) {
+                Log log = source.log(status.getPartition());
+                long completeMs = describedMs - status.getRecoveryPointMs() - ROUNDING_MS;
+                assertThat(copy.log(status.getPartition())
+                                .lacks(log)
+                                .filter(offset -> log.entries().get(offset).acknowledgedMs < completeMs))
+                        .as("offsets that were acknowledged before the recovery point and are not copied: %s", status)
+                        .isEmpty();
+                world.tally.add("recovery point checked");
+            }
+        }
+    }
+
+    /** Throws {@link NotYet} until each selected topic is copied, or the link has a true reason why not. */
+    void requireCaughtUp(Link link) {
+        for (Topic source : world.model(link.source()).topics.values()) {
+            if (!source.listing().isWritable()
+                    || !link.selects(source.name())
+                    || link.row().getPaused()) {
+                continue;
+            }
+            Topic copy = world.model(link.target)
+                    .named(source.name())
+                    .orElseThrow(() -> new NotYet(source.name() + " has no copy"));
+            if (!copy.listing().isMirror()) {
+                NotYet.unless(link.reports(copy.name(), MIRROR_PROBLEM_KIND_NAME_CLASH), copy + " is no mirror");
+            } else if (!source.id().equals(copy.listing().origin())) {
+                NotYet.unless(
+                        link.reports(copy.name(), MIRROR_PROBLEM_KIND_SOURCE_RECREATED), copy + " has another origin");
+            } else if (link.stopped().contains(copy.name())) {
+                NotYet.unless(
+                        world.rolledBack || world.family(copy.listing()).expiresTombstones,
+                        copy + " has stopped without a cause");
+            } else if (!link.isPaused(copy)) {
+                Optional<String> difference = difference(source, copy);
+                NotYet.unless(difference.isEmpty(), difference.orElse(""));
+            }
+        }
+    }
+
+    private static Optional<String> difference(Topic source, Topic copy) {
+        for (int partition = 0; partition < source.logs().size(); partition++) {
+            Log wanted = source.log(partition);
+            Log found = copy.log(partition);
+            // A link does not lower a commit that a client made in this cluster.
+            boolean keepsOwnCommit = found.ownCommit() && found.committed() > wanted.committed();
+            if (partition >= copy.logs().size()
+                    || found.end() != wanted.end()
+                    || found.lacks(wanted).findAny().isPresent()
+                    || (wanted.committed() >= 0 && found.committed() != wanted.committed() && !keepsOwnCommit)) {
+                return Optional.of(copy + " differs from its source " + source);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** A switchover has moved every selected topic with all its records and offsets, except one that appeared too late. */
+    void checkSwitchover(Link link) {
+        for (Topic old : selectedOriginals(link)) {
+            if (link.writableAtStart.contains(old.id()) && !isListed(link, old)) {
+                Topic moved = world.model(link.target)
+                        .named(old.name())
+                        .orElseThrow(() -> new AssertionError(old + " was not moved"));
+                assertThat(moved.listing().isWritable())
+                        .as("%s is writable", moved)
+                        .isTrue();
+                for (int partition = 0; partition < old.logs().size(); partition++) {
+                    Log wanted = old.log(partition);
+                    Log found = moved.log(partition);
+                    assertThat(found.lacks(wanted))
+                            .as("offsets that %s has lost of %s", moved, old)
+                            .isEmpty();
+                    if (wanted.committed() >= 0 && !(found.ownCommit() && found.committed() > wanted.committed())) {
+                        assertThat(found.committed())
+                                .as("the group in %s, moved from %s", moved, old)
+                                .isEqualTo(wanted.committed());
+                    }
+                }
+            }
+        }
+    }
+
+    /** A partition that is added and written during the drain is not copied if the promotion comes first. */
+    private boolean isListed(Link link, Topic old) {
+        return link.row().getTailsList().stream()
+                .anyMatch(tail -> tail.getTopic().equals(old.name()));
+    }
+
+    /** After a reversal, each record of the old source is on the new one, or is kept and listed. */
+    void checkReversal(Link link) {
+        for (Topic old : selectedOriginals(link)) {
+            Topic now = world.model(link.source()).topics.get(old.id());
+            if (now != null && now.listing().isWritable() && !link.writableAtStart.contains(old.id())) {
+                // It was created after the reversal.
+                continue;
+            }
+            Optional<Topic> taken = world.model(link.target).named(old.name());
+            for (int partition = 0; partition < old.logs().size(); partition++) {
+                int number = partition;
+                taken.map(topic -> topic.log(number))
+                        .orElse(Log.EMPTY)
+                        .lacks(old.log(number))
+                        .forEach(offset -> checkKept(link, old, number, offset));
+            }
+            world.model(link.source()).originals.remove(old.id());
+        }
+    }
+
+    private void checkKept(Link link, Topic old, int partition, int offset) {
+        Entry entry = old.log(partition).entries().get(offset);
+        List<String> keepers = world.model(link.source()).topics.values().stream()
+                .filter(topic ->
+                        topic.listing().isDiverged() && topic.log(partition).has(offset, entry))
+                .map(Topic::name)
+                .toList();
+        assertThat(keepers)
+                .as("topics that keep offset %d of partition %d of %s", offset, partition, old)
+                .isNotEmpty();
+        if (isHiddenDivergence(link, old, partition, offset)) {
+            return;
+        }
+        assertThat(link.row().getTailsList())
+                .as("the tail with offset %d of partition %d of %s", offset, partition, old)
+                .anyMatch(tail -> keepers.contains(tail.getKeptAs())
+                        && tail.getPartition() == partition
+                        && tail.getForkOffset() <= offset
+                        && offset < tail.getEndOffset());
+        world.tally.add("unmirrored record kept");
+    }
+
+    /** Only the last batch before the fork can show a rollback that the link did not see, and cleanup may have removed it. */
+    private boolean isHiddenDivergence(Link link, Topic old, int partition, int offset) {
+        Log promoted = world.model(link.target)
+                .named(old.name())
+                .map(topic -> topic.log(partition))
+                .orElse(Log.EMPTY);
+        return world.rolledBack
+                && offset < promoted.end()
+                && (world.family(old.listing()).compacted
+                        || promoted.entries().get(offset).isRemovable());
+    }
+
+    private List<Topic> selectedOriginals(Link link) {
+        return world.model(link.source()).originals.values().stream()
+                .filter(topic -> link.selects(topic.name()))
+                .toList();
+    }
+
+    /** After a failover, no topic of the link is a mirror any more. */
+    void checkFailover(Link link) {
+        assertThat(world.model(link.target).topics.values())
+                .filteredOn(topic -> link.description.getTopicsList().contains(topic.name())
+                        || (topic.listing().isMirror()
+                                && world.linkOf(topic.name()).equals(link)))
+                .as("topics after the failover")
+                .allMatch(topic -> topic.listing().isWritable());
+    }
+
+    /** After an abort, the source takes writes as before. */
+    void checkAbort(Link link) {
+        assertThat(world.model(link.source()).topics.values())
+                .filteredOn(topic -> link.writableAtStart.contains(topic.id()) && link.selects(topic.name()))
+                .as("topics after the abort")
+                .allMatch(topic -> topic.listing().isWritable());
+    }
+}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.integration.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.integration.mirror.KafkaBroker;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs random histories of backups and mirrors against a model. See docs/testing/recovery-model.md for the properties. */
+@Timeout(value = 12, unit = TimeUnit.HOURS)
+class RecoveryModelTest {
+    private static final List<String> KAFKA_SETTINGS = List.of(
+            "group.initial.rebalance.delay.ms=0",
+            "group.coordinator.append.linger.ms=0",
+            "log.initial.task.delay.ms=0",
+            "log.retention.check.interval.ms=200",
+            "log.index.size.max.bytes=4096");
+
+    private final Tally tally = new Tally();
+
+    @TempDir
+    Path directory;
+
+    @Test
+    @Timeout(600)
+    void aFixedSampleMatchesTheModel() {
+        assertThat(Batch.run(List.of(25L, 27L), null, false, directory, tally)).isEmpty();
+        System.out.println(tally);
+    }
+
+    @Test
+    @Tag("full")
+    void newHistoriesMatchTheModel() {
+        runCampaign(null, 4 * Batch.SIZE);
+    }
+
+    @Test
+    @Tag("full")
+    void newHistoriesFromKafkaMatchTheModel() throws IOException, InterruptedException {
+        try (KafkaBroker kafka = new KafkaBroker(directory, "PLAINTEXT", KAFKA_SETTINGS)) {
+            NotYet.await(() -> {
+                try {
+                    new KafkaSite(kafka.address()).list("");
+                } catch (UncheckedIOException e) {
+                    throw new NotYet("Kafka has not started: " + e.getMessage());
+                }
+            });
+            runCampaign(new KafkaSite(kafka.address()), 2 * Batch.SIZE);
+        }
+    }
+
+    private void runCampaign(@Nullable KafkaSite kafka, int defaultCount) {
+        long first = Long.getLong("recovery.seed", new SplittableRandom().nextLong(100_000_000) * Batch.SIZE);
+        int count = Integer.getInteger("recovery.histories", defaultCount);
+        System.out.println("histories " + first + " to " + (first + count - 1));
+        ExecutorService lanes = Executors.newFixedThreadPool(Integer.getInteger("recovery.lanes", 2));
+        try {
+            List<String> failures = LongStream.range(first, first + count)
+                    .boxed()
+                    .collect(Collectors.groupingBy(seed -> seed / Batch.SIZE, TreeMap::new, Collectors.toList()))
+                    .values()
+                    .stream()
+                    .map(seeds -> CompletableFuture.supplyAsync(() -> runBatch(seeds, kafka), lanes))
+                    .toList()
+                    .stream()
+                    .flatMap(batch -> batch.join().stream())
+                    .toList();
+            System.out.println(tally);
+            assertThat(failures)
+                    .as("repeat one with -Drecovery.seed=SEED -Drecovery.histories=1")
+                    .isEmpty();
+        } finally {
+            lanes.shutdownNow();
+        }
+    }
+
+    /** Prints each failure at once, and returns their first lines. */
+    private List<String> runBatch(List<Long> seeds, @Nullable KafkaSite kafka) {
+        List<String> reports = Batch.run(seeds, kafka, true, directory, tally);
+        reports.forEach(report -> System.out.println("VIOLATION " + report + "\n"));
+        System.out.println("batch from " + seeds.get(0) + ": " + reports.size() + " of " + seeds.size()
+                + " failed; CPU time so far "
+                + ProcessHandle.current()
+                        .info()
+                        .totalCpuDuration()
+                        .orElseThrow()
+                        .toSeconds() + " s");
+        return reports.stream()
+                .map(report -> report.lines().findFirst().orElseThrow())
+                .toList();
+    }
+}

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.integration.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.backup.repository.Repository;
+import io.tidemark.backup.repository.Verification;
+import io.tidemark.backup.restore.Restore;
+import io.tidemark.backup.restore.RestoreTarget;
+import io.tidemark.backup.restore.plan.RestoreOptions;
+import io.tidemark.backup.restore.plan.RestorePlan;
+import io.tidemark.backup.restore.plan.TopicPlan;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Restores into memory, to check a repository, and into a cluster. */
+final class RestoreSteps {
+    private static final int RANDOM_POINTS = 3;
+    private static final int CRASH_RANGE = 40;
+
+    private final World world;
+
+    RestoreSteps(World world) {
+        this.world = world;
+    }
+
+    /** Verifies the repository, and restores its latest point, every reported point and some random ones. */
+    void check(Archive archive, SplittableRandom random) {
+        archive.open().ifPresent(repository -> {
+            Verification verification = Verification.run(archive.store(Fuse.never()), null, (done, total, bytes) -> {});
+            assertThat(verification.isIntact()).as("%s", verification).isTrue();
+            List<RestoreOptions> points = new ArrayList<>(List.of(RestoreOptions.defaults()));
+            archive.promises.forEach(
+                    timeMs -> points.add(RestoreOptions.defaults().withTime(timeMs)));
+            IntStream.range(0, RANDOM_POINTS).forEach(count -> points.add(anyPoint(archive, random)));
+            for (RestoreOptions options : points) {
+                MemoryTarget target = new MemoryTarget();
+                Restore restore = Restore.prepare(repository, target, options);
+                if (isAccepted(archive, repository, restore.plan())) {
+                    restore.run();
+                    RestoreCheck check = new RestoreCheck(world, archive, restore.plan());
+                    restore.plan().topics().forEach(topic -> check.checkTopic(topic, target.read(topic, world.group)));
+                }
+            }
+        });
+    }
+
+    /** Restores under other names, sometimes with a crash and a second attempt, and deletes the result. */
+    String restore(Archive archive, Side into, SplittableRandom random) {
+        Repository repository = archive.open().orElse(null);
+        if (repository == null) {
+            return DataSteps.SKIPPED;
+        }
+        String scratch = "r" + random.nextInt(1_000_000) + ".";
+        RestoreOptions options = (random.nextBoolean() ? anyPoint(archive, random) : RestoreOptions.defaults())
+                .withScratchPrefix(scratch);
+        Fuse fuse = random.nextBoolean() ? new Fuse(2 + random.nextInt(CRASH_RANGE)) : Fuse.never();
+        RestorePlan plan;
+        boolean survived;
+        try (RestoreTarget target = RestoreTarget.connect(world.cluster(into).config())) {
+            Restore restore = Restore.prepare(repository, fuse.guard(RestoreTarget.class, target, ""), options);
+            plan = restore.plan();
+            if (!isAccepted(archive, repository, plan)) {
+                return "refused";
+            }
+            survived = fuse.survives(restore::run);
+            if (!survived) {
+                Restore.prepare(repository, target, options).run();
+            }
+        }
+        List<Listing> restored = world.site(into).list(scratch + world.prefix);
+        assertThat(restored).hasSameSizeAs(plan.topics());
+        Map<UUID, List<Reading>> readings =
+                NotYet.get(() -> new TopicReader(world.wire(into), scratch + world.group).read(restored));
+        RestoreCheck check = new RestoreCheck(world, archive, plan);
+        for (TopicPlan topic : plan.topics()) {
+            Listing listing = restored.stream()
+                    .filter(each -> each.name().equals(topic.destination().name()))
+                    .findFirst()
+                    .orElseThrow();
+            check.checkTopic(topic, Objects.requireNonNull(readings.get(listing.id())));
+            assertThat(world.wire(into).delete(listing)).isEqualTo(Errors.NONE);
+        }
+        return survived ? "done" : "resumed";
+    }
+
+    /** A plan with omissions claims no exact result, and exits with code 3. */
+    private boolean isAccepted(Archive archive, Repository repository, RestorePlan plan) {
+        RestoreCheck check = new RestoreCheck(world, archive, plan);
+        boolean promised = archive.promises.contains(plan.timeMs());
+        if (promised) {
+            check.checkAccepted();
+        }
+        boolean exact = plan.problems().isEmpty() && plan.omissions().isEmpty();
+        if (exact) {
+            check.checkComplete(repository.catalog());
+        }
+        world.tally.add(
+                exact ? "point restored" : plan.problems().isEmpty() ? "point inexact" : "point not restorable");
+        return exact;
+    }
+
+    private RestoreOptions anyPoint(Archive archive, SplittableRandom random) {
+        return RestoreOptions.defaults().withTime(anyTime(archive, random));
+    }
+
+    long anyTime(Archive archive, SplittableRandom random) {
+        List<SiteModel.Moment> moments = world.model(archive.side).moments();
+        return moments.get((int) (random.nextDouble() * moments.size())).timeMs();
+    }
+}
