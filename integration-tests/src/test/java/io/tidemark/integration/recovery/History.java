@@ -54,7 +54,10 @@ final class History implements AutoCloseable {
 
     /** Some steps are chosen, so that an outage meets a failover and a rollback replaces records that were copied. */
     private Step draw(Act act, int count) {
-        Step step = Step.draw(random);
+        Step drawn = Step.draw(random);
+        Step step = racing || drawn.kind() != Step.Kind.FOLLOW
+                ? drawn
+                : new Step(Step.Kind.BACKUP, drawn.topic(), drawn.seed());
         Step write = new Step(Step.Kind.WRITE, 'a', step.seed());
         return switch (act.event()) {
             case SNAPSHOT -> count == 0 ? write : step.kind().switches() ? Step.of(Step.Kind.BACKUP, random) : step;

@@ -41,7 +41,8 @@ class RecoveryModelTest {
     @Timeout(600)
     void aFixedSampleMatchesTheModel() {
         assertThat(Batch.run(List.of(25L, 27L), null, false, directory, tally)).isEmpty();
-        System.out.println(tally);
+        assertThat(tally.seen())
+                .contains("SWITCHED_OVER", "resync", "recovery point checked", "restored topic checked");
     }
 
     @Test
@@ -85,6 +86,7 @@ class RecoveryModelTest {
             assertThat(failures)
                     .as("repeat one with -Drecovery.seed=SEED -Drecovery.histories=1")
                     .isEmpty();
+            assertThat(tally.seen()).contains("recovery point checked");
         } finally {
             lanes.shutdownNow();
         }

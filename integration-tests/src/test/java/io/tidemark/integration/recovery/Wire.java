@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
@@ -132,7 +133,7 @@ final class Wire implements AutoCloseable {
                 .errorCode());
     }
 
-    /** Writes one batch. Returns its offset, or -1 if the topic takes no writes. */
+    /** Writes one batch. Returns its offset, or -1 if the topic takes no writes or has been renamed. */
     long write(String name, int partition, List<Entry.Content> records) {
         SimpleRecord[] batch = records.stream()
                 .map(each -> new SimpleRecord(each.timestampMs(), bytes(each.key()), bytes(each.value())))
@@ -150,7 +151,8 @@ final class Wire implements AutoCloseable {
                 .next()
                 .partitionResponses()
                 .get(0);
-        if (response.errorCode() == Errors.POLICY_VIOLATION.code()) {
+        if (Set.of(Errors.POLICY_VIOLATION, Errors.UNKNOWN_TOPIC_OR_PARTITION)
+                .contains(Errors.forCode(response.errorCode()))) {
             return -1;
         }
         require(response.errorCode(), "write to " + name);
