@@ -3,8 +3,10 @@ package io.tidemark.backup.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.model.Stored;
+import io.tidemark.backup.repository.Repair;
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.backup.run.BackupOptions;
@@ -13,6 +15,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.text.Times;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.ErrorCode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -74,6 +77,27 @@ class RestoreOmissionTest {
         orders.delete();
         source.backUp(filtered);
         assertThat(plan(LATEST).omissions()).isEmpty();
+    }
+
+    @Test
+    void theDefaultTimeNamesLaterRecordsOfATopicThatIsNoLongerComplete() {
+        SourceModel own = new SourceModel(2);
+        SourceModel.Topic topic = own.create("ledger", 1);
+        for (int day = 0; day < 3; day++) {
+            topic.write(0, 1);
+            own.backUp();
+            own.shiftClock(86_400_000);
+        }
+        List<Pack> packs = new ArrayList<>();
+        own.repository().packs().forEach(packs::add);
+        own.store.delete(packs.get(1).key());
+        Repair.run(own.store, null);
+
+        RestorePlan plan =
+                Restore.prepare(own.repository(), new TargetModel(), LATEST).plan();
+
+        assertThat(plan.problems()).isEmpty();
+        assertThat(plan.omissions()).singleElement().asString().contains("ledger", "--allow-gaps");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
+import io.tidemark.client.transfer.BatchMark;
 import io.tidemark.text.Times;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -121,11 +122,8 @@ final class SourceSelection {
                                 + " is compacted, so a filter by record time can lose keys or revive deleted ones. Restore by arrival time, or pass --force.");
             }
         }
-        long lastMs = catalog.lastRestorableMs(topic).orElse(-1);
-        if (options.timeMs().isEmpty() && lastMs - timeMs > LAG_WARNING_MS) {
-            findings.omission(
-                    "Topic " + settings.name() + " is backed up until " + Times.format(lastMs)
-                            + ", but this restore ends earlier. To get the later records, restore it alone with --topic and --to-time.");
+        if (options.timeMs().isEmpty()) {
+            reportLaterRecords(topic, settings.name(), timeMs);
         }
         long checkedMs = timeMs < topic.prunedBeforeMs() ? timeMs : untilMs;
         if (!isExact(topic, checkedMs)) {
@@ -135,6 +133,27 @@ final class SourceSelection {
                     "Choose another time");
         }
         return new Source(topic.id(), settings, catalog.timelinesAt(topic, untilMs), untilMs);
+    }
+
+    /** Another topic, a gap or one stalled partition can hold the default time far behind the newest records. */
+    private void reportLaterRecords(TopicHistory topic, String name, long timeMs) {
+        long restorableMs = catalog.lastRestorableMs(topic).orElse(-1);
+        long storedMs = catalog.timelines(topic).stream()
+                .filter(timeline -> timeline.startOffset() < timeline.endOffset())
+                .mapToLong(timeline -> Optional.ofNullable(timeline.resume().lastBatch())
+                        .map(BatchMark::arrivalMs)
+                        .orElse(timeline.completeUntilMs()))
+                .map(arrivalMs -> Math.min(arrivalMs, catalog.listedMs()))
+                .max()
+                .orElse(-1);
+        if (restorableMs - timeMs > LAG_WARNING_MS) {
+            findings.omission(
+                    "Topic " + name + " is backed up until " + Times.format(restorableMs)
+                            + ", but this restore ends earlier. To get the later records, restore it alone with --topic and --to-time.");
+        } else if (storedMs - timeMs > LAG_WARNING_MS) {
+            findings.omission("The backup has records of topic " + name + " until " + Times.format(storedMs)
+                    + ", but this restore ends earlier, at its last complete point. To get them, pass --allow-gaps.");
+        }
     }
 
     /** A topic that the backup no longer includes does not block a restore of everything else. */
