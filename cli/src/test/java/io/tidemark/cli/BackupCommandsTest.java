@@ -110,6 +110,21 @@ class BackupCommandsTest {
     }
 
     @Test
+    void onlyADrillOfTheCurrentRepositoryIsRecorded() throws IOException {
+        run(0, "topic create invoices CLUSTER");
+        run(0, "backup run REPO --topic invoices CLUSTER");
+        Files.writeString(file, "unneeded");
+
+        run(1, "drill restore REPO --passphrase-file FILE CLUSTER");
+        CommandRun earlier = run(0, "drill restore REPO --at-commit 1000 CLUSTER");
+
+        assertThat(CommandRun.of(new NetworkClients(), "doctor", "--bootstrap-server=" + cluster.bootstrapServers())
+                        .out())
+                .contains("topic invoices: failed a restore drill");
+        assertThat(earlier.err()).contains("not recorded");
+    }
+
+    @Test
     void aReadOnlyTopicIsRestoredReadOnlyAfterItsConfigIsRepaired() throws IOException {
         Files.write(file, List.of("a"));
         run(0, "topic create ledger CLUSTER");

@@ -28,6 +28,7 @@ public final class RestoreDrill {
 
     private final Repository repository;
     private final RestoreTarget target;
+    private final boolean recordsResult;
     private final List<String> warnings = new ArrayList<>();
     private final List<String> omissions = new ArrayList<>();
 
@@ -41,8 +42,14 @@ public final class RestoreDrill {
 
     /** A drill of this repository. The target can be any cluster, but only the source cluster keeps the result. */
     public RestoreDrill(Repository repository, RestoreTarget target) {
+        this(repository, target, true);
+    }
+
+    /** Pass false for an earlier state of a repository, whose result says nothing about the current backup. */
+    public RestoreDrill(Repository repository, RestoreTarget target, boolean recordsResult) {
         this.repository = repository;
         this.target = target;
+        this.recordsResult = recordsResult;
     }
 
     /** Runs the drill. It fails as {@link Restore} does, and cleans up in either case. */
@@ -91,7 +98,7 @@ public final class RestoreDrill {
         attempt("delete the groups that begin with " + PREFIX, () -> groups.forEach(target::deleteGroup));
         if (interrupted) {
             Thread.currentThread().interrupt();
-        } else {
+        } else if (recordsResult) {
             attempt(
                     "record the result",
                     () -> target.report(topics.stream()

@@ -14,6 +14,10 @@ final class AsOfOption {
             description = "Read a versioned bucket as it was at this time, before objects were deleted or overwritten.")
     private @Nullable String time;
 
+    boolean isGiven() {
+        return time != null;
+    }
+
     /** Takes over the store. The caller closes the result. */
     ObjectStore apply(ObjectStore store) {
         try {

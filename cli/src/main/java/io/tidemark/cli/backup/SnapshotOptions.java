@@ -32,6 +32,11 @@ public final class SnapshotOptions {
         return asOf.apply(repository.openStore(terminal));
     }
 
+    /** Whether the options select the repository as it is now. */
+    public boolean isCurrent() {
+        return lastCommit == Long.MAX_VALUE && !asOf.isGiven();
+    }
+
     /** Opens the repository in that store. */
     public Repository open(ObjectStore store) {
         if (lastCommit < 1) {

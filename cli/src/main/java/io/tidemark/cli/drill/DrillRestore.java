@@ -12,6 +12,7 @@ import io.tidemark.backup.source.BackupSource;
 import io.tidemark.backup.source.ClusterSource;
 import io.tidemark.backup.source.TopicIds;
 import io.tidemark.backup.store.ObjectStore;
+import io.tidemark.backup.store.StoreException;
 import io.tidemark.cli.backup.BackupText;
 import io.tidemark.cli.backup.RestoreBar;
 import io.tidemark.cli.backup.RestoreSelection;
@@ -100,7 +101,12 @@ final class DrillRestore implements Callable<Integer> {
         ClientConfig config = cluster.clientConfig(RestoreSelection.CLIENT_DEFAULTS);
         try (ObjectStore store = snapshot.openStore(session.terminal());
                 RestoreTarget target = RestoreTarget.connect(config)) {
-            RestoreDrill drill = new RestoreDrill(open(store, config, target), target);
+            if (!snapshot.isCurrent()) {
+                session.terminal()
+                        .news(
+                                "the result of a drill with --as-of or --at-commit is not recorded for 'tidemark doctor'");
+            }
+            RestoreDrill drill = new RestoreDrill(open(store, config, target), target, snapshot.isCurrent());
             Summary summary = summarize(run(drill, options), drill.omissions());
             print(summary);
             return summary.missedObjectives().isEmpty() && summary.omissions().isEmpty()
@@ -113,8 +119,8 @@ final class DrillRestore implements Callable<Integer> {
     private Repository open(ObjectStore store, ClientConfig config, RestoreTarget target) {
         try {
             return snapshot.open(store);
-        } catch (BackupException e) {
-            if (e.kind() == BackupException.Kind.CORRUPT || e.kind() == BackupException.Kind.NOT_A_REPOSITORY) {
+        } catch (BackupException | StoreException e) {
+            if (snapshot.isCurrent()) {
                 try (BackupSource source = new ClusterSource(config)) {
                     target.report(source.reported(store.location()).keySet().stream()
                             .map(id -> BackupStatus.newBuilder()
