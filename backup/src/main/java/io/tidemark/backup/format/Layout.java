@@ -18,6 +18,7 @@ public final class Layout {
     public static final String INDEX_COPIES = "index_copies/";
     public static final String SUMMARIES = "summaries/";
     public static final String ACLS = "acls/";
+    public static final String ACL_COPIES = "acl_copies/";
     public static final String GROUPS = "groups/";
 
     private static final Pattern NUMBERED = Pattern.compile("\\w+/00(\\d{18})");
@@ -59,6 +60,11 @@ public final class Layout {
 
     public static String acls(long seenMs) {
         return String.format(Locale.ROOT, "%s%020d", ACLS, seenMs);
+    }
+
+    /** The key of an ACL snapshot's second copy. The journal lists no snapshots, so only the copy reveals a loss. */
+    public static String aclCopy(long seenMs) {
+        return String.format(Locale.ROOT, "%s%020d", ACL_COPIES, seenMs);
     }
 
     public static String groups(long takenMs) {

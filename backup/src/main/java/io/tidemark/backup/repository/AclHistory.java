@@ -28,7 +28,7 @@ public final class AclHistory {
     /** The snapshot in effect at a time. Fails if it is corrupt, since an older one may grant access that was revoked. */
     public Optional<AclSnapshot> at(long timeMs) {
         return Optional.ofNullable(times().floor(timeMs))
-                .map(seenMs -> storage.read(Layout.acls(seenMs), AclSnapshot.class));
+                .map(seenMs -> find(seenMs).orElseGet(() -> storage.read(Layout.acls(seenMs), AclSnapshot.class)));
     }
 
     /** Writes a snapshot unless the latest one is intact and has these ACLs. */
@@ -37,15 +37,18 @@ public final class AclHistory {
             return;
         }
         Long latestMs = times().floor(Long.MAX_VALUE);
-        boolean unchanged = latestMs == null
-                ? acls.isEmpty()
-                : storage.readIfIntact(Layout.acls(latestMs), AclSnapshot.class)
-                        .filter(latest -> latest.acls().equals(acls))
-                        .isPresent();
+        Optional<AclSnapshot> unchanged = Optional.ofNullable(latestMs)
+                .flatMap(this::find)
+                .filter(latest -> latest.acls().equals(acls));
         // The new snapshot must be the latest even if the clock was set back.
         long seenMs = latestMs == null ? nowMs : Math.max(nowMs, latestMs + 1);
-        String key = Layout.acls(seenMs);
-        if (unchanged || storage.create(key, storage.encode(key, AclSnapshot.of(seenMs, acls)))) {
+        AclSnapshot snapshot = unchanged.orElseGet(() -> AclSnapshot.of(seenMs, acls));
+        if (latestMs == null && acls.isEmpty()) {
+            saved = acls;
+        } else if (unchanged.isPresent() || create(Layout.acls(seenMs), snapshot)) {
+            if (storage.store().find(Layout.aclCopy(snapshot.seenMs())).isEmpty()) {
+                create(Layout.aclCopy(snapshot.seenMs()), snapshot);
+            }
             saved = acls;
         }
     }
@@ -54,11 +57,32 @@ public final class AclHistory {
     long prune(long cutoffMs) {
         return times().headSet(cutoffMs, true).descendingSet().stream()
                 .skip(1)
-                .filter(seenMs -> !storage.tryDelete(Layout.acls(seenMs)))
+                .filter(seenMs -> !storage.tryDelete(Layout.aclCopy(seenMs)) || !storage.tryDelete(Layout.acls(seenMs)))
                 .count();
     }
 
-    private NavigableSet<Long> times() {
-        return storage.numbers(Layout.ACLS);
+    /** The keys of snapshots of which only the copy is left. A copy is written last and deleted first. */
+    List<String> findMissing() {
+        NavigableSet<Long> copies = storage.numbers(Layout.ACL_COPIES);
+        copies.removeAll(storage.numbers(Layout.ACLS));
+        return copies.stream()
+                .filter(seenMs -> storage.store().find(Layout.aclCopy(seenMs)).isPresent())
+                .map(Layout::acls)
+                .toList();
+    }
+
+    NavigableSet<Long> times() {
+        NavigableSet<Long> times = storage.numbers(Layout.ACLS);
+        times.addAll(storage.numbers(Layout.ACL_COPIES));
+        return times;
+    }
+
+    private Optional<AclSnapshot> find(long seenMs) {
+        return storage.readIfIntact(Layout.acls(seenMs), AclSnapshot.class)
+                .or(() -> storage.readIfIntact(Layout.aclCopy(seenMs), AclSnapshot.class));
+    }
+
+    private boolean create(String key, AclSnapshot snapshot) {
+        return storage.create(key, storage.encode(key, snapshot));
     }
 }

@@ -56,6 +56,14 @@ final class Journal {
                         + " changes faster than it can be read. Raise the running backup's --interval.");
     }
 
+    /** Fails unless the config opens the journal. Another repository's config must never replace a copy of the key. */
+    void requireOwnConfig() {
+        Replay replay = load(Long.MAX_VALUE);
+        if (replay.state().commit() == 0) {
+            replay.intact();
+        }
+    }
+
     RepositoryState apply(RepositoryState state, byte[] object) {
         String key = Layout.commit(state.commit() + 1);
         Commit commit = storage.decode(key, object, Commit.class);
@@ -129,8 +137,11 @@ final class Journal {
         if (!commits.isEmpty()) {
             return commits.last();
         }
-        // Packs are written only after the first commit, so a repository that has lost its journal is not empty.
-        return Storage.firstKey(storage.store(), Layout.PACKS).isPresent() ? 1 : 0;
+        // Both are written only after the first commit, so a repository that has lost its journal is not empty.
+        return storage.store().find(Layout.CONFIG_COPY).isPresent()
+                        || Storage.firstKey(storage.store(), Layout.PACKS).isPresent()
+                ? 1
+                : 0;
     }
 
     private Replay replay(RepositoryState base, long lastCommit) {

@@ -30,6 +30,7 @@ final class LostRecords implements Coverage.Losses {
 
     private final Map<Integer, Index.LogStart> lastStarts = new HashMap<>();
     private final Map<Integer, Chunk> firstLostChunks = new HashMap<>();
+    private final Map<Integer, Long> lostChunkEnds = new HashMap<>();
     private boolean indexIsLost;
 
     @Override
@@ -69,6 +70,7 @@ final class LostRecords implements Coverage.Losses {
     /** The entry of a lost chunk gives the exact time from which restores lack records. */
     void onLostChunk(Chunk chunk) {
         firstLostChunks.putIfAbsent(chunk.timelineId(), chunk);
+        lostChunkEnds.put(chunk.timelineId(), chunk.endOffset());
     }
 
     private long firstArrivalMs(Timeline timeline, long offset, long notBeforeMs) {
@@ -86,17 +88,23 @@ final class LostRecords implements Coverage.Losses {
         return gaps.isEmpty() && !indexIsLost;
     }
 
+    /** Includes lost chunks within an earlier gap, which make no new one but which a restore with gaps could read. */
     List<Verification.Loss> describe(Catalog catalog) {
         List<Verification.Loss> losses = new ArrayList<>();
-        gaps.forEach((id, gap) -> {
-            Timeline timeline = catalog.timeline(id).orElseThrow();
-            losses.add(new Verification.Loss(
-                    catalog.topic(timeline.topicId()).orElseThrow().name(),
-                    timeline.partition(),
-                    id,
-                    gap.startOffset(),
-                    gap.endOffset()));
-        });
+        for (Timeline timeline : catalog.timelines()) {
+            Gap gap = gaps.get(timeline.id());
+            Chunk first = firstLostChunks.get(timeline.id());
+            long startOffset = Math.max(
+                    timeline.startOffset(),
+                    Math.min(
+                            gap == null ? Long.MAX_VALUE : gap.startOffset(),
+                            first == null ? Long.MAX_VALUE : first.startOffset()));
+            long endOffset = Math.max(gap == null ? 0 : gap.endOffset(), lostChunkEnds.getOrDefault(timeline.id(), 0L));
+            if (startOffset < endOffset) {
+                String topic = catalog.topic(timeline.topicId()).orElseThrow().name();
+                losses.add(new Verification.Loss(topic, timeline.partition(), timeline.id(), startOffset, endOffset));
+            }
+        }
         return losses;
     }
 

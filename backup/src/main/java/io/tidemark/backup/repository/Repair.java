@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param actions one message for each of the first 1,000 changes
  * @param losses for each timeline, the range from its first to its last lost offset
  * @param lostHistory whether commits or an index were given up, and with them what only they recorded
- * @param problems what a verification still finds afterwards; always empty in a plan
+ * @param problems what a verification still finds afterwards; in a plan, what cannot be repaired
  */
 public record Repair(List<String> actions, List<Verification.Loss> losses, boolean lostHistory, List<String> problems) {
     /** Changes nothing. */

@@ -6,6 +6,7 @@ import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Chunk;
 import io.tidemark.backup.catalog.GroupSnapshot;
 import io.tidemark.backup.catalog.Pack;
+import io.tidemark.backup.format.AclSnapshot;
 import io.tidemark.backup.format.Author;
 import io.tidemark.backup.format.Change;
 import io.tidemark.backup.format.Commit;
@@ -50,6 +51,7 @@ final class Repairer {
         dropCorrupt(Layout.COMMITS, Commit.class);
         dropCorrupt(Layout.GROUPS, GroupSnapshot.class);
         dropCorrupt(Layout.SUMMARIES, IndexSummary.Batch.class);
+        List<String> lostAcls = repairAcls();
         if (applies) {
             writer = RepositoryWriter.begin(new Repository(storage, state), Author.Role.PRUNE, 0);
             writer.seal();
@@ -74,7 +76,7 @@ final class Repairer {
         }));
         checkPacks(state.tail(), coverage);
         coverage.finish();
-        List<String> problems = writer == null ? List.of() : commit(writer, state, indexes);
+        List<String> problems = writer == null ? lostAcls : commit(writer, state, indexes);
         return new Repair(List.copyOf(actions), lost.describe(catalog), lostHistory, problems);
     }
 
@@ -82,6 +84,7 @@ final class Repairer {
         try {
             Storage opened = Storage.open(store, passphrase);
             if (opened.hasWrongConfigCopy()) {
+                new Journal(opened).requireOwnConfig();
                 act(
                         "Recreate " + Layout.CONFIG_COPY + " from config.",
                         () -> store.replace(Layout.CONFIG_COPY, opened.get(Layout.CONFIG)));
@@ -104,11 +107,7 @@ final class Repairer {
                                     + " are both missing or corrupt. Recover one from a copy or from the store's version history.",
                             e);
         }
-        // The copy must be this repository's, so it has to open the journal.
-        Journal.Replay replay = new Journal(opened).load(Long.MAX_VALUE);
-        if (replay.state().commit() == 0) {
-            replay.intact();
-        }
+        new Journal(opened).requireOwnConfig();
         act(
                 "Recreate config from " + Layout.CONFIG_COPY + ".",
                 () -> store.replace(Layout.CONFIG, opened.get(Layout.CONFIG_COPY)));
@@ -179,13 +178,33 @@ final class Repairer {
             lost.onLostIndex();
             act("Give up " + key + " and its packs, since both of its copies are missing or corrupt.", () -> {});
         } else if (first.isEmpty() || second.isEmpty()) {
-            String bad = first.isEmpty() ? key : Layout.copyOf(key);
-            act("Recreate " + bad + " from its other copy.", () -> {
-                storage.requireInPlace();
-                store.replace(bad, storage.encode(bad, index.get()));
-            });
+            recreate(first.isEmpty() ? key : Layout.copyOf(key), index.get());
         }
         return index;
+    }
+
+    /** Returns a problem for each snapshot without an intact copy. It stays, so that no restore uses an older one. */
+    private List<String> repairAcls() {
+        List<String> problems = new ArrayList<>();
+        for (long seenMs : new AclHistory(storage).times()) {
+            Optional<AclSnapshot> first = storage.readIfIntact(Layout.acls(seenMs), AclSnapshot.class);
+            Optional<AclSnapshot> second = storage.readIfIntact(Layout.aclCopy(seenMs), AclSnapshot.class);
+            if (first.isPresent() != second.isPresent()) {
+                recreate(
+                        first.isEmpty() ? Layout.acls(seenMs) : Layout.aclCopy(seenMs),
+                        first.or(() -> second).orElseThrow());
+            } else if (first.isEmpty() && problems.size() < ACTIONS_MAX) {
+                problems.add("Object " + Layout.acls(seenMs) + " has no intact copy.");
+            }
+        }
+        return problems;
+    }
+
+    private void recreate(String key, Object document) {
+        act("Recreate " + key + " from its other copy.", () -> {
+            storage.requireInPlace();
+            store.replace(key, storage.encode(key, document));
+        });
     }
 
     private PackRead readPack(Pack pack) {

@@ -74,6 +74,8 @@ public final class Repository {
      */
     public static void changePassphrase(ObjectStore store, String current, String next) {
         Storage storage = Storage.open(store, current);
+        Journal journal = new Journal(storage);
+        journal.requireOwnConfig();
         byte[] config;
         try {
             config = storage.config()
@@ -83,7 +85,9 @@ public final class Repository {
             throw storage.corrupt(Layout.CONFIG, "is corrupt (" + e.getMessage() + ")");
         }
         // In this order, the old passphrase opens the repository for as long as any copy has it.
-        for (String key : List.of(Layout.CONFIG_COPY, Layout.CONFIG)) {
+        // A copy before the first commit would look like a lost journal.
+        for (String key :
+                journal.lastListedCommit() == 0 ? List.of(Layout.CONFIG) : List.of(Layout.CONFIG_COPY, Layout.CONFIG)) {
             storage.requireInPlace();
             store.replace(key, config);
             if (!Arrays.equals(storage.get(key), config)) {

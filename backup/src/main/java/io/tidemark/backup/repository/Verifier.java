@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
-import org.w3c.dom.Document;
 
 /** Decodes every object, and checks that the intact chunks of each timeline cover its offsets. */
 final class Verifier {
@@ -68,11 +67,15 @@ final class Verifier {
         if (storage.hasWrongConfigCopy()) {
             addProblem(Storage.corruption(storage.corrupt(Layout.CONFIG_COPY, "is corrupt (it differs from config)")));
         }
+        new AclHistory(storage)
+                .findMissing()
+                .forEach(key -> addProblem(Storage.corruption(storage.corrupt(key, "is missing"))));
         try (Prefetch documents = new Prefetch();
                 Prefetch packs = new Prefetch()) {
             checkDocuments(Layout.CHECKPOINTS, RepositoryState.class, documents);
             checkDocuments(Layout.COMMITS, Commit.class, documents);
             checkDocuments(Layout.ACLS, AclSnapshot.class, documents);
+            checkDocuments(Layout.ACL_COPIES, AclSnapshot.class, documents);
             checkDocuments(Layout.GROUPS, GroupSnapshot.class, documents);
             checkDocuments(Layout.SUMMARIES, IndexSummary.Batch.class, documents);
             Summaries summaries = new Summaries(storage);

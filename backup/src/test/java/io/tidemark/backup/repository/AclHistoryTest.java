@@ -16,6 +16,8 @@ import io.tidemark.v1.AclResourceType;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AclHistoryTest {
     private static final List<Acl> GRANTED = List.of(
@@ -45,17 +47,34 @@ class AclHistoryTest {
         assertThat(at(19)).contains(GRANTED);
         repository.acls().prune(99);
         assertThat(repository.storage().numbers(Layout.ACLS)).containsExactly(20L);
+        assertThat(at(19)).isEmpty();
     }
 
     @Test
     void aCorruptSnapshotIsReportedAndSupersededEvenWithAnEarlierClock() {
-        store.delete(Layout.acls(20));
-        store.createIfAbsent(Layout.acls(20), new byte[64]);
+        Stored.keys(store, "").stream()
+                .filter(key -> key.endsWith("020"))
+                .forEach(key -> store.replace(key, new byte[64]));
         assertThatThrownBy(() -> at(99)).hasMessageContaining("corrupt");
         assertThat(Stored.verify(store).problems()).anyMatch(problem -> problem.contains(Layout.acls(20)));
+        assertThat(Repair.plan(store, null).problems()).anyMatch(problem -> problem.contains(Layout.acls(20)));
 
         repository.acls().save(1, List.of());
         assertThat(at(99)).contains(List.of());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLostSnapshotDoesNotBringBackRevokedAccessAndIsRepaired(boolean deleted) {
+        store.delete(Layout.acls(20));
+        if (!deleted) {
+            store.createIfAbsent(Layout.acls(20), new byte[64]);
+        }
+
+        assertThat(at(99)).contains(List.of());
+        assertThat(Stored.verify(store).problems()).singleElement().asString().contains(Layout.acls(20));
+        assertThat(Repair.run(store, null)).matches(Repair::isComplete);
+        assertThat(Stored.verify(store)).matches(Verification::isIntact);
     }
 
     private Optional<List<Acl>> at(long timeMs) {

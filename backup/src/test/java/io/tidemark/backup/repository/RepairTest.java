@@ -238,6 +238,43 @@ class RepairTest {
     }
 
     @Test
+    void theConfigOfAnotherRepositoryNeverReplacesTheOnlyCopyOfTheKey() {
+        ObjectStore encrypted = new MemoryStore();
+        byte[] own = RepositoryConfig.create("east", "secret", 10).encode();
+        encrypted.createIfAbsent(Layout.CONFIG, own);
+        source.backUp(encrypted, ModelSource.QUICK.withPassphrase("secret"));
+        encrypted.replace(
+                Layout.CONFIG, RepositoryConfig.create("east", "secret", 10).encode());
+
+        Stored.assertFails(
+                BackupException.Kind.CORRUPT,
+                "No intact checkpoint",
+                () -> Repository.changePassphrase(encrypted, "secret", "new"));
+        assertThat(Repair.run(encrypted, "secret")).matches(Repair::isComplete);
+
+        assertThat(encrypted.get(Layout.CONFIG)).isEqualTo(own).isEqualTo(encrypted.get(Layout.CONFIG_COPY));
+    }
+
+    @Test
+    void aRepairReportsRecordsThatAreLostWithinAnEarlierGap() {
+        lose(Layout.PACKS, 2);
+        lose(Layout.PACKS, 0);
+        Repair.run(store, null);
+
+        lose(Layout.PACKS, 0);
+
+        assertThat(Repair.run(store, null).losses()).contains(new Verification.Loss("orders", 0, 0, 2, 4));
+    }
+
+    @Test
+    void aRepositoryWithOnlyItsConfigsLeftIsNotIntact() {
+        Stored.keys(store, "").stream().filter(key -> key.contains("/")).forEach(store::delete);
+
+        assertThat(Stored.verify(store).problems()).singleElement().asString().contains(Layout.commit(1));
+        Stored.assertFails(BackupException.Kind.CORRUPT, "No intact checkpoint", () -> Repair.plan(store, null));
+    }
+
+    @Test
     void aNewPassphraseReplacesTheOldOneInBothCopiesWhileAWriterContinues() {
         ObjectStore encrypted = new MemoryStore();
         encrypted.createIfAbsent(
