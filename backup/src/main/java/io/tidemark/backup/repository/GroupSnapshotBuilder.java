@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * between the two, as after a restart, is read from the repository.
  */
 final class GroupSnapshotBuilder {
-    private static final long HEAP_BYTES_MAX = 32 << 20;
+    static final long HEAP_BYTES_MAX = 32 << 20;
 
     private final Repository repository;
     private final List<Timeline> timelines;

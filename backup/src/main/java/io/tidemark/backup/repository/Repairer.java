@@ -59,6 +59,7 @@ final class Repairer {
         }
         Catalog catalog = state.toCatalog();
         Coverage coverage = new Coverage(catalog, lost);
+        GroupSnapshotCheck groups = new GroupSnapshotCheck(storage, catalog);
         List<String> indexes = new ArrayList<>();
         Summaries summaries = new Summaries(storage);
         summaries.forEach(state.indexes(), (key, summary) -> readIndex(key).ifPresent(index -> {
@@ -67,15 +68,18 @@ final class Repairer {
                 String wrong = summaries.spanOf(key).orElseThrow().key();
                 act("Delete " + wrong + ", which contradicts " + key + ".", () -> storage.tryDelete(wrong));
             }
-            Index intact = checkPacks(index, coverage);
+            Index intact = checkPacks(index, coverage, groups);
             if (intact.equals(index)) {
                 indexes.add(key);
             } else if (writer != null && intact.entries() > 0) {
                 indexes.add(writer.writeIndex(intact));
             }
         }));
-        checkPacks(state.tail(), coverage);
+        checkPacks(state.tail(), coverage, groups);
         coverage.finish();
+        for (String key : groups.wrongKeys()) {
+            act("Delete " + key + ", which contradicts the log of group offsets.", () -> store.delete(key));
+        }
         List<String> problems = writer == null ? lostAcls : commit(writer, state, indexes);
         return new Repair(List.copyOf(actions), lost.describe(catalog), lostHistory, problems);
     }
@@ -228,7 +232,7 @@ final class Repairer {
     }
 
     /** Returns the index without the lost chunks. The intact chunks of a corrupt pack move to a new one. */
-    private Index checkPacks(Index index, Coverage coverage) {
+    private Index checkPacks(Index index, Coverage coverage, GroupSnapshotCheck groups) {
         List<Pack> packs = new ArrayList<>();
         try (Prefetch reads = new Prefetch()) {
             for (Pack pack : index.packs()) {
@@ -238,6 +242,7 @@ final class Repairer {
                             .filter(chunk -> !intact.contains(chunk))
                             .forEach(lost::onLostChunk);
                     coverage.add(read.intact());
+                    groups.add(read);
                     if (read.fault() == null) {
                         packs.add(pack);
                         return;

@@ -41,6 +41,7 @@ final class Verifier {
     private final Map<String, Map<String, Long>> listings = new HashMap<>();
     private final Verification.Progress progress;
     private final Coverage coverage;
+    private final GroupSnapshotCheck groups;
     private final List<String> problems = new ArrayList<>();
     private final List<Verification.Loss> losses = new ArrayList<>();
     private long objects;
@@ -55,6 +56,7 @@ final class Verifier {
         this.replay = replay;
         this.catalog = replay.state().toCatalog();
         this.coverage = new Coverage(catalog, (timeline, start, end, notBeforeMs) -> addLoss(timeline, start, end));
+        this.groups = new GroupSnapshotCheck(storage, catalog);
         this.share = share;
         this.progress = progress;
         this.totalOffsets = catalog.timelines().stream()
@@ -106,6 +108,9 @@ final class Verifier {
             packs.finish();
         }
         coverage.finish();
+        groups.wrongKeys()
+                .forEach(key -> addProblem(Storage.corruption(
+                        storage.corrupt(key, "is corrupt (it contradicts the log of group offsets)"))));
         return new Verification(
                 objects, bytes, records, badObjects, List.copyOf(problems), List.copyOf(losses), unreadPacks);
     }
@@ -158,6 +163,7 @@ final class Verifier {
                 records += read.intact().stream().mapToLong(Chunk::records).sum();
                 Optional.ofNullable(read.fault())
                         .ifPresent(fault -> addProblem(Storage.corruption(storage.corrupt(pack.key(), fault))));
+                groups.add(read);
                 cover(read.intact());
             });
         }

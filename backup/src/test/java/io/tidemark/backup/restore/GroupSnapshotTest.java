@@ -3,7 +3,10 @@ package io.tidemark.backup.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.backup.catalog.GroupSnapshot;
+import io.tidemark.backup.format.DocumentCodec;
 import io.tidemark.backup.format.Layout;
+import io.tidemark.backup.format.RepositoryConfig;
 import io.tidemark.backup.model.HookedStore;
 import io.tidemark.backup.model.Stored;
 import io.tidemark.backup.repository.Prune;
@@ -17,6 +20,7 @@ import io.tidemark.backup.run.BackupOptions;
 import io.tidemark.backup.run.BackupProgress;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.StoreException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +97,7 @@ class GroupSnapshotTest {
         }
 
         assertThat(snapshots()).isNotEmpty();
+        assertThat(Stored.verify(source.store).problems()).isEmpty();
         states.keySet().forEach(this::assertRestores);
     }
 
@@ -126,6 +131,26 @@ class GroupSnapshotTest {
         assertThat(Stored.verify(source.store).isIntact()).isFalse();
         assertThat(Repair.run(source.store, null).problems()).isEmpty();
         assertThat(Stored.verify(source.store).isIntact()).isTrue();
+    }
+
+    @Test
+    void snapshotsThatContradictTheLogAreReportedAndDroppedByARepair() throws IOException {
+        commitHourly(1);
+        String key = snapshots().get(0);
+        DocumentCodec codec = new DocumentCodec(RepositoryConfig.decode(source.store.get(Layout.CONFIG))
+                .orElseThrow()
+                .unlock(null, "memory"));
+        GroupSnapshot.Part part = codec.decode(key, source.store.get(key), GroupSnapshot.class)
+                .parts()
+                .get(0);
+        GroupSnapshot.Part emptied = new GroupSnapshot.Part(
+                part.timelineId(), part.startOffset(), part.endOffset(), part.lastArrivalMs(), Map.of());
+        source.store.replace(key, codec.encode(key, new GroupSnapshot(List.of(emptied))));
+        commitHourly(1);
+
+        assertThat(Stored.verify(source.store).problems()).hasSize(2).allMatch(text -> text.contains("contradicts"));
+        assertThat(Repair.run(source.store, null)).matches(Repair::isComplete);
+        assertRestores(source.backUp(), source.views());
     }
 
     @Test
