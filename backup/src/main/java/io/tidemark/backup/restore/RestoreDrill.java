@@ -52,7 +52,7 @@ public final class RestoreDrill {
         this.recordsResult = recordsResult;
     }
 
-    /** Runs the drill. It fails as {@link Restore} does, and cleans up in either case. */
+    /** Runs the drill. It fails as {@link Restore} does, and cleans up in either case. One that leaves something out does not pass. */
     public Report run(RestoreOptions options, RestoreProgress progress) {
         long startedAtMs = System.currentTimeMillis();
         warnings.clear();
@@ -75,7 +75,7 @@ public final class RestoreDrill {
             omissions.addAll(plan.omissions());
             groups = plan.groups().keySet();
             RestoreResult result = restore.stage(progress);
-            outcome.setPassed(true).setRecoveryTimeMs(MonotonicClock.nowMs() - startMs);
+            outcome.setPassed(plan.omissions().isEmpty()).setRecoveryTimeMs(MonotonicClock.nowMs() - startMs);
             return new Report(result, outcome.getRecoveryTimeMs(), Math.max(0, startedAtMs - plan.timeMs()));
         } finally {
             finish(topics, groups, outcome.build());

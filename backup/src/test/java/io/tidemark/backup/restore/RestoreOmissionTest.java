@@ -101,6 +101,23 @@ class RestoreOmissionTest {
     }
 
     @Test
+    void aDrillThatLeavesSomethingOutIsNotRecordedAsPassed() {
+        List<Boolean> passed = new ArrayList<>();
+        RestoreDrill drill = new RestoreDrill(source.repository(), new TargetModel() {
+            @Override
+            public void report(List<BackupStatus> statuses) {
+                statuses.forEach(status -> passed.add(status.getDrill().getPassed()));
+            }
+        });
+
+        drill.run(LATEST, RestoreProgress.NONE);
+        Stored.keys(source.store, Layout.PACKS).forEach(source.store::delete);
+        drill.run(LATEST.with(RestoreOptions.Flag.ALLOW_GAPS), RestoreProgress.NONE);
+
+        assertThat(passed).containsExactly(true, false);
+    }
+
+    @Test
     void aDrillThatCannotRecordItsResultSaysSo() {
         RestoreDrill drill = new RestoreDrill(source.repository(), new TargetModel() {
             @Override
