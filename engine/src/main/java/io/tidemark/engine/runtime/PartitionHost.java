@@ -103,7 +103,7 @@ public final class PartitionHost extends HostEffects {
         if (isTaken(reply)) {
             FetchInput fetch = input.apply(replies.open(reply));
             if (fetch.deadlineMs() > nowMs) {
-                shard.tickAt(fetch.deadlineMs());
+                shard.tickAtEndOfWait(fetch.deadlineMs(), nowMs);
             }
             accept((r, now, out) -> r.onFetch(fetch, now, out), nowMs);
         }

@@ -30,6 +30,11 @@ public final class PartitionShard implements Rounds {
     /** Longest time between ticks, in milliseconds, for work that needs no exact timing. */
     static final long REST_MS = 250;
 
+    /** Some clients give up on a fetch a third of its wait after the deadline, so short waits get finer ticks. */
+    private static final long SHORT_WAIT_MS = 200;
+
+    private static final long SHORT_TICK_MS = 10;
+
     private static final long NEVER_MS = 60_000;
 
     private static final int ROUND_INPUTS = 512;
@@ -111,7 +116,16 @@ public final class PartitionShard implements Rounds {
 
     /** Ticks at that time or soon after, not only when it is time for a tick anyway. Owner only. */
     void tickAt(long dueMs) {
-        askedTicksMs.add(-Math.floorDiv(-dueMs, TICK_MS) * TICK_MS);
+        askForTick(dueMs, TICK_MS);
+    }
+
+    /** As {@link #tickAt}, for the deadline of a fetch. */
+    void tickAtEndOfWait(long deadlineMs, long nowMs) {
+        askForTick(deadlineMs, deadlineMs - nowMs < SHORT_WAIT_MS ? SHORT_TICK_MS : TICK_MS);
+    }
+
+    private void askForTick(long dueMs, long stepMs) {
+        askedTicksMs.add(-Math.floorDiv(-dueMs, stepMs) * stepMs);
     }
 
     /** Limits the appended batches that this shard's partitions keep on the heap. Call it before the shard runs. */

@@ -733,7 +733,28 @@ class PartitionDirectoryTest {
         log.close();
     }
 
+    /** kafka-go with a MaxWait of 100 ms asks for 75 ms, and closes the connection after 100 ms. */
+    @Test
+    void endsAShortFetchWaitSoonAfterItsDeadline() {
+        follow(TestCluster.image(5, TestCluster.topic(TestCluster.partition(1, 0, 0, List.of(1)))));
+        clock.advance(26);
+        read(0, 75);
+        run();
+
+        clock.advance(74);
+        run();
+        assertThat(replies).isEmpty();
+
+        clock.advance(10);
+        run();
+        assertThat(replies).hasSize(1);
+    }
+
     private void read(long offset) {
+        read(offset, 0);
+    }
+
+    private void read(long offset, long waitMs) {
         ReadReply reply = new ReadReply() {
             @Override
             public void served(Effect.ServeFetch limits, LogSlice slice) {
@@ -758,7 +779,8 @@ class PartitionDirectoryTest {
                         reply,
                         (host, nowMs) -> host.fetch(
                                 reply,
-                                token -> new FetchInput.Consumer(token, offset, 1_000, 1, OptionalInt.empty(), nowMs),
+                                token -> new FetchInput.Consumer(
+                                        token, offset, 1_000, 1, OptionalInt.empty(), nowMs + waitMs),
                                 nowMs));
     }
 
