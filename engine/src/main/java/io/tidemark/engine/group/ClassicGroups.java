@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Kafka's classic protocol for the groups of one coordinator: admits members and drives each {@link ClassicRebalance}. */
@@ -41,6 +42,21 @@ final class ClassicGroups {
         }
         rounds.clear();
         return tokens;
+    }
+
+    /** Starts the timers of a group that has returned to this protocol. */
+    void adopt(Group group, long nowMs) {
+        rounds.put(group.groupId(), new ClassicRound(group.classic(), nowMs));
+    }
+
+    /** Tells the waiting members of a group that has changed to KIP-848 to join again. */
+    void handOver(String groupId, Consumer<GroupEffect> out) {
+        ClassicRound round = rounds.remove(groupId);
+        if (round != null) {
+            Stream.concat(round.joins.values().stream(), round.syncs.values().stream())
+                    .forEach(token -> writes.answer(
+                            new GroupEffect.Answer(token, Membership.failed(GroupError.REBALANCE_IN_PROGRESS)), out));
+        }
     }
 
     /** Both of Kafka's protocols commit offsets and remove members with the same requests. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.group;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.tidemark.v1.ClassicAssignmentValue;
@@ -59,7 +60,7 @@ final class ClassicRecordCodec {
                 .build();
     }
 
-    private static ClassicMemberValue toWire(ClassicMember member) {
+    static ClassicMemberValue toWire(ClassicMember member) {
         ClassicMemberValue.Builder value = ClassicMemberValue.newBuilder()
                 .setInstanceId(member.instanceId())
                 .setClientId(member.clientId())
@@ -71,6 +72,14 @@ final class ClassicRecordCodec {
                     ClassicProtocolValue.newBuilder().setName(protocol.name()).setMetadata(protocol.metadata()));
         }
         return value.build();
+    }
+
+    static ClassicMember member(ByteString encoded) {
+        try {
+            return fromWire(ClassicMemberValue.parseFrom(encoded));
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new IllegalArgumentException("malformed classic member: " + malformed.getMessage(), malformed);
+        }
     }
 
     private static ClassicState fromWire(ClassicStateValue value) {

@@ -8,10 +8,20 @@ package io.tidemark.engine.group;
  * @param leaderEpoch leader epoch of the last record read; -1 when not known
  * @param metadata as it was committed
  * @param commitTimestampMs when, milliseconds since 1970-01-01 UTC
+ * @param expireTimestampMs when it expires if the commit had a retention time; otherwise {@link #NO_EXPIRY_TIME}
  */
-public record CommittedOffset(long offset, int leaderEpoch, String metadata, long commitTimestampMs) {
+public record CommittedOffset(
+        long offset, int leaderEpoch, String metadata, long commitTimestampMs, long expireTimestampMs) {
+    /** The broker's retention time applies. */
+    public static final long NO_EXPIRY_TIME = -1;
+
     /** Stored as the leader epoch of an offset that a mirror copied; the source's epochs mean nothing here. */
     public static final int MIRRORED = -2;
+
+    /** An offset with the broker's retention time. */
+    public CommittedOffset(long offset, int leaderEpoch, String metadata, long commitTimestampMs) {
+        this(offset, leaderEpoch, metadata, commitTimestampMs, NO_EXPIRY_TIME);
+    }
 
     /**
      * Whether it names an offset. Kafka clients also commit negative values and read them back, such as -2 for the earliest

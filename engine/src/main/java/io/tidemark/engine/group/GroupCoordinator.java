@@ -37,6 +37,7 @@ public final class GroupCoordinator {
     private final GroupBudget budget;
     private final ClassicGroups classic;
     private final KafkaConsumers kafkaConsumers;
+    private final MixedGroups mixed;
     /** KIP-848 members whose regex has been matched against the current topics. */
     private final Set<Sessions.MemberKey> matched = new TreeSet<>();
 
@@ -46,6 +47,7 @@ public final class GroupCoordinator {
     private int leaderEpoch;
     private boolean isLoaded;
     private boolean isWritable;
+    private boolean allowsMigration;
     /** The groups whose members a failed append may still change. */
     private Set<String> inDoubt = Collections.emptySortedSet();
 
@@ -69,6 +71,7 @@ public final class GroupCoordinator {
         this.commits = new CommitOrder(budget);
         this.classic = new ClassicGroups(settings, writes, budget);
         this.kafkaConsumers = new KafkaConsumers(membership);
+        this.mixed = new MixedGroups(settings, membership);
         this.sessions = new Sessions(settings.sessionTimeoutMs());
     }
 
@@ -93,6 +96,11 @@ public final class GroupCoordinator {
     /** The leader epoch rose, and no other broker led in between. */
     public void onLeaderEpoch(int next) {
         leaderEpoch = next;
+    }
+
+    /** Every broker can coordinate a group that has both classic and KIP-848 members. */
+    public void allowMigration() {
+        allowsMigration = true;
     }
 
     /** There is something else to read. */
@@ -139,6 +147,8 @@ public final class GroupCoordinator {
             onHeartbeat(token, heartbeat, time, out);
         } else if (request instanceof KafkaGroupRequest.ConsumerHeartbeat heartbeat) {
             onKafkaHeartbeat(token, heartbeat, time, out);
+        } else if (allowsMigration && MixedGroups.handles(writes.decided().group(request.groupId()), request)) {
+            onMixed(token, request, time, out);
         } else if (classic.handles(request)) {
             classic.onRequest(token, request, time, out);
         } else {
@@ -182,18 +192,37 @@ public final class GroupCoordinator {
         GroupDraft draft = writes.draft(request.groupId());
         Sessions.MemberKey member =
                 new Sessions.MemberKey(request.groupId(), request.caller().memberId());
+        boolean upgrades = allowsMigration
+                && request.caller().epoch() == 0
+                && !draft.group().classic().members().isEmpty();
+        if (upgrades) {
+            ProtocolMigration.upgrade(draft, topics, time.wallMs());
+        }
         GroupReply reply = kafkaConsumers.heartbeat(draft, request, topics, matched.contains(member), time.wallMs());
-        GroupError refusal = carryOut(draft, time, out);
+        GroupError refusal = reply instanceof Failed ? GroupError.NONE : carryOut(draft, time, out);
         if (refusal == GroupError.NONE
                 && reply instanceof GroupReply.Reconciled
                 && request.caller().epoch() >= 0) {
             sessions.heard(draft.group(), member.memberId(), time.nowMs());
             matched.add(member);
+            if (upgrades) {
+                classic.handOver(request.groupId(), out);
+                draft.group().members().keySet().forEach(id -> sessions.heard(draft.group(), id, time.nowMs()));
+            }
         }
         writes.answerHeartbeat(
                 request.groupId(),
                 new Answer(token, refusal == GroupError.NONE ? reply : Membership.failed(refusal)),
                 out);
+    }
+
+    private void onMixed(long token, GroupRequest request, GroupTime time, Consumer<GroupEffect> out) {
+        GroupDraft draft = writes.draft(request.groupId());
+        GroupReply decided = mixed.decide(draft, request, topics, time.wallMs());
+        GroupError refusal = decided instanceof Failed ? GroupError.NONE : carryOut(draft, time, out);
+        GroupReply reply = refusal == GroupError.NONE ? decided : Membership.failed(refusal);
+        MixedGroups.renew(sessions, writes.decided().group(request.groupId()), request, reply, time.nowMs());
+        writes.answerHeartbeat(request.groupId(), new Answer(token, reply), out);
     }
 
     private static boolean isNews(Heartbeat request, GroupReply.Assigned assigned) {
@@ -274,6 +303,16 @@ public final class GroupCoordinator {
                 }
             }
         });
+        if (ProtocolMigration.needsDowngrade(group)) {
+            boolean isJoin = draft.records().stream()
+                    .anyMatch(record -> record instanceof GroupRecord.Subscription it && it.value() != null);
+            GroupDraft back = writes.draft(group.groupId());
+            ProtocolMigration.downgrade(back, topics, isJoin && group.phase() == Group.Phase.STABLE);
+            // If this exceeds a limit, the members continue as they are.
+            if (carryOut(back, time, out) == GroupError.NONE) {
+                classic.adopt(back.group(), time.nowMs());
+            }
+        }
         return GroupError.NONE;
     }
 
@@ -385,6 +424,9 @@ public final class GroupCoordinator {
         }
         for (Sessions.MemberKey gone : sessions.expired(time.nowMs())) {
             GroupDraft draft = writes.draft(gone.groupId());
+            if (!draft.group().members().containsKey(gone.memberId())) {
+                continue; // An earlier removal has returned the group to the classic protocol.
+            }
             Membership.remove(draft, gone.memberId(), topics, time.wallMs());
             if (carryOut(draft, time, out) == GroupError.NONE) {
                 out.accept(new Announce("member " + gone.memberId() + " of group " + gone.groupId()

@@ -236,8 +236,11 @@ public final class GroupRecordCodec {
     }
 
     private static GroupOffsetValue toWire(CommittedOffset offset) {
-        return GroupOffsetValue.newBuilder()
-                .setOffset(offset.offset())
+        GroupOffsetValue.Builder value = GroupOffsetValue.newBuilder();
+        if (offset.expireTimestampMs() != CommittedOffset.NO_EXPIRY_TIME) {
+            value.setExpireTimestampMs(offset.expireTimestampMs());
+        }
+        return value.setOffset(offset.offset())
                 .setLeaderEpoch(offset.leaderEpoch())
                 .setMetadata(offset.metadata())
                 .setCommitTimestampMs(offset.commitTimestampMs())
@@ -246,7 +249,11 @@ public final class GroupRecordCodec {
 
     private static CommittedOffset fromWire(GroupOffsetValue value) {
         return new CommittedOffset(
-                value.getOffset(), value.getLeaderEpoch(), value.getMetadata(), value.getCommitTimestampMs());
+                value.getOffset(),
+                value.getLeaderEpoch(),
+                value.getMetadata(),
+                value.getCommitTimestampMs(),
+                value.hasExpireTimestampMs() ? value.getExpireTimestampMs() : CommittedOffset.NO_EXPIRY_TIME);
     }
 
     private static List<GroupPartitions> toWire(SortedSet<PartitionKey> partitions) {

@@ -13,7 +13,7 @@ public final class GroupSizes {
     private static final int STRING_BYTES = 48;
     private static final int ENTRY_BYTES = 48;
     private static final int PARTITION_BYTES = 72;
-    private static final int OFFSET_BYTES = 136;
+    private static final int OFFSET_BYTES = 144;
     private static final int GROUP_BYTES = 512;
     /** Includes the session and the empty collections of the assignments. */
     private static final int MEMBER_BYTES = 768;

@@ -54,6 +54,13 @@ final class KafkaConsumers {
         } catch (CostlyRegexException costly) {
             return new GroupReply.Failed(GroupError.INVALID_REQUEST, String.valueOf(costly.getMessage()));
         }
+        String holder = group.memberOf(caller.instanceId());
+        if (holder != null
+                && !holder.equals(memberId)
+                && group.members().getOrDefault(holder, NEW).isClassic()) {
+            // A classic member does not leave when it restarts.
+            draft.current(holder, group.current(holder).leftForNow());
+        }
         CurrentAssignment before = group.current(memberId);
         if (before.isAway()) {
             // Kafka clients keep their member id when they rejoin.
@@ -103,7 +110,7 @@ final class KafkaConsumers {
                 : GroupError.FENCED_MEMBER_EPOCH;
     }
 
-    private static GroupError identify(Group group, String memberId, String instanceId) {
+    static GroupError identify(Group group, String memberId, String instanceId) {
         Member member = group.members().get(memberId);
         if (member != null && (instanceId.isEmpty() || instanceId.equals(member.instanceId()))) {
             return GroupError.NONE;
@@ -148,10 +155,15 @@ final class KafkaConsumers {
         if (caller.epoch() >= 0 && group.isNothing()) {
             return Membership.failed(GroupError.GROUP_NOT_FOUND);
         } else if (caller.epoch() >= 0 || group.hasMembers()) {
-            if (!group.members().containsKey(caller.memberId())) {
-                return Membership.failed(GroupError.UNKNOWN_MEMBER);
-            }
+            Member member = group.members().get(caller.memberId());
             CurrentAssignment current = group.current(caller.memberId());
+            if (member == null) {
+                return Membership.failed(GroupError.UNKNOWN_MEMBER);
+            } else if (member.isClassic() && caller.epoch() != current.memberEpoch()) {
+                return Membership.failed(GroupError.ILLEGAL_GENERATION);
+            } else if (!member.isClassic() && !request.knowsMemberEpochs()) {
+                return Membership.failed(GroupError.INCONSISTENT_PROTOCOL);
+            }
             boolean isCurrent = caller.epoch() == current.memberEpoch()
                     || request.offsets().keySet().stream().allMatch(current::owns);
             if (!current.accepts(caller.epoch()) || !isCurrent) {

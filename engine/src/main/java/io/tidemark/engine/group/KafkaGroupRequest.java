@@ -52,9 +52,18 @@ public sealed interface KafkaGroupRequest extends GroupRequest {
     /** LeaveGroup, from a member or an administrator. Answered with {@link GroupReply.PerMember}. */
     record RemoveMembers(String groupId, List<Identity> members) implements KafkaGroupRequest {}
 
-    /** OffsetCommit. A negative offset removes the committed one. */
-    record CommitOffsets(String groupId, Identity caller, SortedMap<PartitionKey, CommittedOffset> offsets)
-            implements KafkaGroupRequest {}
+    /** OffsetCommit. A KIP-848 member must use a version that {@code knowsMemberEpochs}. */
+    record CommitOffsets(
+            String groupId,
+            Identity caller,
+            SortedMap<PartitionKey, CommittedOffset> offsets,
+            boolean knowsMemberEpochs)
+            implements KafkaGroupRequest {
+        /** In the newest version. */
+        public CommitOffsets(String groupId, Identity caller, SortedMap<PartitionKey, CommittedOffset> offsets) {
+            this(groupId, caller, offsets, true);
+        }
+    }
 
     /**
      * ConsumerGroupHeartbeat (KIP-848). Answered with {@link GroupReply.Reconciled}.

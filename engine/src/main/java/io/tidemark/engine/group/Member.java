@@ -48,6 +48,16 @@ public record Member(
         this(instanceId, rack, clientId, topics, rebalanceTimeoutMs, assignor, protocolType, protocolBytes, null);
     }
 
+    /** Whether it is a Kafka consumer that still uses the classic protocol, in a group that is changing to KIP-848. */
+    public boolean isClassic() {
+        return kafka != null && !protocolBytes.isEmpty();
+    }
+
+    /** The latest JoinGroup request of a member that {@link #isClassic}. */
+    ClassicMember asClassic() {
+        return ClassicRecordCodec.member(protocolBytes);
+    }
+
     boolean isStatic() {
         return !instanceId.isEmpty();
     }

@@ -4,13 +4,20 @@ package io.tidemark.engine.group;
 import io.tidemark.engine.group.GroupReply.Done;
 import io.tidemark.engine.group.GroupReply.PerPartition;
 import io.tidemark.metadata.image.PartitionKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 
 /** Commits and removes offsets. */
 final class OffsetChanges {
+    /** How long an empty group without offsets stays: the interval of Kafka's check. */
+    private static final long UNUSED_GROUP_MS = 600_000;
+
     private OffsetChanges() {}
 
     static GroupReply commit(GroupDraft draft, GroupRequest.Commit request) {
@@ -112,33 +119,67 @@ final class OffsetChanges {
     }
 
     /**
-     * Removes what nobody will miss: offsets of a group that has had no members for so long (KIP-211), and of topics that
-     * are gone. While there is a member, the offsets of topics that exist stay. Those of held topics are renewed.
+     * Removes the offsets that no member has used for the retention time (KIP-211), and then the group if nothing is left.
+     * The offsets of held topics are renewed.
      */
     static void expire(GroupDraft draft, GroupTopics topics, long retentionMs, long wallMs) {
         Group group = draft.group();
         draft.allowSplit();
         GroupEpoch epoch = group.epoch();
-        long emptySinceMs = epoch == null ? Long.MIN_VALUE : epoch.emptySinceMs();
+        long emptySinceMs = epoch == null || group.hasMembers() ? Long.MIN_VALUE : epoch.emptySinceMs();
+        Set<UUID> used = usedTopics(group, topics);
         group.offsets().forEach((key, offset) -> {
-            boolean isUsed = group.hasMembers() && topics.known().contains(key.topicId());
-            long sinceMs = !group.hasMembers()
-                    ? Math.max(emptySinceMs, offset.commitTimestampMs())
-                    : offset.commitTimestampMs();
-            if (!isUsed && topics.held().contains(key.topicId()) && wallMs - sinceMs >= retentionMs / 2) {
+            if (used.contains(key.topicId())) {
+                return;
+            }
+            long idleMs = wallMs - Math.max(emptySinceMs, offset.commitTimestampMs());
+            boolean isDue = offset.expireTimestampMs() == CommittedOffset.NO_EXPIRY_TIME
+                    ? idleMs >= retentionMs
+                    : wallMs >= offset.expireTimestampMs();
+            if (topics.held().contains(key.topicId()) && (isDue || idleMs >= retentionMs / 2)) {
                 // Merely skipping it would let it expire right after a failover, before its consumers have moved.
                 draft.emit(new GroupRecord.Offset(
                         group.groupId(),
                         key,
                         new CommittedOffset(offset.offset(), offset.leaderEpoch(), offset.metadata(), wallMs)));
-            } else if (!isUsed && wallMs - sinceMs >= retentionMs) {
+            } else if (isDue) {
                 draft.emit(new GroupRecord.Offset(group.groupId(), key, null));
             }
         });
-        boolean isOver = epoch != null && !group.hasMembers() && wallMs - emptySinceMs >= retentionMs;
-        if (isOver && draft.group().offsets().isEmpty()) {
-            forget(draft);
+        if (epoch != null && wallMs - epoch.emptySinceMs() >= Math.min(retentionMs, UNUSED_GROUP_MS)) {
+            forgetIfUnused(draft);
         }
+    }
+
+    /** Those that Kafka consumers subscribe to. A native member, or one whose subscription is uncertain, uses all that exist. */
+    private static Set<UUID> usedTopics(Group group, GroupTopics topics) {
+        ClassicGroup classic = group.classic();
+        List<String> names = new ArrayList<>();
+        for (Member member : group.members().values()) {
+            if (member.kafka() == null) {
+                return topics.known();
+            }
+            names.addAll(member.topics());
+        }
+        for (ClassicMember member : classic.members().values()) {
+            boolean isSettled = classic.phase() == ClassicState.Phase.STABLE
+                    && classic.protocolType().equals(ConsumerProtocol.TYPE);
+            SortedSet<String> subscribed = ConsumerProtocol.topics(member, any -> true);
+            if (!isSettled || subscribed.isEmpty()) {
+                return topics.known();
+            }
+            names.addAll(subscribed);
+        }
+        Set<UUID> used = new TreeSet<>();
+        for (String name : names) {
+            GroupTopic topic = topics.byName().get(name);
+            if (topic == null) {
+                // It may be deleted and come back with its id.
+                return topics.known();
+            }
+            used.add(topic.topicId());
+        }
+        return used;
     }
 
     /** Removes a group that has neither members nor offsets, without waiting for the retention time. */

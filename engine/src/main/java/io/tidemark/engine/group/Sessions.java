@@ -26,9 +26,13 @@ final class Sessions {
         }
     }
 
-    private record Session(long heardMs, long revokingVersion, long revokeByMs) {}
-
-    private static final Session FRESH = new Session(0, -1, Long.MAX_VALUE);
+    /** The timers of a member. */
+    private static final class Session {
+        long endMs;
+        long revokingVersion = -1;
+        long revokeByMs = Long.MAX_VALUE;
+        long rejoinByMs = Long.MAX_VALUE;
+    }
 
     Sessions(int timeoutMs) {
         this.timeoutMs = timeoutMs;
@@ -46,12 +50,30 @@ final class Sessions {
         sessions.clear();
     }
 
-    /** The member was heard of. */
+    /** The member was heard of. A classic member chooses its own timeout. */
     void heard(Group group, String memberId, long nowMs) {
-        MemberKey key = new MemberKey(group.groupId(), memberId);
-        Session before = sessions.getOrDefault(key, FRESH);
-        sessions.put(key, new Session(nowMs, before.revokingVersion, before.revokeByMs));
+        Member member = group.members().get(memberId);
+        sessions.computeIfAbsent(new MemberKey(group.groupId(), memberId), absent -> new Session()).endMs = nowMs
+                + (member != null && member.isClassic() ? member.asClassic().sessionTimeoutMs() : timeoutMs);
         follow(group, memberId, nowMs);
+    }
+
+    /** A classic member was heard of, and has been told to rejoin. */
+    void awaitRejoin(Group group, String memberId, long nowMs) {
+        heard(group, memberId, nowMs);
+        Session session = sessions.get(new MemberKey(group.groupId(), memberId));
+        Member member = group.members().get(memberId);
+        if (session != null && member != null) {
+            session.rejoinByMs = Math.min(session.rejoinByMs, nowMs + member.rebalanceTimeoutMs());
+        }
+    }
+
+    void rejoined(Group group, String memberId, long nowMs) {
+        heard(group, memberId, nowMs);
+        Session session = sessions.get(new MemberKey(group.groupId(), memberId));
+        if (session != null) {
+            session.rejoinByMs = Long.MAX_VALUE;
+        }
     }
 
     /** Keeps the time that a member may take to give partitions up; call when its assignment may have changed. */
@@ -65,9 +87,11 @@ final class Sessions {
         }
         CurrentAssignment current = group.current(memberId);
         if (current.revoking().isEmpty()) {
-            sessions.put(key, new Session(session.heardMs, -1, Long.MAX_VALUE));
+            session.revokingVersion = -1;
+            session.revokeByMs = Long.MAX_VALUE;
         } else if (session.revokingVersion != current.version()) {
-            sessions.put(key, new Session(session.heardMs, current.version(), nowMs + member.rebalanceTimeoutMs()));
+            session.revokingVersion = current.version();
+            session.revokeByMs = nowMs + member.rebalanceTimeoutMs();
         }
     }
 
@@ -75,7 +99,7 @@ final class Sessions {
     List<MemberKey> expired(long nowMs) {
         List<MemberKey> expired = new ArrayList<>();
         sessions.forEach((key, session) -> {
-            if (nowMs - session.heardMs >= timeoutMs || nowMs >= session.revokeByMs) {
+            if (nowMs >= session.endMs || nowMs >= session.revokeByMs || nowMs >= session.rejoinByMs) {
                 expired.add(key);
             }
         });

@@ -193,9 +193,13 @@ public final class GroupHost implements ImageListener {
             if (groups == null) {
                 counted.accept(HostedGroups.notCoordinator());
             } else {
-                if (request instanceof GroupRequest.Describe) {
-                    // Offsets must reflect a fork that was recorded since the last tick.
+                if (request instanceof GroupRequest.Describe || request instanceof GroupRequest.DeleteOffsets) {
+                    // Offsets must reflect a fork, and subscriptions a topic, that was recorded since the last tick.
+                    hasNewImage |= request instanceof GroupRequest.DeleteOffsets;
                     refreshTopics();
+                }
+                if (metadata.image().featureLevel() >= FeatureLevel.KAFKA_GROUP_MIGRATION) {
+                    groups.allowMigration();
                 }
                 budget.onBehalfOf(
                         user, () -> groups.onRequest(request, answer -> counted.accept(explained(user, answer))));

@@ -148,6 +148,10 @@ final class HostedGroups {
         guarded(() -> coordinator.onRequest(token, request, now(), effects::add));
     }
 
+    void allowMigration() {
+        coordinator.allowMigration();
+    }
+
     void onTopics(GroupTopics topics) {
         guarded(() -> coordinator.onTopics(topics, now(), effects::add));
     }

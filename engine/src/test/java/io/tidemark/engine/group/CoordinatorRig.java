@@ -103,6 +103,10 @@ final class CoordinatorRig {
         coordinator.onLoaded(log, now(), this::take);
     }
 
+    void allowMigration() {
+        coordinator.allowMigration();
+    }
+
     void pass(long ms) {
         nowMs += ms;
         coordinator.onTick(now(), this::take);

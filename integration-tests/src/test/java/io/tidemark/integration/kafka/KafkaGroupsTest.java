@@ -125,6 +125,28 @@ class KafkaGroupsTest {
         assertThatThrownBy(() -> describe(ADMIN, kind)).hasCauseInstanceOf(GroupIdNotFoundException.class);
     }
 
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(strings = {"eager", "cooperative"})
+    void aRunningGroupChangesToTheConsumerProtocolAndBack(String kind) throws Exception {
+        String name = "rolling-" + kind;
+        create(name);
+        Map<String, Object> classic = new HashMap<>(protocol(kind));
+        classic.put("heartbeat.interval.ms", 100);
+        try (var old = consumer(CLUSTER, name, classic)) {
+            old.subscribe(List.of(name));
+            await(() -> owned(old) == 2);
+            try (var added = consumer(CLUSTER, name, protocol("consumer"))) {
+                added.subscribe(List.of(name));
+                await(() -> owned(old) * owned(added) == 1);
+                assertThat(old.assignment()).doesNotContainAnyElementsOf(added.assignment());
+                assertThat(describe(ADMIN, name).type()).isEqualTo(GroupType.CONSUMER);
+            }
+            await(() -> owned(old) == 2);
+            assertThat(describe(ADMIN, name).type()).isEqualTo(GroupType.CLASSIC);
+        }
+    }
+
     @Test
     void aRegexPicksUpNewTopicsInAGroupSharedWithANativeMember() throws Exception {
         create("logs-a");
@@ -183,12 +205,9 @@ class KafkaGroupsTest {
                         .get(0)
                         .metadata())
                 .isEqualTo(opaque);
-        var sync = new SyncGroupRequestData()
-                .setGroupId(group)
-                .setMemberId(id)
-                .setGenerationId(1)
-                .setAssignments(
-                        List.of(new SyncGroupRequestAssignment().setMemberId(id).setAssignment(opaque)));
+        var sync = new SyncGroupRequestData().setGroupId(group).setMemberId(id).setGenerationId(1);
+        sync.setProtocolType("custom").setProtocolName("p");
+        sync.assignments().add(new SyncGroupRequestAssignment().setMemberId(id).setAssignment(opaque));
         assertThat(socket.call(Math.min(5, version), sync, new SyncGroupResponseData())
                         .assignment())
                 .isEqualTo(opaque);

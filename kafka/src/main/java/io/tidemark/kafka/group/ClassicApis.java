@@ -34,6 +34,7 @@ final class ClassicApis {
     private static final int CONFIRMED_ID_VERSION = 4;
     private static final int SKIP_ASSIGNMENT_VERSION = 9;
     private static final int BATCHED_LEAVE_VERSION = 3;
+    private static final int NAMED_PROTOCOL_VERSION = 5;
 
     private final KafkaGroupRequests groups;
 
@@ -96,6 +97,11 @@ final class ClassicApis {
     }
 
     CompletableFuture<SyncGroupResponseData> sync(KafkaCall call, SyncGroupRequestData request) {
+        if (call.version() >= NAMED_PROTOCOL_VERSION
+                && (request.protocolType() == null || request.protocolName() == null)) {
+            throw Errors.INCONSISTENT_GROUP_PROTOCOL.exception(
+                    "this version of SyncGroup must name the protocol and its type");
+        }
         Map<String, ByteString> assignments = new HashMap<>();
         request.assignments()
                 .forEach(entry -> assignments.put(entry.memberId(), ByteString.copyFrom(entry.assignment())));

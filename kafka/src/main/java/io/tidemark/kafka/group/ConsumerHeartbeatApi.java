@@ -90,7 +90,8 @@ final class ConsumerHeartbeatApi {
                     request.subscribedTopicNames() != null || request.subscribedTopicRegex() != null,
                     "a joining member must send topic names or a regex");
         }
-        if (request.serverAssignor() != null && !Assignors.isKnown(request.serverAssignor())) {
+        if (request.serverAssignor() != null
+                && (request.serverAssignor().isEmpty() || !Assignors.isKnown(request.serverAssignor()))) {
             throw Errors.UNSUPPORTED_ASSIGNOR.exception("group.remote.assignor must be uniform or range");
         }
         if (request.subscribedTopicNames() != null

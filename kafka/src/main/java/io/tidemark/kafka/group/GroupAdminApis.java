@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Assignment;
@@ -44,6 +45,8 @@ import org.jspecify.annotations.Nullable;
 /** Lists, describes and deletes groups. A native group appears as a KIP-848 group, and one with only offsets as classic. */
 final class GroupAdminApis {
     private static final int NOT_FOUND_VERSION = 6;
+    private static final String DEFAULT_ASSIGNOR = "uniform";
+    private static final byte CLASSIC_MEMBER = 0;
     private static final byte CONSUMER_MEMBER = 1;
 
     private final KafkaGroupRequests groups;
@@ -170,7 +173,7 @@ final class GroupAdminApis {
     private ConsumerGroupDescribeResponseData.DescribedGroup consumer(KafkaCall call, String groupId, Outcome outcome) {
         var described = new ConsumerGroupDescribeResponseData.DescribedGroup().setGroupId(groupId);
         Group group = outcome.group();
-        if (groupId.isEmpty()) {
+        if (groupId.isEmpty() && outcome.error() != Errors.GROUP_AUTHORIZATION_FAILED) {
             return described.setErrorCode(Errors.INVALID_GROUP_ID.code());
         } else if (group == null && outcome.error() != Errors.GROUP_ID_NOT_FOUND) {
             return described.setErrorCode(outcome.code()).setErrorMessage(outcome.message());
@@ -180,12 +183,26 @@ final class GroupAdminApis {
                     .setErrorCode(Errors.GROUP_ID_NOT_FOUND.code())
                     .setErrorMessage(notFound(groupId, group, "consumer"));
         }
+        if (hasHiddenAssignment(call, group)) {
+            return described
+                    .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())
+                    .setErrorMessage("the group reads a topic that the caller may not describe");
+        }
         group.members().forEach((id, member) -> described.members().add(member(call, group, id, member)));
         return described
                 .setGroupState(state(group))
                 .setGroupEpoch(group.groupEpoch())
                 .setAssignmentEpoch(group.groupEpoch())
-                .setAssignorName(group.assignor());
+                .setAssignorName(group.members().isEmpty() ? DEFAULT_ASSIGNOR : group.assignor());
+    }
+
+    private boolean hasHiddenAssignment(KafkaCall call, Group group) {
+        return group.members().keySet().stream()
+                .flatMap(id -> Stream.concat(group.current(id).assigned().stream(), group.target(id).stream()))
+                .map(PartitionKey::topicId)
+                .distinct()
+                .map(path.image().get().topics()::get)
+                .anyMatch(topic -> topic != null && !topic.isDeleted() && !isVisible(call, topic.name()));
     }
 
     private ConsumerGroupDescribeResponseData.Member member(
@@ -193,7 +210,7 @@ final class GroupAdminApis {
         KafkaMember kafka = Objects.requireNonNullElse(member.kafka(), new KafkaMember("", member.topics(), ""));
         return new ConsumerGroupDescribeResponseData.Member()
                 .setMemberId(memberId)
-                .setMemberType(CONSUMER_MEMBER)
+                .setMemberType(member.isClassic() ? CLASSIC_MEMBER : CONSUMER_MEMBER)
                 .setMemberEpoch(group.current(memberId).memberEpoch())
                 .setInstanceId(nullIfEmpty(member.instanceId()))
                 .setRackId(nullIfEmpty(member.rack()))

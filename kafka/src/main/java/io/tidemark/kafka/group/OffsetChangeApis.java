@@ -38,7 +38,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** OffsetCommit and OffsetDelete. */
 final class OffsetChangeApis {
-    private static final int GROUP_NOT_FOUND_VERSION = 9;
+    private static final int MEMBER_EPOCH_VERSION = 9;
 
     private final KafkaGroupRequests groups;
     private final TopicAccess topics;
@@ -78,7 +78,8 @@ final class OffsetChangeApis {
                                     partition.committedOffset(),
                                     Math.max(-1, partition.committedLeaderEpoch()),
                                     metadata,
-                                    wallMs));
+                                    wallMs,
+                                    groups.expireTimestampMs(wallMs, request.retentionTimeMs())));
                     submitted.add(result);
                 }
             }
@@ -87,10 +88,14 @@ final class OffsetChangeApis {
                 request.groupId(),
                 MemberFields.identity(
                         request.memberId(), request.groupInstanceId(), request.generationIdOrMemberEpoch()),
-                offsets);
+                offsets,
+                call.version() >= MEMBER_EPOCH_VERSION);
         return Outcome.of(request.groupId(), () -> groups.submit(call.context(), commit))
                 .thenApply(outcome -> {
-                    if (outcome.error() != Errors.NONE) {
+                    if (outcome.error() == Errors.GROUP_AUTHORIZATION_FAILED) {
+                        response.topics().forEach(topic -> topic.partitions()
+                                .forEach(result -> result.setErrorCode(outcome.code())));
+                    } else if (outcome.error() != Errors.NONE) {
                         submitted.forEach(result -> result.setErrorCode(
                                 commitError(outcome.error(), call.version()).code()));
                     }
@@ -101,7 +106,8 @@ final class OffsetChangeApis {
     private static Errors commitError(Errors error, short version) {
         return switch (error) {
             case GROUP_MAX_SIZE_REACHED, INVALID_REQUEST -> Errors.INVALID_COMMIT_OFFSET_SIZE;
-            case GROUP_ID_NOT_FOUND -> version < GROUP_NOT_FOUND_VERSION ? Errors.ILLEGAL_GENERATION : error;
+            case GROUP_ID_NOT_FOUND -> version < MEMBER_EPOCH_VERSION ? Errors.ILLEGAL_GENERATION : error;
+            case INCONSISTENT_GROUP_PROTOCOL -> Errors.UNSUPPORTED_VERSION;
             default -> error;
         };
     }

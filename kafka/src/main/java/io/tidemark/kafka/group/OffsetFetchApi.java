@@ -103,7 +103,9 @@ final class OffsetFetchApi {
         }
         return group.current(wanted.memberId()).memberEpoch() == wanted.memberEpoch()
                 ? Errors.NONE
-                : Errors.STALE_MEMBER_EPOCH;
+                : Objects.requireNonNull(group.members().get(wanted.memberId())).isClassic()
+                        ? Errors.ILLEGAL_GENERATION
+                        : Errors.STALE_MEMBER_EPOCH;
     }
 
     private List<OffsetFetchRequestTopics> all(

@@ -62,6 +62,9 @@ public final class FeatureLevel {
     /** Producer ids that do not repeat in another cluster, or in a copy of this one. */
     public static final int PRODUCER_STATE = 8;
 
+    /** Classic members in a group of KIP-848 consumers, and offsets with a retention time of their own. */
+    public static final int KAFKA_GROUP_MIGRATION = 8;
+
     /** The highest level that this software supports. */
     public static final int LATEST = PRODUCER_STATE;
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request.group;
 
+import io.tidemark.engine.group.CommittedOffset;
 import io.tidemark.engine.group.Group;
 import io.tidemark.engine.group.GroupError;
 import io.tidemark.engine.group.GroupReply;
@@ -49,6 +50,13 @@ public final class KafkaGroupRequests {
     /** The interval between the heartbeats of a KIP-848 member. */
     public int heartbeatIntervalMs() {
         return settings.heartbeatIntervalMs();
+    }
+
+    /** When an offset expires that is committed with this retention time, which is -1 for the broker's. */
+    public long expireTimestampMs(long wallMs, long retentionMs) {
+        return retentionMs == -1 || image.get().featureLevel() < FeatureLevel.KAFKA_GROUP_MIGRATION
+                ? CommittedOffset.NO_EXPIRY_TIME
+                : wallMs + Math.min(Math.max(0, retentionMs), Long.MAX_VALUE - wallMs);
     }
 
     /** The cause of a failure and its remedy, in one line. */

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.group;
+
+import static io.tidemark.engine.group.CoordinatorRig.REBALANCE_MS;
+import static io.tidemark.engine.group.CoordinatorRig.SESSION_MS;
+import static io.tidemark.engine.group.CoordinatorRig.commit;
+import static io.tidemark.engine.group.CoordinatorRig.identity;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.engine.group.GroupReply.Joined;
+import io.tidemark.engine.group.GroupReply.Reconciled;
+import io.tidemark.engine.group.KafkaGroupRequest.ClassicHeartbeat;
+import io.tidemark.engine.group.KafkaGroupRequest.Identity;
+import io.tidemark.metadata.image.PartitionKey;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ProtocolMigrationTest {
+    private static final GroupTopics TOPICS = new TestTopics().with("a", 6).build();
+    private static final SortedSet<PartitionKey> ALL = TOPICS.partitionsOf("a");
+
+    private final CoordinatorRig rig = new CoordinatorRig();
+
+    @AfterEach
+    void accountsForItsMemory() {
+        rig.assertBudgetMatchesLog();
+    }
+
+    @Test
+    void aNewConsumerGetsPartitionsOnlyAfterTheClassicMemberHasRevokedThem() {
+        Joined old = classicOwnerOfAll();
+        Reconciled added = consumer(0);
+        assertThat(added.assignment()).isEmpty();
+        rig.failOver(true);
+        rig.allowMigration();
+        assertThat(rig.error(commit(identity(old), 5))).isEqualTo(GroupError.NONE);
+        assertThat(rig.error(new ClassicHeartbeat("g", identity(old)))).isEqualTo(GroupError.REBALANCE_IN_PROGRESS);
+
+        SortedSet<PartitionKey> kept = assignmentOf((Joined) rig.call(join("old", ALL)));
+        assertThat(kept).hasSize(3);
+        assertThat(consumer(added.memberEpoch()).assignment()).isNullOrEmpty();
+
+        Joined rejoined = (Joined) rig.call(join("old", kept));
+        assertThat(consumer(added.memberEpoch()).assignment()).hasSize(3).doesNotContainAnyElementsOf(kept);
+        assertThat(rig.error(new ClassicHeartbeat("g", identity(rejoined)))).isEqualTo(GroupError.NONE);
+        assertThat(rig.error(commit(identity(old), 6))).isEqualTo(GroupError.ILLEGAL_GENERATION);
+    }
+
+    @Test
+    void theGroupReturnsToTheClassicProtocolWhenTheLastNewConsumerLeaves() {
+        Joined old = classicOwnerOfAll();
+        consumer(0);
+        consumer(-1);
+        assertThat(rig.group().usesConsumerProtocol()).isFalse();
+        assertThat(rig.error(commit(identity(old), 5))).isEqualTo(GroupError.NONE);
+        assertThat(rig.error(new ClassicHeartbeat("g", identity(old)))).isEqualTo(GroupError.REBALANCE_IN_PROGRESS);
+        assertThat(((Joined) rig.call(join("old", ALL))).leaderId()).isEqualTo("old");
+    }
+
+    @Test
+    void aWaitingJoinIsToldToRetryWhenTheGroupChangesProtocol() {
+        classicOwnerOfAll();
+        CompletableFuture<GroupReply> waiting = rig.submit(firstJoin("second"));
+        consumer(0);
+        assertThat(rig.await(waiting)).isEqualTo(Membership.failed(GroupError.REBALANCE_IN_PROGRESS));
+    }
+
+    @Test
+    void aClassicMemberThatNeverRejoinsIsRemoved() {
+        Joined old = classicOwnerOfAll();
+        int epoch = consumer(0).memberEpoch();
+        for (int ms = 0; ms < REBALANCE_MS; ms += 1_000) {
+            rig.call(new ClassicHeartbeat("g", identity(old)));
+            epoch = consumer(epoch).memberEpoch();
+            rig.pass(1_000);
+        }
+        assertThat(consumer(epoch).assignment()).isEqualTo(ALL);
+    }
+
+    @Test
+    void sessionsThatExpireTogetherLeaveAnEmptyGroup() {
+        classicOwnerOfAll();
+        consumer(0);
+        for (int i = 0; i < 2; i++) {
+            rig.pass(SESSION_MS);
+            rig.commitAll();
+        }
+        assertThat(rig.group().hasMembers()).isFalse();
+    }
+
+    @Test
+    void anOlderFeatureLevelKeepsTheProtocolsApart() {
+        rig.call(firstJoin("old"));
+        assertThat(rig.error(heartbeat(0))).isEqualTo(GroupError.INCONSISTENT_PROTOCOL);
+    }
+
+    private Joined classicOwnerOfAll() {
+        rig.allowMigration();
+        KafkaGroupRequest.Join join = firstJoin("old");
+        Joined joined = (Joined) rig.call(join);
+        rig.call(new KafkaGroupRequest.Sync(
+                "g",
+                identity(joined),
+                null,
+                null,
+                Map.of("old", ConsumerProtocol.assignment(join.member(), ALL, TOPICS))));
+        return joined;
+    }
+
+    private SortedSet<PartitionKey> assignmentOf(Joined joined) {
+        return requireNonNull(ConsumerProtocol.plainAssignment(
+                ((GroupReply.Synced) rig.call(CoordinatorRig.sync(joined))).assignment(), TOPICS));
+    }
+
+    private Reconciled consumer(int epoch) {
+        return (Reconciled) rig.call(heartbeat(epoch));
+    }
+
+    private static GroupRequest heartbeat(int epoch) {
+        return CoordinatorRig.heartbeat(new Identity("new", "", epoch), "a", new TreeSet<>());
+    }
+
+    private static KafkaGroupRequest.Join firstJoin(String id) {
+        return new KafkaGroupRequest.Join("g", "", id, "consumer", member(Set.of()), false, false);
+    }
+
+    private static KafkaGroupRequest.Join join(String id, Set<PartitionKey> owned) {
+        return new KafkaGroupRequest.Join("g", id, "unused", "consumer", member(owned), false, false);
+    }
+
+    /** Subscribes to the topic {@code a}, in version 1. */
+    private static ClassicMember member(Set<PartitionKey> owned) {
+        ByteBuffer bytes = ByteBuffer.allocate(64).putShort((short) 1);
+        bytes.putInt(1).putShort((short) 1).put((byte) 'a').putInt(-1);
+        bytes.putInt(1).putShort((short) 1).put((byte) 'a').putInt(owned.size());
+        owned.forEach(key -> bytes.putInt(key.partition()));
+        return new ClassicMember(
+                "",
+                "client",
+                "/host",
+                SESSION_MS,
+                REBALANCE_MS,
+                List.of(new ClassicMember.Protocol("range", ByteString.copyFrom(bytes.flip()))));
+    }
+}
