@@ -3,6 +3,8 @@ package io.tidemark.record;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,16 +49,55 @@ public record BatchPolicy(
         return codec == null || sent == null || codec == sent ? batch : recompress(batch, sent, codec, maxBytes);
     }
 
+    /**
+     * The first records, by index, that lack a required key or have a timestamp outside the limits.
+     *
+     * @param batch one batch that {@link BatchValidator} has accepted without a need for keys
+     */
+    public SortedMap<Integer, BatchFault> recordFaults(ByteBuffer batch, long nowMs, boolean needsKeys, int countMax) {
+        Compression sent = Compression.ofId(RecordBatch.codecId(batch));
+        ByteBuffer records = BatchRecords.encodedRecords(batch);
+        if (sent == null || sent == Compression.NONE) {
+            return recordFaults(batch, new RecordCursor(RecordInput.of(records)), nowMs, needsKeys, countMax);
+        }
+        try (Decompressor plain = Decompressor.open(sent, records, BatchRecords.DECOMPRESSED_MAX_BYTES)) {
+            return recordFaults(batch, new RecordCursor(RecordInput.of(plain)), nowMs, needsKeys, countMax);
+        }
+    }
+
+    private SortedMap<Integer, BatchFault> recordFaults(
+            ByteBuffer batch, RecordCursor cursor, long nowMs, boolean needsKeys, int countMax) {
+        SortedMap<Integer, BatchFault> faults = new TreeMap<>();
+        for (int i = 0; i < RecordBatch.count(batch) && faults.size() < countMax; i++) {
+            cursor.advance();
+            BatchFault fault = needsKeys && cursor.keyLength < 0
+                    ? BatchValidator.missingKey(i)
+                    : timestampFault(RecordBatch.baseTimestampMs(batch) + cursor.timestampDelta, nowMs);
+            if (fault != null) {
+                faults.put(i, fault);
+            }
+        }
+        return faults;
+    }
+
     private void checkTimestamp(long timestampMs, long nowMs) {
+        BatchFault fault = timestampFault(timestampMs, nowMs);
+        if (fault != null) {
+            throw new CorruptBatchException(fault);
+        }
+    }
+
+    private @Nullable BatchFault timestampFault(long timestampMs, long nowMs) {
         boolean isLate = nowMs - timestampMs > beforeMaxMs;
         if (timestampMs != NO_TIMESTAMP && (isLate || timestampMs - nowMs > afterMaxMs)) {
-            throw new CorruptBatchException(new BatchFault(
+            return new BatchFault(
                     BatchFault.Kind.INVALID_TIMESTAMP,
                     "the timestamp " + timestampMs + " is too far from the broker's time " + nowMs + "; the topic has "
                             + (isLate
                                     ? "message.timestamp.before.max.ms=" + beforeMaxMs
-                                    : "message.timestamp.after.max.ms=" + afterMaxMs)));
+                                    : "message.timestamp.after.max.ms=" + afterMaxMs));
         }
+        return null;
     }
 
     private void checkRecords(ByteBuffer batch, RecordInput records, long nowMs, int limitBytes) {

@@ -105,7 +105,7 @@ public final class BatchValidator {
                         + COMPACTED_RECORDS_MAX + "; send smaller batches");
     }
 
-    private static BatchFault missingKey(long index) {
+    static BatchFault missingKey(long index) {
         return new BatchFault(
                 BatchFault.Kind.INVALID_RECORD, "record " + index + " has no key; the topic is compacted");
     }

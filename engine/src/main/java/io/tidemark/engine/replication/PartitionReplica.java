@@ -48,6 +48,11 @@ public final class PartitionReplica {
         return assignment == null ? -1 : assignment.leaderEpoch();
     }
 
+    /** A copy of the log's leader epochs. */
+    public EpochHistory epochs() {
+        return log.epochs().copy();
+    }
+
     /** A client asks to write. */
     public void onProduce(ProduceInput input, long nowMs, Effects out) {
         guarded(out, () -> {
@@ -330,10 +335,7 @@ public final class PartitionReplica {
     }
 
     private int pendingFetches() {
-        if (leader != null) {
-            return leader.pendingFetches();
-        }
-        return follower == null ? 0 : follower.pendingFetches();
+        return leader != null ? leader.pendingFetches() : follower == null ? 0 : follower.pendingFetches();
     }
 
     /** Runs an input. A broken invariant or an internal error takes only this partition offline. */

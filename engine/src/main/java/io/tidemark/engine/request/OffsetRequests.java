@@ -4,6 +4,7 @@ package io.tidemark.engine.request;
 import com.google.protobuf.MessageLite;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.replication.DeleteInput;
+import io.tidemark.engine.replication.EpochHistory;
 import io.tidemark.engine.replication.OffsetInput;
 import io.tidemark.engine.runtime.HostInput;
 import io.tidemark.engine.runtime.OffsetReply;
@@ -47,18 +48,21 @@ public final class OffsetRequests {
                 request.getPartitionsList(),
                 MessageLite::getSerializedSize,
                 (ListOffsetsPartition wanted, Consumer<ListedOffset> done) ->
-                        new Lookup(queryOf(wanted), done).start(context),
+                        new Lookup(queryOf(wanted), false, done).start(context),
                 all -> ListOffsetsResponse.newBuilder().addAllPartitions(all).build(),
                 out);
     }
 
-    /** Like {@link #list}, with every kind of look-up that a partition supports. The results are in the order of the queries. */
+    /**
+     * Like {@link #list}, with every kind of look-up that a partition supports. The results are in the order of the queries. As in
+     * Kafka, the offset of a record comes with that record's leader epoch.
+     */
     public void lookUp(RequestContext context, List<OffsetQuery> queries, Responder<List<ListedOffset>> out) {
         gather(
                 context,
                 queries,
                 query -> query.partition().topic().length(),
-                (OffsetQuery query, Consumer<ListedOffset> done) -> new Lookup(query, done).start(context),
+                (OffsetQuery query, Consumer<ListedOffset> done) -> new Lookup(query, true, done).start(context),
                 Function.identity(),
                 out);
     }
@@ -174,9 +178,13 @@ public final class OffsetRequests {
         private final OffsetQuery wanted;
         private final Consumer<ListedOffset> done;
         private final ListedOffset.Builder answer;
+        private final boolean wantsRecordEpoch;
+        private @Nullable EpochHistory epochs;
 
-        Lookup(OffsetQuery wanted, Consumer<ListedOffset> done) {
+        Lookup(OffsetQuery wanted, boolean asKafka, Consumer<ListedOffset> done) {
             super(Permission.TOPIC_DESCRIBE, wanted.partition());
+            this.wantsRecordEpoch =
+                    asKafka && wanted.spec() != OffsetInput.Spec.LATEST && wanted.spec() != OffsetInput.Spec.EPOCH_END;
             this.wanted = wanted;
             this.done = done;
             this.answer = ListedOffset.newBuilder()
@@ -186,6 +194,7 @@ public final class OffsetRequests {
 
         @Override
         public void apply(PartitionHost host, long nowMs) {
+            epochs = wantsRecordEpoch ? host.replica().epochs() : null;
             host.offsets(
                     this,
                     token -> new OffsetInput(token, wanted.spec(), wanted.argument(), wanted.leaderEpoch()),
@@ -196,7 +205,7 @@ public final class OffsetRequests {
         public void found(long offset, long timestampMs, int leaderEpoch) {
             done.accept(answer.setOffset(offset)
                     .setTimestampMs(timestampMs)
-                    .setLeaderEpoch(leaderEpoch)
+                    .setLeaderEpoch(epochs == null ? leaderEpoch : epochs.leaderEpochAt(offset))
                     .build());
         }
 

@@ -23,6 +23,7 @@ final class ProduceCall implements ProduceReply {
     private final Consumer<ProduceResponse> answer;
     private final long startNs = System.nanoTime();
     private long logAppendTimeMs = -1;
+    private long originalAppendTimeMs = -1;
 
     ProduceCall(
             PartitionKey key,
@@ -51,10 +52,16 @@ final class ProduceCall implements ProduceReply {
     }
 
     @Override
+    public void appendedEarlier(long timeMs) {
+        originalAppendTimeMs = timeMs;
+    }
+
+    @Override
     public void completed(Effect.CompleteProduce result) {
         ProduceResponse.Builder response = ProduceResponse.newBuilder();
-        if (logAppendTimeMs >= 0 && !result.duplicate()) {
-            response.setLogAppendTimeMs(logAppendTimeMs);
+        long timeMs = result.duplicate() ? originalAppendTimeMs : logAppendTimeMs;
+        if (timeMs >= 0) {
+            response.setLogAppendTimeMs(timeMs);
         }
         finish(response.setBaseOffset(result.baseOffset())
                 .setLogStartOffset(result.logStartOffset())

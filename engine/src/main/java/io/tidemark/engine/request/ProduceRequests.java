@@ -11,6 +11,8 @@ import io.tidemark.engine.runtime.TopicSettings;
 import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.record.BatchFault;
+import io.tidemark.record.BatchValidator;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.security.FairShare;
 import io.tidemark.v1.Acks;
@@ -19,7 +21,9 @@ import io.tidemark.v1.InitProducerIdResponse;
 import io.tidemark.v1.ProduceRequest;
 import io.tidemark.v1.ProduceResponse;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.OptionalInt;
+import java.util.SortedMap;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -208,6 +212,24 @@ public final class ProduceRequests {
             lease.release();
             overloaded(charged, DataPath.SHARD_FULL);
         }
+    }
+
+    /**
+     * The first records of a refused batch that its topic does not accept, by index; none if the fault is the batch's own.
+     *
+     * @param batch writable, between position and limit
+     */
+    public SortedMap<Integer, BatchFault> recordFaults(
+            RequestContext context, String topicName, ByteBuffer batch, int countMax) {
+        TopicImage topic = path.image().get().topic(topicName);
+        if (topic == null
+                || BatchValidator.admit(
+                                batch, Integer.MAX_VALUE, path.memory().limits().decompressedBytes(), false)
+                        != null) {
+            return Collections.emptySortedMap();
+        }
+        return settings.batchPolicy(topic, context.listener().equals(BrokerListeners.KAFKA))
+                .recordFaults(batch.slice(), clock.wallMs(), settings.compaction(topic) != null, countMax);
     }
 
     /** Charges before the append, so that concurrent writes see each other, and refunds a batch that was not appended. */

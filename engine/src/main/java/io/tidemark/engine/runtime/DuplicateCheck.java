@@ -54,27 +54,30 @@ final class DuplicateCheck {
     }
 
     private Runnable compare(ByteBuffer batch, Effect.CompleteProduce result, ProduceReply reply, int leaderEpoch) {
-        try {
-            return differsFromOriginal(batch, result.baseOffset())
-                    ? () -> reply.rejected(rejection(ReplicaError.OUT_OF_ORDER_SEQUENCE, false, leaderEpoch))
-                    : () -> reply.completed(result);
+        long lastOffset = result.baseOffset() + RecordBatch.lastOffsetDelta(batch);
+        // Where retention or compaction has removed the original's records, the equal sequences decide, as in Kafka.
+        try (LogSlice slice = log.readVerified(lastOffset, 1, Long.MAX_VALUE)) {
+            ByteBuffer original = slice.buffers().stream()
+                    .filter(stored -> RecordBatch.baseOffset(stored) == result.baseOffset())
+                    .findFirst()
+                    .orElse(null);
+            if (original != null && !BatchSubset.isSubset(original, batch)) {
+                return () -> reply.rejected(rejection(ReplicaError.OUT_OF_ORDER_SEQUENCE, false, leaderEpoch));
+            } else if (original == null || !RecordBatch.isLogAppendTime(original)) {
+                return () -> reply.completed(result);
+            }
+            long appendTimeMs = RecordBatch.maxTimestampMs(original);
+            return () -> {
+                reply.appendedEarlier(appendTimeMs);
+                reply.completed(result);
+            };
+        } catch (OffsetOutOfRangeException deleted) {
+            return () -> reply.completed(result);
         } catch (IOException | RuntimeException | InternalError fault) {
             return () -> {
                 reply.rejected(rejection(ReplicaError.LOG_OFFLINE, true, leaderEpoch));
                 faults.tell(fault instanceof IOException io ? io : new IOException(fault));
             };
-        }
-    }
-
-    /** Where retention or compaction has removed the original's records, the equal sequences decide, as in Kafka. */
-    private boolean differsFromOriginal(ByteBuffer batch, long baseOffset) throws IOException {
-        long lastOffset = baseOffset + RecordBatch.lastOffsetDelta(batch);
-        try (LogSlice original = log.readVerified(lastOffset, 1, Long.MAX_VALUE)) {
-            return original.buffers().stream()
-                    .anyMatch(stored ->
-                            RecordBatch.baseOffset(stored) == baseOffset && !BatchSubset.isSubset(stored, batch));
-        } catch (OffsetOutOfRangeException deleted) {
-            return false;
         }
     }
 

@@ -16,4 +16,7 @@ public interface ProduceReply extends Reply {
     default @Nullable ByteBuffer batch() {
         return null;
     }
+
+    /** Precedes {@link #completed} for a duplicate whose original has a log append time. */
+    default void appendedEarlier(long logAppendTimeMs) {}
 }

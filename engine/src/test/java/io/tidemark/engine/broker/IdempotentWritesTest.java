@@ -90,6 +90,16 @@ class IdempotentWritesTest {
                 .isEqualTo(ERROR_CODE_OUT_OF_ORDER_SEQUENCE);
     }
 
+    @Test
+    void aRetryGetsTheLogAppendTimeOfTheOriginal() {
+        set("message.timestamp.type", "LogAppendTime");
+        long appendedMs = send(batch(0, Compression.NONE, 1_000, "a=1")).getLogAppendTimeMs();
+
+        assertThat(send(batch(0, Compression.NONE, 1_000, "a=1")).getLogAppendTimeMs())
+                .isEqualTo(appendedMs)
+                .isPositive();
+    }
+
     /** sarama runs its interceptors again for a retry, and they append their headers again. */
     @Test
     void aRetryMayAppendHeadersButNotChangeThem() {

@@ -12,7 +12,6 @@ import io.tidemark.v1.CreateAclsRequest;
 import io.tidemark.v1.CreateAclsResponse;
 import io.tidemark.v1.DeleteAclsRequest;
 import io.tidemark.v1.DeleteAclsResponse;
-import io.tidemark.v1.DeletedAcls;
 import io.tidemark.v1.DescribeAclsRequest;
 import io.tidemark.v1.DescribeAclsResponse;
 import java.util.ArrayList;
@@ -41,6 +40,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class AclApis {
     private static final byte KAFKA_UNKNOWN = 0;
     private static final byte KAFKA_ANY = 1;
+    private static final int REPEATED_MATCHES_MAX = 10_000;
 
     private final AdminCalls calls;
 
@@ -85,7 +85,7 @@ final class AclApis {
                 .build();
         return calls.run(call, () -> calls.requests().security().deleteAcls(call.context(), delete))
                 .thenCompose(Function.identity())
-                .thenApplyAsync(AclApis::deleted, call.responseExecutor());
+                .thenApplyAsync(outcome -> deleted(delete, outcome), call.responseExecutor());
     }
 
     /** Kafka without an authorizer responds alike, and MirrorMaker relies on it. */
@@ -129,18 +129,28 @@ final class AclApis {
         return response;
     }
 
-    private static DeleteAclsResponseData deleted(DeleteAclsResponse outcome) {
+    /** The engine reports an ACL under the first filter that matches it, and Kafka under each. */
+    private static DeleteAclsResponseData deleted(DeleteAclsRequest request, DeleteAclsResponse outcome) {
         Result result = Result.of(outcome.getError(), outcome.getErrorMessage());
         if (result.error() != Errors.NONE) {
             throw result.error().exception(result.message());
         }
         DeleteAclsResponseData response = new DeleteAclsResponseData();
-        for (DeletedAcls matches : outcome.getResultsList()) {
+        List<Acl> earlier = new ArrayList<>();
+        int repeatsLeft = REPEATED_MATCHES_MAX;
+        for (int i = 0; i < outcome.getResultsCount(); i++) {
+            AclFilter filter = request.getFilters(i);
+            List<Acl> matches = new ArrayList<>(earlier.stream()
+                    .filter(acl -> Acls.matches(filter, acl))
+                    .limit(repeatsLeft)
+                    .toList());
+            repeatsLeft -= matches.size();
+            matches.addAll(outcome.getResults(i).getAclsList());
+            earlier.addAll(outcome.getResults(i).getAclsList());
             response.filterResults()
                     .add(new DeleteAclsFilterResult()
-                            .setMatchingAcls(matches.getAclsList().stream()
-                                    .map(AclApis::match)
-                                    .toList()));
+                            .setMatchingAcls(
+                                    matches.stream().map(AclApis::match).toList()));
         }
         response.filterResults().forEach(success -> success.setErrorMessage(null));
         return response;

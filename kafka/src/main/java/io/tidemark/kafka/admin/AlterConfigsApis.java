@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.kafka.admin;
 
+import io.tidemark.engine.request.Permission;
+import io.tidemark.kafka.api.Entries;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.ReplicationThrottles;
@@ -90,8 +92,21 @@ final class AlterConfigsApis {
     }
 
     private CompletionStage<Result> apply(KafkaCall call, Edit edit, boolean validateOnly) {
-        calls.requests().configs().authorizeChange(call.context(), edit.target.topic());
+        if (edit.target.isTopic()) {
+            calls.authorizer()
+                    .require(call.context(), Permission.TOPIC_ALTER_CONFIGS, Entries.boundedName(edit.target.name()));
+        } else {
+            calls.requests().configs().authorizeChange(call.context(), edit.target.topic());
+        }
         AlterConfigsRequest request = translate(edit);
+        if (edit.target.isTopic() && calls.image().topic(request.getTopic()) == null) {
+            // Kafka validates the configs before it looks for the topic.
+            List<String> problems = KafkaTopicConfigs.problems(
+                    request.getSetMap(), calls.image().featureLevel());
+            if (!problems.isEmpty()) {
+                throw Errors.INVALID_CONFIG.exception(String.join("; ", problems));
+            }
+        }
         boolean isEmpty = request.getSetCount() + request.getRemoveCount() == 0;
         return calls.requests()
                 .configs()
@@ -100,9 +115,9 @@ final class AlterConfigsApis {
     }
 
     private AlterConfigsRequest translate(Edit edit) {
-        AlterConfigsRequest.Builder request = AlterConfigsRequest.newBuilder().setTopic(edit.target.topic());
+        AlterConfigsRequest.Builder request = AlterConfigsRequest.newBuilder();
         ClusterImage image = calls.image();
-        TopicImage topic = image.topic(request.getTopic());
+        TopicImage topic = edit.target.isTopic() ? image.topic(edit.target.name()) : null;
         Map<String, String> overrides = topic == null ? image.clusterConfigs() : topic.configs();
         Set<String> named = new HashSet<>();
 
@@ -131,7 +146,7 @@ final class AlterConfigsApis {
                     .filter(name -> !named.contains(name))
                     .forEach(request::addRemove);
         }
-        return request.build();
+        return request.setTopic(edit.target.topic()).build();
     }
 
     private static String storedName(ConfigTarget target, String name) {

@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.EndpointType;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
@@ -37,6 +38,7 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.TopicData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeQuorumRequest;
 
 /** DescribeCluster, DescribeLogDirs and DescribeQuorum. */
 final class ClusterApis {
@@ -121,8 +123,9 @@ final class ClusterApis {
 
     CompletableFuture<DescribeQuorumResponseData> quorum(KafkaCall call, DescribeQuorumRequestData request) {
         calls.authorizer().require(call.context(), Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER);
-        if (request.topics().size() != 1 || !request.topics().get(0).topicName().equals(METADATA_TOPIC)) {
-            throw Errors.UNKNOWN_TOPIC_OR_PARTITION.exception("the quorum's log is named " + METADATA_TOPIC);
+        if (!request.equals(DescribeQuorumRequest.singletonRequest(new TopicPartition(METADATA_TOPIC, 0)))) {
+            return CompletableFuture.completedFuture(
+                    DescribeQuorumRequest.getPartitionLevelErrorResponse(request, Errors.UNKNOWN_TOPIC_OR_PARTITION));
         }
         return broker.metadata().describeQuorum().toCompletableFuture().handle((quorum, failure) -> {
             if (failure != null || quorum.getController().getNodeId() < 0) {

@@ -7,6 +7,7 @@ import io.tidemark.engine.broker.NodeConfig;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.RejectedRequestException;
+import io.tidemark.kafka.api.Entries;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.control.TopicConfigKey;
@@ -82,9 +83,12 @@ final class ConfigDescriptions {
     }
 
     private List<DescribeConfigsResourceResult> configs(KafkaCall call, ConfigTarget target, List<String> names) {
+        if (target.isTopic()) {
+            calls.authorizer()
+                    .require(call.context(), Permission.TOPIC_DESCRIBE_CONFIGS, Entries.boundedName(target.name()));
+        }
         String name = target.topic();
         if (target.isTopic()) {
-            calls.authorizer().require(call.context(), Permission.TOPIC_DESCRIBE_CONFIGS, name);
             TopicImage topic = calls.image().topic(name);
             if (topic == null) {
                 throw Errors.UNKNOWN_TOPIC_OR_PARTITION.exception("no topic \"" + name + "\"");

@@ -2,6 +2,7 @@
 package io.tidemark.kafka.admin;
 
 import io.tidemark.engine.request.Permission;
+import io.tidemark.metadata.control.TopicName;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -31,8 +32,8 @@ record ConfigTarget(byte type, String name) {
     String topic() {
         if (!isTopic() && type != ConfigResource.Type.BROKER.id()) {
             throw Errors.INVALID_REQUEST.exception("only topics and brokers have configs");
-        } else if (isTopic() && name.isEmpty()) {
-            throw Errors.INVALID_TOPIC_EXCEPTION.exception("the topic name is empty");
+        } else if (isTopic() && TopicName.problem(name) != null) {
+            throw Errors.INVALID_TOPIC_EXCEPTION.exception(TopicName.problem(name));
         }
         return isTopic() ? name : "";
     }

@@ -90,15 +90,14 @@ final class QuotaApis {
     private static Predicate<Quota> filter(DescribeClientQuotasRequestData request) {
         Map<String, Predicate<String>> wanted = new HashMap<>();
         for (ComponentData component : request.components()) {
-            if (component.entityType().isEmpty() || wanted.put(component.entityType(), matcher(component)) != null) {
+            String type = component.entityType();
+            if (!type.isEmpty() && !TYPES.contains(type) && !type.equals(ClientQuotaEntity.IP)) {
+                throw Errors.UNSUPPORTED_VERSION.exception("unknown entity type " + type);
+            } else if (type.isEmpty() || wanted.put(type, matcher(component)) != null) {
                 throw Errors.INVALID_REQUEST.exception("each component of a filter needs an entity type of its own");
             }
         }
-        for (String type : wanted.keySet()) {
-            if (!TYPES.contains(type) && !type.equals(ClientQuotaEntity.IP)) {
-                throw Errors.UNSUPPORTED_VERSION.exception("unknown entity type " + type);
-            }
-        }
+
         if (wanted.containsKey(ClientQuotaEntity.IP) && wanted.size() > 1) {
             throw Errors.INVALID_REQUEST.exception("a filter cannot combine an IP with a user or a client id");
         }
@@ -155,6 +154,11 @@ final class QuotaApis {
             throw Errors.INVALID_REQUEST.exception("the request changes a quota more than once");
         }
         for (OpData op : entry.ops()) {
+            if (op.remove()
+                    && !List.of(PRODUCER_RATE, CONSUMER_RATE, REQUEST_PERCENTAGE)
+                            .contains(op.key())) {
+                continue; // As in Kafka, removing a quota that cannot be set succeeds.
+            }
             switch (op.key()) {
                 case PRODUCER_RATE -> change.setProducerByteRate(rate(op));
                 case CONSUMER_RATE -> change.setConsumerByteRate(rate(op));

@@ -7,6 +7,7 @@ import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.admin.SecurityRequests;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaErrors;
+import io.tidemark.metadata.image.SecurityTables;
 import io.tidemark.security.ScramVerifiers;
 import io.tidemark.v1.AlterUsersRequest;
 import io.tidemark.v1.DescribeUsersRequest;
@@ -15,12 +16,14 @@ import io.tidemark.v1.ScramMechanism;
 import io.tidemark.v1.ScramVerifier;
 import io.tidemark.v1.UserChange;
 import io.tidemark.v1.UserDescription;
+import io.tidemark.v1.UserRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialUpsertion;
@@ -72,6 +75,13 @@ final class ScramApis {
     }
 
     private CompletionStage<Result> submit(KafkaCall call, UserChange change) {
+        UserRecord user = calls.image().rows(SecurityTables.USERS).get(change.getName());
+        for (ScramMechanism removed : change.getRemoveList()) {
+            if (user == null
+                    || user.getVerifiersList().stream().noneMatch(verifier -> verifier.getMechanism() == removed)) {
+                throw Errors.RESOURCE_NOT_FOUND.exception("the user has no password for this mechanism");
+            }
+        }
         return calls.requests()
                 .security()
                 .alterUsers(
@@ -82,6 +92,9 @@ final class ScramApis {
     }
 
     private static UserChange change(String user, AlterUserScramCredentialsRequestData request) {
+        if (user.isEmpty()) {
+            throw Errors.UNACCEPTABLE_CREDENTIAL.exception("the user name is empty");
+        }
         List<ScramMechanism> removed = request.deletions().stream()
                 .filter(deletion -> deletion.name().equals(user))
                 .map(deletion -> mechanism(deletion.mechanism()))
@@ -132,7 +145,8 @@ final class ScramApis {
 
     private static DescribeUserScramCredentialsResponseData described(List<String> names, DescribeUsersResponse found) {
         var response = new DescribeUserScramCredentialsResponseData();
-        Set<String> missing = new TreeSet<>(names);
+        Set<String> missing = new TreeSet<>();
+        Set<String> repeated = names.stream().filter(name -> !missing.add(name)).collect(Collectors.toSet());
         for (UserDescription user : found.getUsersList()) {
             missing.remove(user.getName());
             List<CredentialInfo> credentials = user.getCredentialsList().stream()
@@ -152,6 +166,11 @@ final class ScramApis {
                             .setErrorCode(Errors.RESOURCE_NOT_FOUND.code())
                             .setErrorMessage("the user has no password"));
         }
+        response.results().stream()
+                .filter(result -> repeated.contains(result.user()))
+                .forEach(result -> result.setCredentialInfos(List.of())
+                        .setErrorCode(Errors.DUPLICATE_RESOURCE.code())
+                        .setErrorMessage("the request names the user more than once"));
         return response;
     }
 }

@@ -80,9 +80,13 @@ final class TopicApis {
     private CompletionStage<Result> create(KafkaCall call, CreatableTopic topic, boolean validateOnly) {
         // As in Kafka, these come before any other fault: applications ignore the first when they declare their topics.
         String name = Entries.boundedName(topic.name());
-        if (calls.image().topic(name) != null && mayCreate(call, name)) {
+        if (!calls.authorizer().allows(call.context(), Permission.CLUSTER_CREATE, Authorizer.CLUSTER)
+                && !calls.authorizer().allows(call.context(), Permission.TOPIC_CREATE, name)) {
+            calls.authorizer().require(call.context(), Permission.TOPIC_CREATE, name);
+        }
+        if (calls.image().topic(name) != null) {
             throw Errors.TOPIC_ALREADY_EXISTS.exception("topic " + name + " already exists");
-        } else if (TopicName.problem(name) != null && mayCreate(call, name)) {
+        } else if (TopicName.problem(name) != null) {
             throw Errors.INVALID_TOPIC_EXCEPTION.exception(TopicName.problem(name));
         }
         return topics.createKafkaTopic(
@@ -90,11 +94,6 @@ final class TopicApis {
                         creation(topic).setValidateOnly(validateOnly).build())
                 .thenApply(done -> Result.of(done.getError(), done.getErrorMessage())
                         .ofAssignment(!topic.assignments().isEmpty()));
-    }
-
-    private boolean mayCreate(KafkaCall call, String name) {
-        return calls.authorizer().allows(call.context(), Permission.TOPIC_CREATE, name)
-                || calls.authorizer().allows(call.context(), Permission.CLUSTER_CREATE, Authorizer.CLUSTER);
     }
 
     private static CreateTopicRequest.Builder creation(CreatableTopic topic) {

@@ -16,12 +16,15 @@ final class BatchErrors {
     private BatchErrors() {}
 
     /** Why Kafka refuses a batch that the engine might accept; null if it does not. */
-    static @Nullable ApiError refusal(ByteBuffer batch, short version) {
-        boolean isComplete = batch.remaining() >= RecordBatch.HEADER_BYTES;
+    static @Nullable ApiError refusal(ByteBuffer batch, short version, boolean hasValidAcks) {
+        boolean isComplete = batch.remaining() >= RecordBatch.HEADER_BYTES
+                && RecordBatch.lengthField(batch.slice()) <= batch.remaining() - RecordBatch.LENGTH_OVERHEAD_BYTES;
         if (isComplete
                 && version < ZSTD_VERSION
                 && Compression.ofId(RecordBatch.codecId(batch.slice())) == Compression.ZSTD) {
             return new ApiError(Errors.UNSUPPORTED_COMPRESSION_TYPE, "zstd needs Produce version " + ZSTD_VERSION);
+        } else if (!hasValidAcks && isOneBatch(batch.slice())) {
+            return new ApiError(Errors.INVALID_REQUIRED_ACKS, "acks must be -1, 0 or 1");
         } else if (isComplete && RecordBatch.baseOffset(batch.slice()) != 0) {
             return new ApiError(Errors.INVALID_RECORD, "the base offset of a produced batch must be 0");
         }
@@ -41,9 +44,13 @@ final class BatchErrors {
 
     private static boolean isCorrupt(ByteBuffer batch) {
         ByteBuffer view = batch.slice();
+        return isOneBatch(view) && Crc.compute(view) != RecordBatch.crc(view);
+    }
+
+    /** The engine refuses anything else. */
+    private static boolean isOneBatch(ByteBuffer view) {
         return view.remaining() >= RecordBatch.HEADER_BYTES
                 && RecordBatch.magic(view) == RecordBatch.MAGIC
-                && RecordBatch.lengthField(view) == view.remaining() - RecordBatch.LENGTH_OVERHEAD_BYTES
-                && Crc.compute(view) != RecordBatch.crc(view);
+                && RecordBatch.lengthField(view) == view.remaining() - RecordBatch.LENGTH_OVERHEAD_BYTES;
     }
 }

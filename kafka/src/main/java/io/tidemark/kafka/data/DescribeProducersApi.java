@@ -10,6 +10,7 @@ import io.tidemark.engine.request.ProducerRequests.Listing;
 import io.tidemark.engine.request.Refusal;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaErrors;
+import io.tidemark.metadata.control.TopicName;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -20,6 +21,7 @@ import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionResponse;
 import org.apache.kafka.common.message.DescribeProducersResponseData.ProducerState;
 import org.apache.kafka.common.message.DescribeProducersResponseData.TopicResponse;
+import org.apache.kafka.common.protocol.Errors;
 
 /** DescribeProducers (KIP-664). No producer has a transaction. Thread-safe. */
 final class DescribeProducersApi {
@@ -52,6 +54,9 @@ final class DescribeProducersApi {
             TopicResponse partitions = new TopicResponse().setName(topic.name());
             response.topics().add(partitions);
             topic.partitionIndexes().forEach(index -> partitions.partitions().add(partition(index, listings.next())));
+            if (TopicName.problem(topic.name()) != null) {
+                partitions.partitions().forEach(result -> result.setErrorCode(Errors.INVALID_TOPIC_EXCEPTION.code()));
+            }
         }
         return response;
     }

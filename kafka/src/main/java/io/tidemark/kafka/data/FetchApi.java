@@ -152,7 +152,8 @@ final class FetchApi {
             return Calls.after(call, LEASE_POLL_MS).thenCompose(later -> {
                 current.close();
                 current = () -> {};
-                if (path.directory().leaseEndMs() > arrivalMs + leaseMs) {
+                // A broker uses nine tenths of a lease, counted from when it sent the heartbeat.
+                if (path.directory().leaseEndMs() > arrivalMs + leaseMs - leaseMs / 10) {
                     return read(withLeaderEpochs(request));
                 }
                 return clock.monotonicMs() < arrivalMs + Math.min(leaseMs, LEASE_WAIT_MAX_MS)

@@ -177,7 +177,7 @@ final class OffsetApis {
                 new PartitionRef(topic, ByteString.EMPTY, partition),
                 spec,
                 argument,
-                leaderEpoch < 0 ? OptionalInt.empty() : OptionalInt.of(leaderEpoch));
+                leaderEpoch == -1 ? OptionalInt.empty() : OptionalInt.of(leaderEpoch));
     }
 
     private CompletableFuture<Iterator<ListedOffset>> lookUp(KafkaCall call, List<OffsetQuery> queries, int retries) {

@@ -4,11 +4,14 @@ package io.tidemark.kafka.data;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.DataPath;
+import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.ProduceRequests;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaEndpoints;
+import io.tidemark.record.BatchFault;
 import io.tidemark.v1.Acks;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.InitProducerIdResponse;
@@ -18,6 +21,7 @@ import io.tidemark.v1.ProduceResponse;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -47,6 +51,8 @@ final class ProduceApi {
     /** Further errors of a response have only a code, so that a response cannot be much larger than its request. */
     private static final int MESSAGES_MAX = 64;
 
+    private static final int RECORD_ERRORS_MAX = 1_000;
+
     /** A broker without ids soon returns a retriable error, since another broker may have some. */
     private static final long ID_WAIT_MS = 500;
 
@@ -71,10 +77,9 @@ final class ProduceApi {
     CompletableFuture<ProduceResponseData> produce(KafkaCall call, ProduceRequestData request) {
         Acks acks =
                 switch (request.acks()) {
-                    case -1 -> Acks.ACKS_ALL;
                     case 0 -> Acks.ACKS_NONE;
                     case 1 -> Acks.ACKS_LEADER;
-                    default -> throw Errors.INVALID_REQUIRED_ACKS.exception();
+                    default -> Acks.ACKS_ALL;
                 };
         if (acks == Acks.ACKS_NONE) {
             call.omitResponse();
@@ -88,7 +93,10 @@ final class ProduceApi {
             throw Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception("transactions are not supported");
         }
         if ((request.producerId() == -1) != (request.producerEpoch() == -1)) {
-            throw Errors.INVALID_REQUEST.exception("give both a producer id and its epoch, or neither");
+            throw path.authorizer().check(call.context(), Permission.CLUSTER_IDEMPOTENT_WRITE, Authorizer.CLUSTER)
+                            == null
+                    ? Errors.INVALID_REQUEST.exception("give both a producer id and its epoch, or neither")
+                    : Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
         }
         CompletableFuture<InitProducerIdResponse> allocated = new CompletableFuture<>();
         writes.initProducerId(call.context(), allocated::complete);
@@ -133,7 +141,9 @@ final class ProduceApi {
         private final ProduceResponseData response = new ProduceResponseData();
         private final CompletableFuture<ProduceResponseData> done = new CompletableFuture<>();
         private final AtomicInteger missing = new AtomicInteger(1);
+        private boolean hasValidAcks;
         private int errors;
+        private int recordErrorsLeft = RECORD_ERRORS_MAX;
         private volatile Errors lastError = Errors.NONE;
 
         Submission(KafkaCall call, Acks acks, int timeoutMs) {
@@ -153,6 +163,7 @@ final class ProduceApi {
         }
 
         CompletableFuture<ProduceResponseData> start(ProduceRequestData request) {
+            hasValidAcks = Math.abs(request.acks()) <= 1;
             for (var topic : request.topicData()) {
                 String name = Calls.boundedName(topic.name());
                 TopicProduceResponse results = new TopicProduceResponse().setName(topic.name());
@@ -204,7 +215,7 @@ final class ProduceApi {
             RefusedSequences.Sequence sequence = RefusedSequences.Sequence.of(write.batch());
             // In place of a refused batch the engine gets none, so that it still reports a denied or missing partition
             // first.
-            ApiError refusal = BatchErrors.refusal(write.batch(), call.version());
+            ApiError refusal = BatchErrors.refusal(write.batch(), call.version(), hasValidAcks);
             CompletableFuture<ProduceResponse> outcome = new CompletableFuture<>();
             ProduceRequest request = ProduceRequest.newBuilder()
                     .setTopic(partition.topic())
@@ -226,14 +237,33 @@ final class ProduceApi {
             if (leftMs > 0 && outcome.isDone() && outcome.join().getError() == ErrorCode.ERROR_CODE_OVERLOADED) {
                 return false;
             }
-            ApiError malformed = outcome.isDone()
-                    ? BatchErrors.of(
-                            DataErrors.produce(outcome.join().getError(), call.version(), partition.topic()),
-                            write.batch(),
-                            refusal)
-                    : null;
+            ApiError malformed =
+                    outcome.isDone() ? malformed(write, outcome.join().getError(), refusal) : null;
             watch(outcome.thenAccept(answer -> onOutcome(partition, sequence, answer, result, malformed)));
             return true;
+        }
+
+        /** The error that replaces the engine's, if any. Also lists the records that the topic refuses (KIP-467). */
+        private @Nullable ApiError malformed(Write write, ErrorCode code, @Nullable ApiError refusal) {
+            String topic = write.partition().topic();
+            boolean blamesRecords =
+                    code == ErrorCode.ERROR_CODE_INVALID_RECORD || code == ErrorCode.ERROR_CODE_INVALID_TIMESTAMP;
+            if (!blamesRecords || recordErrorsLeft == 0) {
+                return BatchErrors.of(DataErrors.produce(code, call.version(), topic), write.batch(), refusal);
+            }
+            SortedMap<Integer, BatchFault> faults =
+                    writes.recordFaults(call.context(), topic, write.batch(), recordErrorsLeft);
+            recordErrorsLeft -= faults.size();
+            faults.forEach((index, fault) -> write.result()
+                    .recordErrors()
+                    .add(new ProduceResponseData.BatchIndexAndErrorMessage()
+                            .setBatchIndex(index)
+                            .setBatchIndexErrorMessage(fault.message())));
+            return faults.values().stream()
+                    .filter(fault -> fault.kind() == BatchFault.Kind.INVALID_TIMESTAMP)
+                    .map(fault -> new ApiError(Errors.INVALID_TIMESTAMP, fault.message()))
+                    .findFirst()
+                    .orElse(null);
         }
 
         private void onOutcome(
