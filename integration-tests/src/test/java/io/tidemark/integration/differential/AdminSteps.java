@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.integration.differential;
 
+import java.util.Collections;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
@@ -9,18 +10,19 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.Re
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
-import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeQuorumRequestData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData.ListPartitionReassignmentsTopics;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.jspecify.annotations.Nullable;
 
 /** Configs, replicas and the cluster. */
 final class AdminSteps {
@@ -64,18 +66,8 @@ final class AdminSteps {
         this.topics = topics;
     }
 
-    static boolean set(Client client, String topic, String key, String value) {
-        IncrementalAlterConfigsResponseData response = client.ask(incremental(topic, key, value, 0));
-        return response.responses().stream().anyMatch(result -> result.errorCode() == 0);
-    }
-
-    static @Nullable String get(Client client, String topic, String key) {
-        DescribeConfigsResponseData response = client.ask(describe(topic, key));
-        return response.results().stream()
-                .flatMap(result -> result.configs().stream())
-                .map(config -> config.value())
-                .findAny()
-                .orElse(null);
+    static void set(Client client, String topic, String key, String value) {
+        client.ask(incremental(topic, key, value, 0));
     }
 
     private static IncrementalAlterConfigsRequestData incremental(
@@ -119,7 +111,7 @@ final class AdminSteps {
             client.call(incremental(topic, config[0], config[1], dice.mostly(dice.any(0, 0, 0, 1), 2))
                     .setValidateOnly(dice.oneIn(5)));
         }
-        topics.awaitChanges();
+        topics.awaitApplied();
         describeConfig(topic, config[0]);
     }
 
@@ -170,18 +162,55 @@ final class AdminSteps {
         }
     }
 
+    private void logDirs(Dice dice) {
+        long partitions = topics.describeAll().stream()
+                .mapToLong(topic -> topic.partitions().size())
+                .sum();
+        client.await(
+                "the log directory has the current partitions",
+                () -> partitions
+                        == client
+                                .<DescribeLogDirsResponseData>ask(new DescribeLogDirsRequestData().setTopics(null))
+                                .results()
+                                .stream()
+                                .flatMap(directory -> directory.topics().stream())
+                                .filter(topic -> client.names.isOwn(topic.name()))
+                                .mapToLong(topic -> topic.partitions().size())
+                                .sum());
+        var request = new DescribeLogDirsRequestData();
+        dice.few(client::topic).forEach(topic -> request.topics()
+                .add(new DescribeLogDirsRequestData.DescribableLogDirTopic()
+                        .setTopic(topic)
+                        .setPartitions(dice.few(client::partition))));
+        client.<DescribeLogDirsResponseData>call(
+                dice.oneIn(4) ? request.setTopics(null) : request,
+                client.version(ApiKeys.DESCRIBE_LOG_DIRS),
+                response -> response.results()
+                        .forEach(directory -> directory.topics().removeIf(topic -> !client.names.isOwn(topic.name()))));
+    }
+
+    /** Only the sign of positions in the two systems' metadata logs can be compared. */
+    private void quorum(Dice dice) {
+        var partition = new DescribeQuorumRequestData.PartitionData().setPartitionIndex(dice.any(0, 0, 0, 1));
+        var topic = new DescribeQuorumRequestData.TopicData()
+                .setTopicName(dice.oneIn(5) ? client.topic() : "__cluster_metadata")
+                .setPartitions(Collections.nCopies(dice.mostly(1, 0, 2), partition));
+        client.<DescribeQuorumResponseData>call(
+                new DescribeQuorumRequestData().setTopics(Collections.nCopies(dice.mostly(1, 0, 2), topic)),
+                client.version(ApiKeys.DESCRIBE_QUORUM),
+                response -> response.topics().forEach(each -> each.partitions()
+                        .forEach(log -> log.setLeaderEpoch(Integer.signum(log.leaderEpoch()))
+                                .setHighWatermark(Long.signum(log.highWatermark())))));
+    }
+
     void cluster(Dice dice) {
-        switch (dice.below(3)) {
+        switch (dice.below(4)) {
             case 0 ->
                 client.call(new DescribeClusterRequestData()
                         .setIncludeClusterAuthorizedOperations(dice.oneIn(2))
                         .setEndpointType(dice.any(1, 1, 1, 2, 9).byteValue()));
-            case 1 ->
-                client.call(new DescribeAclsRequestData()
-                        .setResourceTypeFilter((byte) 1)
-                        .setPatternTypeFilter((byte) 1)
-                        .setOperation((byte) 1)
-                        .setPermissionType((byte) 1));
+            case 1 -> logDirs(dice);
+            case 2 -> quorum(dice);
             // The advertised APIs and features differ by design.
             default ->
                 client.<ApiVersionsResponseData>call(

@@ -4,15 +4,23 @@ package io.tidemark.integration.differential;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
 import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -120,6 +128,71 @@ final class AgingSteps {
         client.call(groups.commitRequest(dice, group)
                 .setMemberId(joined.memberId())
                 .setGenerationIdOrMemberEpoch(joined.generationId()));
+    }
+
+    /** Leaves a producer, offsets with and without a retention time of their own, a live group and an empty one. */
+    void beforeExpiry(Dice dice) {
+        client.call(write(client.names.of("a"), 0, "k", "v"));
+        commit("simple", -1);
+        commit("kept", 86_400_000);
+        commit("live", -1);
+        for (String name : List.of("live", "left")) {
+            client.ask(heartbeat(name, 0)
+                    .setRebalanceTimeoutMs(60_000)
+                    .setSubscribedTopicNames(List.of(client.names.of("a")))
+                    .setTopicPartitions(List.of()));
+        }
+        client.ask(heartbeat("left", -1));
+    }
+
+    void afterExpiry(Dice dice) {
+        client.await("the unused groups and offsets expire", TimeUnit.MINUTES.toNanos(4), () -> {
+            // Joining again keeps the session.
+            client.ask(heartbeat("live", 0)
+                    .setRebalanceTimeoutMs(60_000)
+                    .setSubscribedTopicNames(List.of(client.names.of("a")))
+                    .setTopicPartitions(List.of()));
+            return client.<ListGroupsResponseData>ask(new ListGroupsRequestData())
+                                    .groups()
+                                    .size()
+                            == 2
+                    && client.<OffsetFetchResponseData>ask(offsets("live"))
+                                    .groups()
+                                    .get(0)
+                                    .topics()
+                                    .size()
+                            == 1;
+        });
+        Stream.of("simple", "kept", "live", "left").forEach(name -> client.call(offsets(name), (short) 8));
+        client.call(write(client.names.of("a"), 7, "k", "v"));
+        client.call(read(client.names.of("a"), 0));
+    }
+
+    private void commit(String group, long retentionMs) {
+        var request =
+                new OffsetCommitRequestData().setGroupId(client.names.of(group)).setRetentionTimeMs(retentionMs);
+        for (String topic : List.of("a", "b")) {
+            request.topics()
+                    .add(new OffsetCommitRequestData.OffsetCommitRequestTopic()
+                            .setName(client.names.of(topic))
+                            .setPartitions(List.of(
+                                    new OffsetCommitRequestData.OffsetCommitRequestPartition().setCommittedOffset(1))));
+        }
+        client.call(request, (short) 4);
+    }
+
+    private ConsumerGroupHeartbeatRequestData heartbeat(String group, int epoch) {
+        return new ConsumerGroupHeartbeatRequestData()
+                .setGroupId(client.names.of(group))
+                .setMemberId("c")
+                .setMemberEpoch(epoch);
+    }
+
+    private OffsetFetchRequestData offsets(String group) {
+        return new OffsetFetchRequestData()
+                .setGroups(List.of(new OffsetFetchRequestData.OffsetFetchRequestGroup()
+                        .setGroupId(client.names.of(group))
+                        .setTopics(null)));
     }
 
     private String create(String name, Map<String, String> configs) {

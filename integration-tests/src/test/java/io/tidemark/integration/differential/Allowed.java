@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Allowed(
         String subject,
+        String area,
         String reason,
         String kafka,
         String tidemark,
@@ -52,6 +53,7 @@ record Allowed(
         String match = values.get("match");
         return new Allowed(
                 values.get("subject"),
+                values.get("area"),
                 values.get("reason"),
                 values.get("kafka"),
                 values.get("tidemark"),

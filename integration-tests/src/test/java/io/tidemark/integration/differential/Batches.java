@@ -73,7 +73,7 @@ final class Batches {
                 "last-delta",
                 "max-timestamp",
                 "control",
-                "append-time");
+                dice.oneIn(4) ? "append-time" : "checksum");
         switch (client.tag(kind, kind)) {
             case "truncated" -> batch.limit(dice.any(5, 30, size - 1));
             case "empty" -> batch.limit(0);
@@ -120,18 +120,25 @@ final class Batches {
                     batch.compressionType(),
                     batch.timestampType(),
                     names.describeTime(batch.maxTimestamp())));
-            batch.forEach(record -> records.append(List.of(
-                    record.offset(),
-                    names.describeTime(record.timestamp()),
-                    text(record.key()),
-                    text(record.value()),
-                    Arrays.toString(record.headers()))));
+            records.append(names.contents.computeIfAbsent(
+                    List.of(batch.baseOffset(), batch.checksum()), absent -> contents(batch, names)));
         }
         return Map.of(
                 "records",
                 batches.get(0).baseOffset() + ".."
                         + batches.get(batches.size() - 1).lastOffset() + Fields.digest(records.toString())
                         + Fields.digest(headers.toString()));
+    }
+
+    private static String contents(RecordBatch batch, Names names) {
+        StringBuilder records = new StringBuilder();
+        batch.forEach(record -> records.append(List.of(
+                record.offset(),
+                names.describeTime(record.timestamp()),
+                text(record.key()),
+                text(record.value()),
+                Arrays.toString(record.headers()))));
+        return Fields.digest(records.toString());
     }
 
     static String text(@Nullable ByteBuffer bytes) {

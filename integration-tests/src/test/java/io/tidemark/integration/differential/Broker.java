@@ -3,22 +3,48 @@ package io.tidemark.integration.differential;
 
 import io.tidemark.testkit.EmbeddedCluster;
 import java.util.Map;
+import java.util.TreeMap;
 
-/** A one-node cluster of either system. {@code restart} stops it cleanly and starts it at the same address. */
-record Broker(String address, Runnable restart) {
+/**
+ * A one-node cluster of either system. Anonymous callers are super users, and users who log in are subject to ACLs.
+ *
+ * @param loginAddress where SCRAM logins are served without TLS
+ * @param appliesLate whether it confirms a change before it has applied it, as Kafka does
+ * @param restart stops it cleanly and starts it at the same addresses
+ */
+record Broker(String address, String loginAddress, boolean appliesLate, Runnable restart) {
     /** The settings of both systems. */
     static final Map<String, String> SETTINGS = Map.of(
             "auto.create.topics.enable", "false",
             "offsets.topic.num.partitions", "1",
             "group.initial.rebalance.delay.ms", "0",
             "log.retention.ms", "-1",
-            "log.retention.check.interval.ms", "200");
+            "log.retention.check.interval.ms", "200",
+            "sasl.enabled.mechanisms", "SCRAM-SHA-256,SCRAM-SHA-512",
+            "super.users", "User:admin;User:ANONYMOUS");
+
+    /** A busy machine must not fence the node. Some fetches wait for a heartbeat. */
+    static EmbeddedCluster startTidemark(Map<String, String> settings) {
+        Map<String, String> all = new TreeMap<>(Map.of(
+                "ssl.allow.plaintext.clients", "true",
+                "authentication.required", "false",
+                "broker.session.timeout.ms", "60000",
+                "broker.stall.timeout.ms", "0",
+                "broker.heartbeat.interval.ms", "100"));
+        all.putAll(SETTINGS);
+        all.putAll(settings);
+        return EmbeddedCluster.secure(1, all);
+    }
 
     static Broker of(EmbeddedCluster tidemark) {
-        return new Broker(tidemark.kafkaBootstrap(), () -> {
+        return new Broker(tidemark.kafkaBootstrap(), tidemark.kafkaBootstrap(), false, () -> {
             tidemark.stop(1);
             tidemark.start(1);
             tidemark.awaitReady();
         });
+    }
+
+    Broker restartedBy(Runnable other) {
+        return new Broker(address, loginAddress, appliesLate, other);
     }
 }

@@ -234,7 +234,7 @@ final class ClassicSteps {
                         .setMemberId(id)
                         .setGroupInstanceId(instanceId)
                         .setGenerationId(known));
-                client.call(dice.oneIn(8) ? request.setProtocolName("other") : request);
+                client.call(dice.oneIn(8) ? request.setProtocolName(dice.any("other", null)) : request);
             }
         }
     }

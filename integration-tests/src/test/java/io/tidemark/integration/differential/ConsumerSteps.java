@@ -105,7 +105,7 @@ final class ConsumerSteps {
             case 0 ->
                 client.call(
                         groups.commitRequest(dice, groupId).setMemberId(id).setGenerationIdOrMemberEpoch(epoch),
-                        (short) 9);
+                        dice.oneIn(5) ? client.version(ApiKeys.OFFSET_COMMIT) : 9);
             case 1 ->
                 client.call(
                         new OffsetFetchRequestData()

@@ -4,14 +4,16 @@ package io.tidemark.integration.differential;
 import io.tidemark.integration.differential.Batches.Writer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -32,9 +34,9 @@ import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** Writes and reads records. Three idempotent producers and a plain one share the partitions. */
@@ -45,49 +47,90 @@ final class DataSteps {
     /** The acknowledged batches of each producer and partition. */
     private final Map<String, List<MemoryRecords>> written = new HashMap<>();
 
-    /** The first batch that was sent under each range of sequences, acknowledged or not. */
-    private final Map<String, MemoryRecords> sent = new HashMap<>();
+    /** The batches that were sent under each range of sequences, acknowledged or not. */
+    private final Map<String, Set<MemoryRecords>> sent = new HashMap<>();
+
+    /** The lowest sequence that each producer has sent to a partition since its last acknowledgement. */
+    private final Map<String, Integer> refused = new HashMap<>();
+
+    private boolean hasRestarted;
 
     DataSteps(Client client) {
         this.client = client;
     }
 
+    void onRestart() {
+        hasRestarted = true;
+    }
+
     void produce(Dice dice) {
         String topic = client.topic();
         int producer = dice.below(4);
-        short acks = dice.mostly(dice.any(-1, -1, 1), 0).shortValue();
+        short acks = dice.mostly(dice.any(-1, -1, 1), 0, 0, 2).shortValue();
         Map<Integer, MemoryRecords> batches = new TreeMap<>();
         for (int partition : dice.few(client::partition)) {
             MemoryRecords batch = next(dice, producer, history(topic, partition, producer));
-            MemoryRecords earlier = batch.firstBatch() == null
-                    ? null
-                    : sent.putIfAbsent(topic + "/" + partition + "/" + sequences(batch), batch);
-            if (producer != 0 && earlier != null && !earlier.equals(batch)) {
-                client.tag("reused-sequences", batch);
+            if (producer != 0) {
+                Set<MemoryRecords> alike = sentLike(topic, partition, batch);
+                alike.add(batch);
+                if (alike.size() > 1) {
+                    client.tag("reused-sequences", batch);
+                }
+            }
+            if (producer != 0
+                    && batch.firstBatch().baseSequence()
+                            > refused.getOrDefault(topic + "/" + partition + "/" + producer, Integer.MAX_VALUE)) {
+                client.tag("after-refusal", batch);
+            }
+            if (producer != 0) {
+                refused.merge(
+                        topic + "/" + partition + "/" + producer,
+                        batch.firstBatch().baseSequence(),
+                        Math::min);
             }
             batches.put(partition, dice.isOdd() ? Batches.distort(client, dice, batch) : batch);
         }
+        if (hasRestarted && client.hasTag("retry")) {
+            client.tag("retry-after-restart", batches);
+        }
+        if ((client.hasTag("reused-sequences") || client.hasTag("retry-after-restart"))
+                && !client.hasTag("append-time")
+                && !client.hasTag("after-refusal")) {
+            client.tag(Client.UNDONE, batches); // Neither broker stores a batch that it takes for a retry.
+        }
         ProduceRequestData request = produceRequest(client, topic, batches).setAcks(acks);
         if (acks == 0) {
-            // The only sign of an error is that the connection closes.
-            client.send(client.connection, request, client.version(ApiKeys.PRODUCE));
+            // The only sign of an error is that the connection closes, and the refusal is forgotten with it.
+            batches.keySet().forEach(partition -> refused.remove(topic + "/" + partition + "/" + producer));
+            client.send(client.caller(), request, client.version(ApiKeys.PRODUCE));
             client.call(new ListPartitionReassignmentsRequestData().setTopics(List.of()));
             return;
         }
-        if (dice.oneIn(100)) {
-            client.call(produceRequest(
-                            client,
-                            client.names.of("a"),
-                            Map.of(0, MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[0]))))
-                    .setAcks((short) 2));
-        }
+
         ProduceResponseData response = client.call(request);
         response.responses().forEach(results -> results.partitionResponses().forEach(result -> {
             List<MemoryRecords> history = history(topic, result.index(), producer);
-            if (result.errorCode() == 0 && !history.contains(batches.get(result.index()))) {
-                history.add(batches.get(result.index()));
+            MemoryRecords batch = batches.get(result.index());
+            if (result.errorCode() == 0) {
+                refused.remove(topic + "/" + result.index() + "/" + producer);
+            }
+            if (!history.contains(batch)
+                    && (result.errorCode() == 0
+                            || (result.errorCode() == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER.code()
+                                    && repeatsKnownSequences(topic, result.index(), batch)))) {
+                history.add(batch);
             }
         }));
+    }
+
+    /** Whether the broker acknowledges an earlier batch with these sequences. Kafka then acknowledges this one too. */
+    private boolean repeatsKnownSequences(String topic, int partition, MemoryRecords batch) {
+        return sentLike(topic, partition, batch).stream()
+                .filter(earlier -> !earlier.equals(batch))
+                .map(earlier -> client.<ProduceResponseData>ask(
+                        client.caller(), produceRequest(client, topic, Map.of(partition, earlier))))
+                .flatMap(response -> response.responses().stream())
+                .anyMatch(results -> results.partitionResponses().get(0).errorCode() == 0);
     }
 
     static ProduceRequestData produceRequest(Client client, String topic, Map<Integer, MemoryRecords> batches) {
@@ -121,6 +164,10 @@ final class DataSteps {
                     "sequence", dice.any(0, 0, sequence, (sequence + 1) & Integer.MAX_VALUE, Integer.MAX_VALUE));
         }
         return Batches.generate(client, dice, new Writer(1_000_000 + producer, epoch, sequence));
+    }
+
+    private Set<MemoryRecords> sentLike(String topic, int partition, MemoryRecords batch) {
+        return sent.computeIfAbsent(topic + "/" + partition + "/" + sequences(batch), absent -> new LinkedHashSet<>());
     }
 
     private static List<Number> sequences(MemoryRecords records) {
@@ -160,6 +207,7 @@ final class DataSteps {
                                             .setFetchOffset(dice.mostly(
                                                     dice.oneIn(2) ? 0L : dice.below(8), -1L, Long.MAX_VALUE))
                                             .setCurrentLeaderEpoch(leaderEpoch(dice))
+                                            .setLastFetchedEpoch(dice.oneIn(60) ? dice.any(0, 100) : -1)
                                             .setPartitionMaxBytes(dice.mostly(MIB, 0, 1, 200)))
                                     .toList()));
         }
@@ -167,6 +215,11 @@ final class DataSteps {
                 .flatMap(topic -> topic.partitions().stream())
                 .anyMatch(partition -> partition.partitionMaxBytes() < MIB)) {
             client.tag("partition-limit", request);
+        }
+        if (request.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .anyMatch(partition -> partition.lastFetchedEpoch() >= 0)) {
+            client.tag("replica-field", request);
         }
         fetch(request, client.version(ApiKeys.FETCH));
     }
@@ -215,9 +268,9 @@ final class DataSteps {
         fetch(next, version);
     }
 
-    /** None, the first, or one far ahead. */
+    /** None, the first, an impossible one, or one far ahead. */
     private static int leaderEpoch(Dice dice) {
-        return dice.mostly(-1, 0, 100);
+        return dice.mostly(-1, 0, -2, 100);
     }
 
     void listOffsets(Dice dice) {
@@ -292,6 +345,15 @@ final class DataSteps {
                                         .setCurrentLeaderEpoch(leaderEpoch(dice)))
                                 .toList()));
         client.call(request);
+    }
+
+    void describeProducers(Dice dice) {
+        client.call(new DescribeProducersRequestData()
+                .setTopics(dice.few(client::topic).stream()
+                        .map(topic -> new DescribeProducersRequestData.TopicRequest()
+                                .setName(topic)
+                                .setPartitionIndexes(dice.few(client::partition)))
+                        .toList()));
     }
 
     void deleteRecords(Dice dice) {

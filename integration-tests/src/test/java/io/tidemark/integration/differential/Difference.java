@@ -4,9 +4,11 @@ package io.tidemark.integration.differential;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,10 @@ record Difference(Exchange kafka, Exchange tidemark) {
             List<Exchange> compared,
             List<Difference> unlisted,
             @Nullable Step divergedAt) {
+        Set<String> labels() {
+            return compared.stream().map(Exchange::label).collect(Collectors.toSet());
+        }
+
         long requests() {
             return compared.stream()
                     .filter(exchange -> !exchange.api().equals("Observed"))
@@ -59,8 +65,11 @@ record Difference(Exchange kafka, Exchange tidemark) {
     private boolean diverges() {
         if (!kafka.label().equals(tidemark.label())) {
             return true;
+        } else if (kafka.fields().equals(tidemark.fields()) || tidemark.tags().contains(Client.UNDONE)) {
+            return false;
         }
         boolean bothFailed = paths().stream()
+                .filter(path -> !path.endsWith("logAppendTimeMs"))
                 .allMatch(path -> path.endsWith("errorCode")
                         && kafka.fields().containsKey(path)
                         && tidemark.fields().containsKey(path));
@@ -94,6 +103,9 @@ record Difference(Exchange kafka, Exchange tidemark) {
         if (!kafka.label().equals(tidemark.label())) {
             return List.of(kafka.label() + " " + kafka.fields() + " -> " + tidemark.label() + " " + tidemark.fields());
         }
+        if (kafka.fields().equals(tidemark.fields())) {
+            return List.of();
+        }
         return paths().stream()
                 .map(path -> kafka.label() + " " + tidemark.tags() + " " + path + ": "
                         + kafka.fields().getOrDefault(path, "none") + " -> "
@@ -105,15 +117,15 @@ record Difference(Exchange kafka, Exchange tidemark) {
     /** Equal for differences that probably have the same cause. */
     String signature() {
         return unlistedLines()
-                .get(0)
-                .replaceFirst(" v\\d+ \\[.*?] (\\S*/)?", " ")
-                .replaceAll("#\\p{XDigit}+|\\d+", "");
+                        .get(0)
+                        .replaceFirst(" v\\d+ \\[.*?] (\\S*/)?", " ")
+                        .replaceAll("#\\p{XDigit}+|\\d+", "")
+                + (tidemark.tags().contains(Client.AS_USER) ? " as user" : "");
     }
 
     @Override
     public String toString() {
         return String.join("\n", unlistedLines()) + "\n  in " + tidemark.step() + ": "
-                + tidemark.request()
-                        .substring(0, Math.min(900, tidemark.request().length()));
+                + "%.1200s".formatted(tidemark.request());
     }
 }

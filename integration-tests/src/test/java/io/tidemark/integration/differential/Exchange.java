@@ -13,7 +13,7 @@ import java.util.SortedMap;
  * @param request the request, for reports
  * @param fields the response's values by path
  */
-record Exchange(Step step, String label, List<String> tags, String request, SortedMap<String, String> fields) {
+record Exchange(Step step, String label, List<String> tags, Object request, SortedMap<String, String> fields) {
     String api() {
         return label.split(" ", -1)[0];
     }

@@ -13,9 +13,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.Message;
@@ -41,15 +44,42 @@ final class Fields {
             "memberId",
             "key",
             "resourceName",
+            "producerId",
+            "mechanism",
+            "batchIndex",
+            "entityType",
             "user");
 
-    private static final Set<String> IGNORED =
-            Set.of("errorMessage", "batchIndexErrorMessage", "host", "port", "clusterId", "documentation");
+    private static final Set<String> IGNORED = Set.of(
+            "errorMessage",
+            "batchIndexErrorMessage",
+            "host",
+            "port",
+            "clusterId",
+            "documentation",
+            "logDir",
+            "partitionSize",
+            "replicaDirectoryId");
 
     /** Only the sign of these is specified. */
-    private static final Set<String> OPAQUE =
-            Set.of("producerId", "sessionId", "memberEpoch", "groupEpoch", "assignmentEpoch");
+    private static final Set<String> OPAQUE = Set.of(
+            "producerId",
+            "sessionId",
+            "memberEpoch",
+            "groupEpoch",
+            "assignmentEpoch",
+            "totalBytes",
+            "usableBytes",
+            "logEndOffset",
+            "lastFetchTimestamp",
+            "lastCaughtUpTimestamp");
 
+    private static final Set<String> OPERATIONS = Set.of("authorizedOperations", "clusterAuthorizedOperations");
+    private static final Set<String> TIMES = Set.of("timestamp", "logAppendTimeMs", "lastTimestamp");
+
+    private static final Map<Class<?>, List<Field>> PROTOCOL_FIELDS = new ConcurrentHashMap<>();
+    private static final Map<Class<?>, Map<String, Object>> DEFAULTS = new ConcurrentHashMap<>();
+    private static final Pattern PRINTABLE = Pattern.compile("[!-<>-~]{0,40}");
     private static final Pattern MEMBER_SUFFIX = Pattern.compile("-\\p{XDigit}{8}-[-\\p{XDigit}]{27}");
 
     private final Names names;
@@ -72,7 +102,7 @@ final class Fields {
     private void addStruct(String path, Message struct, boolean isElement) {
         Map<String, Object> fields = changedFields(struct);
         if (fields.containsKey("errorCode")) {
-            fields.keySet().retainAll(Set.of("errorCode"));
+            fields.keySet().retainAll(Set.of("errorCode", "recordErrors"));
         } else if (isElement) {
             fields.keySet().removeAll(KEYS);
         }
@@ -108,7 +138,11 @@ final class Fields {
             values.put(path + name, Errors.forCode(code).name());
         } else if (value instanceof Number number && OPAQUE.contains(name)) {
             values.put(path + name, number.longValue() < 0 ? number.toString() : "assigned");
-        } else if (value instanceof Long time && (name.equals("timestamp") || name.equals("logAppendTimeMs"))) {
+        } else if (value instanceof Integer bits && OPERATIONS.contains(name)) {
+            Stream.of(AclOperation.values())
+                    .filter(operation -> (bits >> operation.code() & 1) == 1)
+                    .forEach(operation -> values.put(path + name + "/" + operation, "allowed"));
+        } else if (value instanceof Long time && TIMES.contains(name)) {
             values.put(path + name, names.describeTime(time));
         } else {
             values.put(path + name, text(value));
@@ -133,7 +167,7 @@ final class Fields {
         }
         String raw = value instanceof byte[] bytes ? new String(bytes, ISO_8859_1) : String.valueOf(value);
         String text = MEMBER_SUFFIX.matcher(names.withoutPrefix(raw)).replaceAll("");
-        return text.length() <= 40 && text.matches("[!-<>-~]*") ? text : digest(text);
+        return PRINTABLE.matcher(text).matches() ? text : digest(text);
     }
 
     static String digest(String text) {
@@ -141,32 +175,38 @@ final class Fields {
     }
 
     private static Map<String, Object> changedFields(Message struct) {
+        Map<String, Object> defaults = DEFAULTS.computeIfAbsent(struct.getClass(), Fields::defaults);
+        Map<String, Object> fields = allFields(struct);
+        fields.entrySet()
+                .removeIf(field -> IGNORED.contains(field.getKey())
+                        || Objects.deepEquals(field.getValue(), defaults.get(field.getKey())));
+        return fields;
+    }
+
+    private static Map<String, Object> defaults(Class<?> type) {
         try {
-            Map<String, Object> defaults =
-                    allFields(struct.getClass().getConstructor().newInstance());
-            Map<String, Object> fields = allFields(struct);
-            fields.entrySet()
-                    .removeIf(field -> IGNORED.contains(field.getKey())
-                            || Objects.deepEquals(field.getValue(), defaults.get(field.getKey())));
-            return fields;
+            return allFields((Message) type.getConstructor().newInstance());
         } catch (ReflectiveOperationException unexpected) {
             throw new IllegalStateException(unexpected);
         }
     }
 
-    /** Kafka's generated classes keep the fields of the protocol package-private, and their own bookkeeping private. */
     private static Map<String, Object> allFields(Message struct) {
         Map<String, Object> fields = new TreeMap<>();
-        for (Field field : struct.getClass().getDeclaredFields()) {
-            if (field.getModifiers() == 0) {
-                field.setAccessible(true);
-                try {
-                    fields.put(field.getName(), field.get(struct));
-                } catch (IllegalAccessException unexpected) {
-                    throw new IllegalStateException(unexpected);
-                }
+        for (Field field : PROTOCOL_FIELDS.computeIfAbsent(struct.getClass(), Fields::protocolFields)) {
+            try {
+                fields.put(field.getName(), field.get(struct));
+            } catch (IllegalAccessException unexpected) {
+                throw new IllegalStateException(unexpected);
             }
         }
         return fields;
+    }
+
+    /** Kafka's generated classes keep the fields of the protocol package-private, and their own bookkeeping private. */
+    private static List<Field> protocolFields(Class<?> type) {
+        return Stream.of(type.getDeclaredFields())
+                .filter(field -> field.getModifiers() == 0 && field.trySetAccessible())
+                .toList();
     }
 }

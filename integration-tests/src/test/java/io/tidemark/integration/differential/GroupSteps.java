@@ -50,7 +50,7 @@ final class GroupSteps {
     void tearDown() {
         List<String> groups = client.<ListGroupsResponseData>ask(new ListGroupsRequestData()).groups().stream()
                 .map(group -> group.groupId())
-                .filter(id -> id.isEmpty() || client.names.isOwn(id))
+                .filter(client::ownsGroup)
                 .toList();
         client.ask(new DeleteGroupsRequestData().setGroupsNames(groups));
     }
@@ -59,7 +59,7 @@ final class GroupSteps {
     void removeUnused() {
         for (var group :
                 client.<ListGroupsResponseData>ask(new ListGroupsRequestData()).groups()) {
-            if (group.protocolType().isEmpty() && (group.groupId().isEmpty() || client.names.isOwn(group.groupId()))) {
+            if (group.protocolType().isEmpty() && client.ownsGroup(group.groupId())) {
                 OffsetFetchResponseData offsets = client.ask(new OffsetFetchRequestData()
                         .setGroups(List.of(new OffsetFetchRequestGroup()
                                 .setGroupId(group.groupId())
@@ -198,7 +198,7 @@ final class GroupSteps {
             request.setTypesFilter(List.of(dice.any("classic", "Consumer", "share", "other")));
         }
         client.<ListGroupsResponseData>call(request, client.version(ApiKeys.LIST_GROUPS), response -> {
-            response.groups().removeIf(group -> !client.names.isOwn(group.groupId()));
+            response.groups().removeIf(group -> !client.ownsGroup(group.groupId()));
             response.groups().forEach(group -> group.setGroupState(consumerState(group.groupState())));
         });
     }

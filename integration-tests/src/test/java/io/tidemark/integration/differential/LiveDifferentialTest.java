@@ -2,12 +2,10 @@
 package io.tidemark.integration.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.tidemark.integration.mirror.KafkaBroker;
-import io.tidemark.testkit.EmbeddedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,73 +32,86 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.SAME_THREAD)
 @Timeout(value = 12, unit = TimeUnit.HOURS)
 class LiveDifferentialTest {
-    private static final int STEPS = 150;
-    private static final int SAMPLE_SEQUENCES = 8;
-    private static final List<String> KAFKA_SETTINGS = List.of(
-            "message.max.bytes=1048588",
-            "offsets.retention.check.interval.ms=2000000000",
-            "log.initial.task.delay.ms=0",
-            "log.segment.delete.delay.ms=1000",
-            "group.consumer.assignment.interval.ms=0",
-            "group.coordinator.append.linger.ms=0");
+    private static final int STEPS = 600;
+    private static final int CONCURRENT_SEQUENCES = 12;
+    private static final int SAMPLE_REQUESTS = 1_500;
+    private static final String KINDS = System.getProperty("differential.kinds", ".*");
 
-    private final List<AutoCloseable> started = new ArrayList<>();
-    private Broker kafka;
-    private Broker tidemark;
-    private Versions versions;
+    private Pair pair;
+
+    /** The first occurrence of a kind of difference. */
+    private record Finding(Difference difference, long seed, List<Step> steps) {}
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
-        String running = System.getProperty("differential.kafka");
-        kafka = running == null ? startKafka(directory) : new Broker(running, () -> {});
-        EmbeddedCluster cluster = EmbeddedCluster.of(1, Broker.SETTINGS);
-        started.add(cluster);
-        tidemark = Broker.of(cluster);
-        versions = Versions.advertisedBy(tidemark.address());
-    }
-
-    private Broker startKafka(Path directory) throws Exception {
-        List<String> settings = new ArrayList<>(KAFKA_SETTINGS);
-        Broker.SETTINGS.forEach((key, value) -> settings.add(key + "=" + value));
-        KafkaBroker process = new KafkaBroker(directory, "PLAINTEXT", settings);
-        started.add(process);
-        return new Broker(
-                process.address(), () -> assertThatCode(process::restart).doesNotThrowAnyException());
+        pair = new Pair(directory, Map.of(), List.of());
     }
 
     @AfterAll
-    void stop() throws Exception {
-        for (AutoCloseable each : started) {
-            each.close();
+    void stop() {
+        if (pair != null) {
+            pair.close();
         }
     }
 
     @Test
     void generatedSequencesShowNoUnlistedDifference() {
         long firstSeed = Long.getLong("differential.seed", System.currentTimeMillis());
-        int slowEvery = Integer.getInteger("differential.slowEvery", 50);
-        Map<String, String> reports = new TreeMap<>();
+        Instant end = Instant.now().plusSeconds(Integer.getInteger("differential.seconds", Integer.MAX_VALUE));
+        Map<String, Finding> findings = new TreeMap<>();
         Set<String> covered = new TreeSet<>();
         long compared = 0;
-        for (int i = 0; compared < Long.getLong("differential.requests", 20_000); i++) {
-            List<Step> steps = Step.generate(firstSeed + i, STEPS, slowEvery > 0 && i % slowEvery == 0).stream()
-                    .filter(step -> step.kind().name().matches(System.getProperty("differential.kinds", ".*")))
-                    .toList();
-            Difference.Result result = compare(steps);
-            compared += result.requests();
-            result.compared().forEach(exchange -> covered.add(exchange.label()));
-            for (Difference difference : result.unlisted()) {
-                if (!reports.containsKey(difference.signature())) {
-                    String report = difference + "\n  seed " + (firstSeed + i) + ", steps " + shrink(steps, difference);
-                    reports.put(difference.signature(), report);
-                    System.out.println(report);
+        for (int round = 0;
+                compared < Long.getLong("differential.requests", 50_000)
+                        && Instant.now().isBefore(end);
+                round++) {
+            long seed = firstSeed + (long) round * CONCURRENT_SEQUENCES;
+            List<List<Step>> sequences = sequences(seed, round);
+            List<Difference.Result> results = pair.compareAll(sequences);
+            for (int i = 0; i < results.size(); i++) {
+                compared += results.get(i).requests();
+                covered.addAll(results.get(i).labels());
+                for (Difference difference : results.get(i).unlisted()) {
+                    if (findings.putIfAbsent(
+                                    difference.signature(), new Finding(difference, seed + i, sequences.get(i)))
+                            == null) {
+                        System.out.println(difference + "\n  seed " + (seed + i));
+                    }
                 }
             }
         }
-        System.out.println("Compared " + compared + " requests from seed " + firstSeed + ": " + reports.size()
+        System.out.println("Compared " + compared + " requests from seed " + firstSeed + ": " + findings.size()
                 + " kinds of unlisted differences");
-        System.out.println("Advertised but not compared: " + versions.notAmong(covered));
-        assertThat(reports.values()).isEmpty();
+        assertThat(findings.values().stream().map(this::report)).isEmpty();
+        assertThat(pair.faults()).isEmpty();
+        if (KINDS.equals(".*")) {
+            assertThat(pair.versions.notAmong(covered))
+                    .as("advertised but not compared")
+                    .isEmpty();
+        }
+    }
+
+    private static List<List<Step>> sequences(long seed, int round) {
+        int slowEvery = Integer.getInteger("differential.slowEvery", 20);
+        return IntStream.range(0, CONCURRENT_SEQUENCES)
+                .mapToObj(i ->
+                        Step.generate(seed + i, STEPS, slowEvery > 0 && round % slowEvery == 1 % slowEvery, i == 0)
+                                .stream()
+                                .filter(step -> step.kind().name().matches(KINDS))
+                                .toList())
+                .toList();
+    }
+
+    private String report(Finding finding) {
+        Difference difference = finding.difference();
+        List<Step> shortest = Shrinker.shrink(
+                finding.steps()
+                        .subList(
+                                0, finding.steps().indexOf(difference.tidemark().step()) + 1),
+                Integer.getInteger("differential.shrinkRuns", 60),
+                fewer -> pair.compare(fewer).unlisted().stream()
+                        .anyMatch(found -> found.signature().equals(difference.signature())));
+        return difference + "\n  seed " + finding.seed() + ", steps " + shortest;
     }
 
     @Test
@@ -108,44 +120,39 @@ class LiveDifferentialTest {
         List<Step> steps = Stream.of(System.getProperty("differential.steps").split(", ?", -1))
                 .map(Step::parse)
                 .toList();
-        Difference.Result result = compare(steps);
+        Difference.Result result = pair.compare(steps);
         result.compared()
                 .forEach(exchange ->
                         System.out.println(exchange.label() + " " + exchange.request() + "\n  " + exchange.fields()));
         assertThat(result.unlisted()).isEmpty();
     }
 
-    /** Leaves out the steps with an unlisted difference, which the live comparison reports. */
+    /** Whole sequences, and then only the steps that add an API version. */
     @Test
     @EnabledIfSystemProperty(named = "golden.rewrite", matches = "true")
     void recordsTheSampleOfTheGate() throws IOException {
         List<Recording.Sequence> sequences = new ArrayList<>();
-        for (int seed = 0; seed < SAMPLE_SEQUENCES; seed++) {
-            List<Step> steps = new ArrayList<>(Step.generate(seed, STEPS, false));
-            Difference.Result result = compare(steps);
-            while (!result.unlisted().isEmpty() || result.divergedAt() != null) {
-                result.unlisted()
-                        .forEach(difference -> steps.remove(difference.kafka().step()));
-                steps.remove(result.divergedAt());
-                result = compare(steps);
+        Set<String> covered = new TreeSet<>();
+        long requests = 0;
+        for (int seed = 0; !pair.versions.notAmong(covered).isEmpty(); seed++) {
+            assertThat(seed)
+                    .as("sequences without %s", pair.versions.notAmong(covered))
+                    .isLessThan(200);
+            Difference.Result result = pair.compare(Step.generate(seed, STEPS, false, seed == 0));
+            if (requests >= SAMPLE_REQUESTS) {
+                Set<String> seen = new TreeSet<>(covered);
+                result = pair.compare(result.compared().stream()
+                        .filter(exchange -> seen.add(exchange.label()))
+                        .map(Exchange::step)
+                        .distinct()
+                        .toList());
             }
-            sequences.add(new Recording.Sequence(result.compared()));
+            assertThat(result.unlisted()).isEmpty();
+            if (covered.addAll(result.labels())) {
+                requests += result.requests();
+                sequences.add(new Recording.Sequence(result.compared()));
+            }
         }
-        new Recording(versions, sequences).write();
-    }
-
-    private Difference.Result compare(List<Step> steps) {
-        try (Run expected = new Run(kafka, versions);
-                Run actual = new Run(tidemark, versions)) {
-            return Difference.compare(steps, expected::apply, actual::apply);
-        }
-    }
-
-    private List<Step> shrink(List<Step> steps, Difference difference) {
-        return Shrinker.shrink(
-                steps.subList(0, steps.indexOf(difference.tidemark().step()) + 1),
-                Integer.getInteger("differential.shrinkRuns", 60),
-                fewer -> compare(fewer).unlisted().stream()
-                        .anyMatch(found -> found.signature().equals(difference.signature())));
+        new Recording(pair.versions, sequences).write();
     }
 }

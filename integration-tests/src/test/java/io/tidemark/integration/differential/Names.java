@@ -2,6 +2,7 @@
 package io.tidemark.integration.differential;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.apache.kafka.common.Uuid;
@@ -10,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /** The names, topic ids and times of one run of a sequence. A prefix keeps the runs on a broker apart. */
 final class Names {
     private static final long HOUR_MS = 3_600_000;
+
+    /** The digests of the batches that were fetched, by base offset and checksum. */
+    final Map<List<Long>, String> contents = new HashMap<>();
 
     private final String prefix = UUID.randomUUID().toString().substring(0, 8) + "_";
     private final long startMs = System.currentTimeMillis();

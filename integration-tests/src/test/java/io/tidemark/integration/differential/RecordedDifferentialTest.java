@@ -27,7 +27,7 @@ class RecordedDifferentialTest {
     @Test
     void tidemarkRespondsAsKafkaDid() throws IOException {
         Recording recording = Recording.read();
-        try (EmbeddedCluster cluster = EmbeddedCluster.of(1, Broker.SETTINGS)) {
+        try (EmbeddedCluster cluster = Broker.startTidemark(Map.of())) {
             for (Recording.Sequence sequence : recording.sequences()) {
                 try (Run run = new Run(Broker.of(cluster), recording.versions())) {
                     Difference.Result result = Difference.compare(sequence.steps(), sequence::responsesTo, run::apply);
@@ -37,8 +37,9 @@ class RecordedDifferentialTest {
                     assertThat(result.compared()).hasSameSizeAs(sequence.responses());
                 }
             }
-            System.out.println("Not in the sample: "
-                    + Versions.advertisedBy(cluster.kafkaBootstrap()).notAmong(recording.labels()));
+            assertThat(Versions.advertisedBy(cluster.kafkaBootstrap()).notAmong(recording.labels()))
+                    .as("advertised but not compared; extend the generator and record the sample again")
+                    .isEmpty();
         }
     }
 
@@ -69,6 +70,10 @@ class RecordedDifferentialTest {
         assertThat(Allowed.ALL)
                 .extracting(Allowed::reason)
                 .isSubsetOf("Stronger guarantee", "Memory bound", "Defect of Kafka", "API not advertised");
+        assertThat(Allowed.ALL).extracting(Allowed::area).isSubsetOf("data", "groups", "admin", "security");
+        assertThat(Allowed.ALL)
+                .filteredOn(entry -> entry.area().matches("data|groups"))
+                .hasSizeLessThanOrEqualTo(10);
         String table = Allowed.ALL.stream()
                 .map(entry -> "| "
                         + String.join(" | ", entry.subject(), entry.kafka(), entry.tidemark(), entry.reason()) + " |\n")

@@ -2,6 +2,7 @@
 package io.tidemark.integration.differential;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** One sequence on one broker. It starts with two empty topics and no groups, and removes what it created. */
 final class Run implements AutoCloseable {
@@ -12,6 +13,10 @@ final class Run implements AutoCloseable {
     final ClassicSteps classic;
     final ConsumerSteps consumers;
     final AgingSteps aging;
+    final MigrationSteps migration;
+    final AclSteps acls;
+    final QuotaSteps quotas;
+    final UserSteps users;
 
     private final Client client;
 
@@ -24,6 +29,10 @@ final class Run implements AutoCloseable {
         classic = new ClassicSteps(client, groups);
         consumers = new ConsumerSteps(client, groups);
         aging = new AgingSteps(client, topics, groups);
+        migration = new MigrationSteps(client);
+        acls = new AclSteps(client, topics);
+        quotas = new QuotaSteps(client, topics);
+        users = new UserSteps(client, topics);
         groups.awaitCoordinator();
         topics.setUp();
     }
@@ -47,14 +56,31 @@ final class Run implements AutoCloseable {
         consumers.tearDown();
         groups.tearDown();
         topics.tearDown();
+        acls.tearDown();
+        users.tearDown();
+        quotas.tearDown();
         client.close();
+    }
+
+    void claimSharedNames() {
+        client.claimSharedNames();
+    }
+
+    /** Runs a step that involves no group member as a user with ACLs. */
+    void asUser(Dice dice) {
+        Step.Kind kind = dice.any(
+                Stream.of(Step.Kind.values()).filter(Step.Kind::suitsAnyUser).toArray(Step.Kind[]::new));
+        users.logIn(dice, () -> kind.apply(this, dice));
     }
 
     void restart() {
         client.broker.restart().run();
+        data.onRestart();
+        users.onRestart();
         client.close();
         classic.disconnect();
         groups.awaitCoordinator();
         topics.awaitChanges();
+        client.observe("restart", "done");
     }
 }

@@ -11,37 +11,48 @@ import java.util.stream.Stream;
 
 /** One action of a sequence, which sends one request or several. The seed selects its arguments and versions. */
 record Step(Kind kind, int seed) {
-    /** The actions, with their share of the generated steps. */
+    /** The actions, with their share of the generated steps. Those with -1 are added by name. */
     enum Kind {
-        PRODUCE(60, run -> run.data::produce),
-        FETCH(36, run -> run.data::fetch),
-        FETCH_SESSION(3, run -> run.data::fetchInSession),
-        LIST_OFFSETS(20, run -> run.data::listOffsets),
-        EPOCH_END(5, run -> run.data::epochEnd),
-        INIT_PRODUCER(2, run -> run.data::initProducer),
+        PRODUCE(120, run -> run.data::produce),
+        FETCH(72, run -> run.data::fetch),
+        FETCH_SESSION(6, run -> run.data::fetchInSession),
+        LIST_OFFSETS(40, run -> run.data::listOffsets),
+        EPOCH_END(10, run -> run.data::epochEnd),
+        INIT_PRODUCER(4, run -> run.data::initProducer),
         DELETE_RECORDS(4, run -> run.data::deleteRecords),
-        METADATA(6, run -> run.topics::metadata),
-        DESCRIBE_PARTITIONS(3, run -> run.topics::describePartitions),
+        DESCRIBE_PRODUCERS(6, run -> run.data::describeProducers),
+        METADATA(12, run -> run.topics::metadata),
+        DESCRIBE_PARTITIONS(6, run -> run.topics::describePartitions),
         CREATE_TOPICS(3, run -> run.topics::create),
         DELETE_TOPICS(1, run -> run.topics::delete),
         CREATE_PARTITIONS(2, run -> run.topics::createPartitions),
         ALTER_CONFIGS(2, run -> run.admin::alterConfigs),
-        DESCRIBE_CONFIGS(2, run -> run.admin::describeConfigs),
+        DESCRIBE_CONFIGS(4, run -> run.admin::describeConfigs),
         REPLICAS(3, run -> run.admin::replicas),
-        CLUSTER(2, run -> run.admin::cluster),
-        FIND_COORDINATOR(3, run -> run.groups::findCoordinator),
-        COMMIT(14, run -> run.groups::commit),
-        FETCH_OFFSETS(14, run -> run.groups::fetchOffsets),
-        DELETE_OFFSETS(4, run -> run.groups::deleteOffsets),
-        DESCRIBE_GROUPS(8, run -> run.groups::describe),
-        LIST_GROUPS(4, run -> run.groups::list),
+        CLUSTER(4, run -> run.admin::cluster),
+        CREATE_ACLS(2, run -> run.acls::create),
+        DELETE_ACLS(1, run -> run.acls::delete),
+        DESCRIBE_ACLS(4, run -> run.acls::describe),
+        QUOTAS(1, run -> run.quotas::alter),
+        CREDENTIALS(1, run -> run.users::alter),
+        AS_USER(8, run -> run::asUser),
+        FIND_COORDINATOR(6, run -> run.groups::findCoordinator),
+        COMMIT(28, run -> run.groups::commit),
+        FETCH_OFFSETS(28, run -> run.groups::fetchOffsets),
+        DELETE_OFFSETS(8, run -> run.groups::deleteOffsets),
+        DESCRIBE_GROUPS(16, run -> run.groups::describe),
+        LIST_GROUPS(8, run -> run.groups::list),
         DELETE_GROUPS(3, run -> run.groups::delete),
         CLASSIC_JOIN(12, run -> run.classic::join),
         CLASSIC_LEAVE(4, run -> run.classic::leave),
-        CLASSIC_REQUEST(16, run -> run.classic::probe),
+        CLASSIC_REQUEST(32, run -> run.classic::probe),
         CONSUMER_JOIN(8, run -> run.consumers::join),
         CONSUMER_LEAVE(3, run -> run.consumers::leave),
         CONSUMER_REQUEST(12, run -> run.consumers::probe),
+        MIGRATION(1, run -> run.migration::migrate),
+        CLAIM_SHARED_NAMES(-1, run -> dice -> run.claimSharedNames()),
+        BEFORE_EXPIRY(-1, run -> run.aging::beforeExpiry),
+        AFTER_EXPIRY(-1, run -> run.aging::afterExpiry),
         RESTART(0, run -> dice -> run.restart()),
         RETENTION(0, run -> run.aging::retention),
         COMPACTION(0, run -> run.aging::compaction),
@@ -58,8 +69,19 @@ record Step(Kind kind, int seed) {
         }
 
         boolean mayLeaveEmptyGroup() {
-            return EnumSet.of(DELETE_TOPICS, COMMIT, DELETE_OFFSETS, CLASSIC_JOIN, CLASSIC_REQUEST)
+            return EnumSet.of(
+                            DELETE_TOPICS,
+                            COMMIT,
+                            DELETE_OFFSETS,
+                            CLASSIC_JOIN,
+                            CLASSIC_REQUEST,
+                            CONSUMER_REQUEST,
+                            AS_USER)
                     .contains(this);
+        }
+
+        boolean suitsAnyUser() {
+            return EnumSet.range(PRODUCE, DELETE_GROUPS).contains(this) && this != AS_USER && this != CREDENTIALS;
         }
 
         void apply(Run run, Dice dice) {
@@ -67,11 +89,11 @@ record Step(Kind kind, int seed) {
         }
     }
 
-    /** A sequence. The kinds without a share take seconds, so they appear only in a slow sequence, once each. */
-    static List<Step> generate(long seed, int length, boolean isSlow) {
+    /** A sequence. The kinds with a share of 0 take seconds, so they appear only in a slow sequence, once each. */
+    static List<Step> generate(long seed, int length, boolean isSlow, boolean ownsSharedNames) {
         Dice dice = new Dice(seed);
         List<Kind> weighted = Stream.of(Kind.values())
-                .flatMap(kind -> Collections.nCopies(kind.weight, kind).stream())
+                .flatMap(kind -> Collections.nCopies(Math.max(0, kind.weight), kind).stream())
                 .toList();
         List<Step> steps = new ArrayList<>();
         while (steps.size() < length) {
@@ -79,10 +101,13 @@ record Step(Kind kind, int seed) {
         }
         for (Kind kind : Kind.values()) {
             if (isSlow && kind.weight == 0) {
-                steps.add(dice.below(length), new Step(kind, dice.below(1_000_000)));
+                steps.add(dice.below(length / 4), new Step(kind, dice.below(1_000_000)));
             }
         }
-        return steps;
+        if (ownsSharedNames) {
+            steps.add(0, new Step(Kind.CLAIM_SHARED_NAMES, 0));
+        }
+        return steps.stream().distinct().toList();
     }
 
     static Step parse(String text) {

@@ -67,19 +67,21 @@ final class TopicSteps {
         client.ask(new DeleteTopicsRequestData().setTimeoutMs(TIMEOUT_MS).setTopics(all));
     }
 
-    /** Kafka responds before its broker applies a change. It applies them in order, so a later one shows that it has. */
+    /**
+     * Kafka responds before its broker applies a change, and shows a batch of changes before all its parts have them. It applies
+     * batches in order, so a change that was made after another became visible proves that all earlier ones are in effect.
+     */
+    void awaitApplied() {
+        for (int i = 0; i < 2 && client.broker.appliesLate(); i++) {
+            double rate = ++barriers;
+            client.await("a change is accepted", () -> QuotaSteps.set(client, names.of(QuotaSteps.BARRIER), rate));
+            client.await("the change is applied", () -> QuotaSteps.has(client, names.of(QuotaSteps.BARRIER), rate));
+        }
+    }
+
+    /** Also waits until all partitions serve. */
     void awaitChanges() {
-        String barrier = "barrier";
-        String value = String.valueOf(
-                1_000_000 + Math.floorMod(names.of("" + barriers++).hashCode(), 1 << 30));
-        client.await("a change is accepted", () -> {
-            if (AdminSteps.set(client, barrier, "segment.ms", value)) {
-                return true;
-            }
-            add(barrier, 1, Map.of());
-            return false;
-        });
-        client.await("the change is applied", () -> value.equals(AdminSteps.get(client, barrier, "segment.ms")));
+        awaitApplied();
         for (MetadataResponseTopic topic : describeAll()) {
             names.learn(topic.name(), topic.topicId());
             topic.partitions()
@@ -94,7 +96,7 @@ final class TopicSteps {
         }
     }
 
-    private List<MetadataResponseTopic> describeAll() {
+    List<MetadataResponseTopic> describeAll() {
         MetadataResponseData all = client.ask(new MetadataRequestData().setTopics(null));
         return all.topics().stream().filter(topic -> names.isOwn(topic.name())).toList();
     }
@@ -196,9 +198,8 @@ final class TopicSteps {
     }
 
     void describePartitions(Dice dice) {
-        // Kafka fails the request with an internal error if a name is empty.
         List<String> topics = Stream.of(client.topic(), client.topic())
-                .map(name -> name.isEmpty() ? names.of("c") : name)
+                .map(name -> name.isEmpty() ? client.tag("empty-name", name) : name)
                 .distinct()
                 .toList();
         DescribeTopicPartitionsRequestData request = new DescribeTopicPartitionsRequestData()
@@ -208,6 +209,9 @@ final class TopicSteps {
                 .setResponsePartitionLimit(dice.mostly(dice.any(1, 2, 3, 2_000), 0, -1));
         if (dice.oneIn(3)) {
             request.setCursor(new Cursor().setTopicName(client.topic()).setPartitionIndex(client.partition()));
+            if (request.cursor().partitionIndex() == Integer.MAX_VALUE) {
+                client.tag("last-cursor", request);
+            }
         }
         client.call(request);
     }
