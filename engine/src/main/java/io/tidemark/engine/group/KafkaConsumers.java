@@ -47,7 +47,9 @@ final class KafkaConsumers {
         Member member;
         try {
             member = updated(
-                    caller.epoch() == 0 ? NEW : group.members().getOrDefault(memberId, NEW),
+                    caller.epoch() == 0
+                            ? rejoining(group, caller)
+                            : group.members().getOrDefault(memberId, NEW),
                     request,
                     topics,
                     isMatched);
@@ -87,6 +89,13 @@ final class KafkaConsumers {
                 || request.update().rebalanceTimeoutMs() >= 0
                 || (owned != null && !owned.equals(after.assigned()));
         return new GroupReply.Reconciled(after.memberEpoch(), needsAssignment ? after.assigned() : null);
+    }
+
+    /** As in Kafka, a member that joins again keeps its rack and assignor unless it names others. */
+    private static Member rejoining(Group group, Identity caller) {
+        Member old = group.members()
+                .getOrDefault(requireNonNullElse(group.memberOf(caller.instanceId()), caller.memberId()), NEW);
+        return new Member("", old.rack(), "", NEW.topics(), 0, old.assignor(), "", ByteString.EMPTY);
     }
 
     private static GroupError check(Group group, ConsumerHeartbeat request) {

@@ -146,6 +146,10 @@ final class AlterConfigsApis {
                     .filter(name -> !named.contains(name))
                     .forEach(request::addRemove);
         }
+        if (edit.target.isTopic() && edit.target.name().isEmpty()) {
+            throw Errors.INVALID_REQUEST.exception(
+                    "the topic name is empty; set defaults on the default broker resource");
+        }
         return request.setTopic(edit.target.topic()).build();
     }
 

@@ -11,6 +11,7 @@ import io.tidemark.metadata.control.TopicName;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
+import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
@@ -53,19 +54,25 @@ final class TopicPartitionsApi {
                 endpoints.of(call).live(image).stream().map(Node::id).collect(Collectors.toSet());
         DescribeTopicPartitionsResponseData response = new DescribeTopicPartitionsResponseData();
         int room = Math.max(1, Math.min(PAGE_MAX_PARTITIONS, request.responsePartitionLimit()));
-        for (String name : names(call, request, image).tailSet(cursor.topicName(), true)) {
+        NavigableSet<String> names = names(call, request, image).tailSet(cursor.topicName(), true);
+        // As in Kafka, every page reports the denied topics.
+        for (String name : request.topics().isEmpty() ? List.<String>of() : List.copyOf(names)) {
+            if (calls.authorizer().check(call.context(), Permission.TOPIC_DESCRIBE, name) != null) {
+                names.remove(name);
+                response.topics().add(absent(name, Errors.TOPIC_AUTHORIZATION_FAILED));
+            }
+        }
+        for (String name : names) {
             if (room == 0) {
                 response.setNextCursor(new DescribeTopicPartitionsResponseData.Cursor().setTopicName(name));
                 break;
             }
             TopicImage topic = image.topic(name);
-            boolean denied = !request.topics().isEmpty()
-                    && calls.authorizer().check(call.context(), Permission.TOPIC_DESCRIBE, name) != null;
-            if (topic == null || denied) {
+            if (topic == null) {
+                boolean isValid = TopicName.problem(name) == null;
                 response.topics()
-                        .add(new DescribeTopicPartitionsResponseTopic()
-                                .setName(name)
-                                .setErrorCode(absent(name, denied).code()));
+                        .add(absent(
+                                name, isValid ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_TOPIC_EXCEPTION));
                 continue;
             }
             int next = name.equals(cursor.topicName()) ? cursor.partitionIndex() : 0;
@@ -93,11 +100,8 @@ final class TopicPartitionsApi {
         return names.collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private Errors absent(String name, boolean denied) {
-        if (denied) {
-            return Errors.TOPIC_AUTHORIZATION_FAILED;
-        }
-        return TopicName.problem(name) == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_TOPIC_EXCEPTION;
+    private static DescribeTopicPartitionsResponseTopic absent(String name, Errors error) {
+        return new DescribeTopicPartitionsResponseTopic().setName(name).setErrorCode(error.code());
     }
 
     private DescribeTopicPartitionsResponseTopic topic(KafkaCall call, TopicImage topic) {
