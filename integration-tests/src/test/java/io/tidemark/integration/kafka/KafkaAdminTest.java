@@ -132,7 +132,7 @@ class KafkaAdminTest {
         fails(alter(broker, OpType.SET, "log.retention.ms", "1"), Errors.INVALID_CONFIG);
         fails(
                 alter(new ConfigResource(ConfigResource.Type.TOPIC, ""), OpType.SET, "retention.ms", "1"),
-                Errors.INVALID_TOPIC_EXCEPTION);
+                Errors.INVALID_REQUEST);
     }
 
     @Test

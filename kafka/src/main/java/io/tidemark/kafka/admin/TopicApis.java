@@ -160,11 +160,17 @@ final class TopicApis {
                 .thenApply(results -> {
                     DeleteTopicsResponseData response = new DeleteTopicsResponseData();
                     results.forEach((topic, result) -> response.responses()
-                            .add(identify(topic, result.error() == Errors.NONE ? before : ClusterImage.EMPTY)
+                            .add(identify(topic, mayIdentify(topic, result) ? before : ClusterImage.EMPTY)
                                     .setErrorCode(result.code())
                                     .setErrorMessage(result.message())));
                     return response;
                 });
+    }
+
+    /** An id is denied only to a caller that may describe its topic; to others it is unknown. */
+    private static boolean mayIdentify(DeleteTopicState wanted, Result result) {
+        return result.error() == Errors.NONE
+                || (wanted.name() == null && result.error() == Errors.TOPIC_AUTHORIZATION_FAILED);
     }
 
     /** The request gives a name or an id. The result has both if the image has the topic. */
