@@ -349,6 +349,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             frames.releaseFrame();
         }
         Principal caller = login == null ? Principal.ANONYMOUS : login.onRequest(api.key());
+        requestPause.onRequest(api.key(), login == null || login.isIdentified());
         Exchange exchange = new Exchange(this, api.key(), request, caller, peer, lease);
         clientId = exchange.context().clientId();
         responses.add(exchange);

@@ -51,6 +51,7 @@ final class KafkaLogin implements KafkaCall.ConnectionState {
     private @Nullable Session session;
     private @Nullable SaslExchange exchange;
     private @Nullable String mechanism;
+    private Principal claimed = Principal.ANONYMOUS;
     private boolean bareTokens;
     private boolean failed;
     private boolean identified;
@@ -78,6 +79,7 @@ final class KafkaLogin implements KafkaCall.ConnectionState {
         String refusal = ConnectionShares.claim(channel, proved.principal());
         if (refusal == null) {
             identified = true;
+            claimed = proved.principal();
             unauthenticated.remove(channel);
         }
         return refusal;
@@ -168,7 +170,7 @@ final class KafkaLogin implements KafkaCall.ConnectionState {
     Principal onRequest(ApiKeys key) {
         if (precedesLogin(key)) {
             failed |= !identified && ++earlyRequests >= EARLY_REQUESTS_MAX;
-            return Principal.ANONYMOUS;
+            return key == ApiKeys.API_VERSIONS ? claimed : Principal.ANONYMOUS;
         }
         Session current = Objects.requireNonNull(session);
         authenticator.events().onRequest(peer, current);

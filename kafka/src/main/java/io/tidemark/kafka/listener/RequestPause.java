@@ -15,12 +15,17 @@ import org.apache.kafka.common.protocol.ApiMessage;
 final class RequestPause {
     private static final String FIELD = "throttle_time_ms";
 
+    /** A client repeats its first ApiVersions request if the broker does not know that version. */
+    private static final int FREE_VERSION_REQUESTS = 2;
+
     private final CallerQuotas quotas;
     private final ScheduledExecutorService thread;
     private final Runnable resume;
     private long sinceNanos;
     private long unchargedNanos;
     private boolean holding;
+    private int freeVersionRequests = FREE_VERSION_REQUESTS;
+    private boolean free;
 
     RequestPause(CallerQuotas quotas, ScheduledExecutorService thread, Runnable resume) {
         this.quotas = quotas;
@@ -43,10 +48,20 @@ final class RequestPause {
         return holding;
     }
 
+    /** Decides whether a request is part of a login, which is free. Such a request never overlaps with another. */
+    void onRequest(ApiKeys key, boolean identified) {
+        if (key == ApiKeys.API_VERSIONS) {
+            free = !identified || freeVersionRequests > 0;
+            freeVersionRequests = Math.max(0, freeVersionRequests - 1);
+        } else {
+            free = KafkaLogin.precedesLogin(key);
+        }
+    }
+
     /** Charges the time since the previous response. Call it between {@link #beginWork} and {@link #endWork}. */
     void onResponse(RequestContext caller, ApiKeys key, short version, ApiMessage response) {
         endWork();
-        int delayMs = KafkaLogin.precedesLogin(key) ? 0 : quotas.chargeRequest(caller, unchargedNanos);
+        int delayMs = free ? 0 : quotas.chargeRequest(caller, unchargedNanos);
         unchargedNanos = 0;
         if (delayMs == 0) {
             return;

@@ -422,4 +422,17 @@ class KafkaConnectionTest {
         passSeconds(2);
         assertThat(started).hasSize(2);
     }
+
+    @Test
+    void onlyTheVersionRequestsOfAHandshakeAreFreeOfTheRequestQuota() {
+        requestDelayMs = 1_000;
+        EmbeddedChannel channel = connect();
+        for (int id = 1; id <= 4; id++) {
+            send(channel, frame(id, 3, new ApiVersionsRequestData()));
+        }
+
+        assertThat(answered(channel)).containsExactly(1, 2, 3);
+        passSeconds(2);
+        assertThat(answered(channel)).containsExactly(4);
+    }
 }
