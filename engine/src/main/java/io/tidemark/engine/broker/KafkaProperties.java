@@ -105,7 +105,10 @@ final class KafkaProperties {
                 "ssl.keystore.",
                 "ssl.truststore.",
                 "ssl.key.password");
-        settings.hint("set ssl.client.ca.location to accept client certificates", "ssl.client.auth");
+        settings.hint(
+                "set ssl.client.ca.location to accept client certificates, and authentication.required=true to refuse"
+                        + " anonymous clients",
+                "ssl.client.auth");
         settings.hint(
                 "nodes use TLS 1.2 or 1.3 and always verify host names; remove it",
                 "ssl.protocol",

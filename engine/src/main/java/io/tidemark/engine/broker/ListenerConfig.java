@@ -92,9 +92,25 @@ record ListenerConfig(
                             + ListenerOverrides.key(name, ListenerOverrides.MECHANISMS)
                             + " (without TLS, only SCRAM is offered)");
         }
+        checkSettingsApply();
+    }
+
+    /** A setting that the protocol ignores would make the listener look stricter than it is. */
+    private void checkSettingsApply() throws ConfigException {
+        String subject = "the listener " + name + " is " + protocol;
         if (!allowsTls() && hasOwn(ListenerOverrides.CERTIFICATE)) {
-            throw new ConfigException("the listener " + name + " is " + protocol + " and would not use its certificate;"
+            throw new ConfigException(subject + " and would not use its certificate;"
                     + " map it to SSL or SASL_SSL in listener.security.protocol.map");
+        }
+        for (String setting : List.of(ListenerOverrides.CLIENT_CA, ListenerOverrides.RULES)) {
+            if ((usesSasl() || !allowsTls()) && hasOwn(setting)) {
+                throw new ConfigException(subject + " and asks clients for no certificate; map it to SSL, or remove "
+                        + ListenerOverrides.key(name, setting));
+            }
+        }
+        if (protocol == SecurityProtocol.PLAINTEXT && hasOwn(ListenerOverrides.MECHANISMS)) {
+            throw new ConfigException(subject + " and requires no login; map it to SASL_PLAINTEXT, or remove "
+                    + ListenerOverrides.key(name, ListenerOverrides.MECHANISMS));
         }
     }
 }

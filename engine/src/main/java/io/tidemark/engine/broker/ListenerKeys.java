@@ -89,6 +89,16 @@ final class ListenerKeys {
         return entries.stream().filter(entry -> entry.name().equals(name)).findFirst();
     }
 
+    /** The protocol that is stated for the entry of {@link #node}; null if none is. */
+    @Nullable
+    SecurityProtocol nodeProtocol(NodeConfig config) {
+        String name = node(config).orElseThrow().name();
+        // PLAINTEXT:// alone has always been a mere spelling, also on a node with TLS.
+        return mapped(config).containsKey(name) || name.equals(ListenerAddress.DEFAULT_NAME)
+                ? mapped(config).get(name)
+                : protocolNamed(name);
+    }
+
     Endpoint advertised(NodeConfig config, ListenerAddress bound) {
         return advertised(config).stream()
                 .filter(entry -> entry.name().equals(bound.name()))
@@ -162,10 +172,6 @@ final class ListenerKeys {
                     !ConfigType.isWildcard(listener.advertised()),
                     "advertised.listeners needs " + listener.name()
                             + "://HOST:PORT, because that listener binds a wildcard address");
-            // A misspelled name in the map must not leave a listener unprotected.
-            require(
-                    listener.protocol() != null || mapped(config).isEmpty(),
-                    "listener.security.protocol.map has no protocol for the listener " + listener.name() + "; add one");
         }
         kafka(config).ifPresent(clients::add);
         Set<String> withSettings = config.listenersWithSettings();
@@ -174,6 +180,10 @@ final class ListenerKeys {
             require(
                     names.add(listener.name()),
                     "the name KAFKA stands for kafka.listener; rename that entry of listeners");
+            // A misspelled name in the map must not leave a listener unprotected.
+            require(
+                    listener.protocol() != null || mapped(config).isEmpty(),
+                    "listener.security.protocol.map has no protocol for the listener " + listener.name() + "; add one");
             listener.check(withSettings.contains(listener.name()));
         }
         for (String name : withSettings) {
@@ -220,14 +230,12 @@ final class ListenerKeys {
                     "the listener " + name + " is " + raft
                             + ", which needs ssl.certificate.location and ssl.node.mode=require");
         }
-        // PLAINTEXT:// alone has always been a mere spelling, also on a node with TLS.
-        SecurityProtocol stated = mapped(config).get(node.name());
-        if (stated == null && !node.name().equals(ListenerAddress.DEFAULT_NAME)) {
-            stated = protocolNamed(node.name());
-            require(
-                    stated != null || mapped(config).isEmpty(),
-                    "listener.security.protocol.map has no protocol for the listener " + node.name() + "; add one");
-        }
+        SecurityProtocol stated = nodeProtocol(config);
+        require(
+                stated != null
+                        || node.name().equals(ListenerAddress.DEFAULT_NAME)
+                        || mapped(config).isEmpty(),
+                "listener.security.protocol.map has no protocol for the listener " + node.name() + "; add one");
         if (stated != null) {
             String subject = "in listeners, " + node.name() + " serves the nodes and is " + stated;
             require(

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class ListenerOverrides {
     static final String PREFIX = "listener.name.";
     static final String CERTIFICATE = "ssl.certificate.location";
+    static final String CLIENT_CA = "ssl.client.ca.location";
+    static final String RULES = "ssl.principal.mapping.rules";
     static final String MECHANISMS = "sasl.enabled.mechanisms";
 
     private static final String VARIABLE_PREFIX = "TIDEMARK_LISTENER_NAME_";
@@ -23,8 +25,8 @@ final class ListenerOverrides {
             CERTIFICATE,
             KEY_SETTINGS.get(0),
             KEY_SETTINGS.get(1),
-            "ssl.client.ca.location",
-            "ssl.principal.mapping.rules",
+            CLIENT_CA,
+            RULES,
             "ssl.provider",
             MECHANISMS,
             "authentication.required");

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import io.tidemark.engine.security.login.Authenticator;
+import io.tidemark.engine.security.login.LoginSettings;
 import io.tidemark.engine.transport.connection.ClientListener;
 import io.tidemark.engine.transport.login.Logins;
 import io.tidemark.metadata.image.BrokerListeners;
@@ -21,10 +23,13 @@ final class NodeListeners {
     /** By the names in {@link BrokerListeners}; empty on a node without TLS. */
     private final Map<String, Secured> secured = new HashMap<>();
 
+    private final @Nullable SecurityProtocol nodeProtocol;
+
     private record Secured(ListenerConfig config, NodeTls tls) {}
 
     /** Loads the listeners' certificates. */
     NodeListeners(NodeConfig config, @Nullable NodeTls tls) throws StartupException {
+        nodeProtocol = ConfigKey.LISTENER_ROLES.nodeProtocol(config);
         for (ListenerConfig listener : ConfigKey.LISTENER_ROLES.named(config)) {
             named.add(new ClientListener(
                     listener.name(),
@@ -70,6 +75,19 @@ final class NodeListeners {
                         listener.tls(),
                         node.authenticator().with(listener.config().logins()),
                         node.unauthenticated())));
+        Logins own = new Logins(node.tls(), onNodePort(node.authenticator()), node.unauthenticated());
+        byName.put(ClientListener.NODE_PORT, own);
+        byName.put(BrokerListeners.CLIENT_PORT, own);
         return new Logins(node.tls(), node.authenticator(), node.unauthenticated(), Map.copyOf(byName));
+    }
+
+    /** A protocol that is stated for the nodes' listener limits the credentials of users, as on any other. */
+    private Authenticator onNodePort(Authenticator node) {
+        if (nodeProtocol == SecurityProtocol.SSL) {
+            LoginSettings all = node.settings();
+            return node.with(
+                    new LoginSettings(all.required(), all.plaintextAllowed(), List.of(), all.rules(), all.tokens()));
+        }
+        return nodeProtocol != null && nodeProtocol.usesSasl() ? node.withoutUserCertificates() : node;
     }
 }

@@ -123,6 +123,12 @@ class ListenerKeysTest {
             TLS TWO MAP=OUT:SASL_SSL OWN.authentication.required=false | always requires a login
             TLS TWO MAP=OUT:SASL_PLAINTEXT OWN.sasl.enabled.mechanisms=PLAIN | no usable mechanism
             TLS TWO MAP=OUT:PLAINTEXT OWN.ssl.certificate.location=p | would not use its certificate
+            TLS TWO MAP=OUT:SASL_SSL OWN.ssl.client.ca.location=p   | asks clients for no certificate
+            TLS TWO MAP=OUT:PLAINTEXT OWN.ssl.client.ca.location=p  | asks clients for no certificate
+            TLS TWO MAP=OUT:SASL_SSL OWN.ssl.principal.mapping.rules=DEFAULT | asks clients for no certificate
+            TLS TWO MAP=OUT:PLAINTEXT OWN.sasl.enabled.mechanisms=SCRAM-SHA-256 | requires no login
+            TLS kafka.listener=b:3 MAP=KAFAK:SASL_SSL               | no protocol for the listener KAFKA
+            TLS ssl.client.auth=required                            | authentication.required=true
             TLS TWO OWN.ssl.key.location=p                          | needs listener.name.out.ssl.certificate.location
             TLS TWO OWN.ssl.certificate.location=                   | is empty
             TLS TWO OWN.ssl.provider=x                              | listener.name.out.ssl.provider=x is invalid

@@ -42,6 +42,7 @@ public final class Authenticator implements AutoCloseable {
     private final @Nullable TokenVerifier tokens;
     private final ScheduledExecutorService worker;
     private final LoginQueue queue;
+    private final boolean userCertificates;
 
     /** Throws if the settings name a JWKS file that is unusable. A URL is fetched in the background. */
     public Authenticator(LoginSettings settings, Users users, LoginEvents events, Clock clock) throws IOException {
@@ -49,13 +50,15 @@ public final class Authenticator implements AutoCloseable {
         this.users = users;
         this.events = events;
         this.clock = clock;
+        this.userCertificates = true;
         this.worker = new ScheduledThreadPoolExecutor(
                 1, new NamedThreads("tidemark-login"), new ThreadPoolExecutor.DiscardPolicy());
         this.queue = new LoginQueue(worker, MemoryLimits.ofJvm().connections() / 2);
         this.tokens = settings.tokens() == null ? null : new TokenVerifier(settings.tokens(), clock, worker);
     }
 
-    private Authenticator(Authenticator node, LoginSettings settings) {
+    private Authenticator(Authenticator node, LoginSettings settings, boolean userCertificates) {
+        this.userCertificates = userCertificates;
         this.settings = settings;
         this.users = node.users;
         this.events = node.events;
@@ -67,7 +70,12 @@ public final class Authenticator implements AutoCloseable {
 
     /** The rules of one listener, with this object's thread, queue and signing keys. It needs no closing of its own. */
     public Authenticator with(LoginSettings listener) {
-        return new Authenticator(this, listener);
+        return new Authenticator(this, listener, userCertificates);
+    }
+
+    /** The same for a SASL listener that has to ask for certificates, because nodes use it too. */
+    public Authenticator withoutUserCertificates() {
+        return new Authenticator(this, settings, false);
     }
 
     /** The settings in force. */
@@ -97,6 +105,9 @@ public final class Authenticator implements AutoCloseable {
         X509Certificate certificate = peer.certificate();
         if (peer.nodeId() >= 0) {
             return new Session(Principal.node(peer.nodeId()), Session.NEVER, () -> true);
+        }
+        if (certificate != null && !userCertificates) {
+            throw LoginException.refused("this listener requires a SASL login; present a password or a token");
         }
         if (certificate != null) {
             Instant expiry = certificate.getNotAfter().toInstant();
@@ -189,7 +200,8 @@ public final class Authenticator implements AutoCloseable {
         }
         if (!settings.mechanisms().contains(mechanism)) {
             throw LoginException.refused(
-                    "this kind of credential needs " + mechanism + " in the node's sasl.enabled.mechanisms");
+                    "this kind of credential needs " + mechanism + " in the node's sasl.enabled.mechanisms"
+                            + (settings.mechanisms().isEmpty() ? ", and a listener with SASL" : ""));
         }
         if (credentialChars > CREDENTIAL_MAX_CHARS) {
             throw LoginException.refused("the credential is longer than " + CREDENTIAL_MAX_CHARS + " characters");

@@ -16,11 +16,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClientListener(
         String name, InetSocketAddress bind, @Nullable NodeTls tls) {
+    /** What {@link #nameOf} returns for the port that nodes and clients share. */
+    public static final String NODE_PORT = "";
+
     private static final AttributeKey<String> NAME = AttributeKey.valueOf(ClientListener.class, "name");
 
     /** The named listener that accepted a connection; empty for any other port. */
     public static String nameOf(Channel connection) {
-        return Objects.requireNonNullElse(connection.attr(NAME).get(), "");
+        return Objects.requireNonNullElse(connection.attr(NAME).get(), NODE_PORT);
     }
 
     void mark(Channel connection) {

@@ -47,11 +47,18 @@ final class ListenerCluster implements AutoCloseable {
     private final List<Integer> ids;
     private final List<Integer> ports;
     private final Path directory;
+    private final String nodeProtocol;
     private final Map<Integer, Node> nodes = new TreeMap<>();
     private final List<String> faults = new CopyOnWriteArrayList<>();
 
     ListenerCluster(Path directory, int size, boolean secure) throws Exception {
+        this(directory, size, secure, "");
+    }
+
+    /** @param nodeProtocol that of the nodes' own listener; empty to state none */
+    ListenerCluster(Path directory, int size, boolean secure, String nodeProtocol) throws Exception {
         this.directory = directory;
+        this.nodeProtocol = nodeProtocol;
         ids = IntStream.rangeClosed(1, size).boxed().toList();
         ports = FreePorts.take(size * Port.values().length);
         ClusterAuthorities authorities = ClusterAuthorities.createLocal(directory.resolve("certs"), 0);
@@ -104,7 +111,8 @@ final class ListenerCluster implements AutoCloseable {
             all.put("kafka.advertised.listener", outside(id, Port.KAFKA));
             all.put(
                     "listener.security.protocol.map",
-                    "PASSWORDS:SASL_SSL,CERTIFICATES:SSL,OPEN:PLAINTEXT,SCRAM:SASL_PLAINTEXT");
+                    "PASSWORDS:SASL_SSL,CERTIFICATES:SSL,OPEN:PLAINTEXT,SCRAM:SASL_PLAINTEXT,KAFKA:SASL_SSL"
+                            + (nodeProtocol.isEmpty() ? "" : ",PLAINTEXT:" + nodeProtocol));
             all.put("listener.name.open.authentication.required", "false");
             for (String name : List.of("passwords", "certificates", "kafka")) {
                 all.put(

@@ -4,6 +4,7 @@ package io.tidemark.integration.security.access;
 import static io.tidemark.integration.kafka.DataClients.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.client.admin.Admin;
@@ -14,6 +15,7 @@ import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.integration.kafka.DataClients;
 import io.tidemark.integration.security.access.ListenerCluster.Port;
 import io.tidemark.text.HostPort;
+import io.tidemark.tls.ClientTls;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -28,6 +30,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,6 +38,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each listener has its own addresses, certificate and rules, on both protocols. */
 @Timeout(180)
@@ -211,6 +216,44 @@ class NamedListenersTest {
             assertThatThrownBy(() -> certificate.call("Metadata", "name=orders"))
                     .isInstanceOf(IOException.class);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SSL, true, false", "SASL_SSL, false, true"})
+    @Tag("full")
+    void aProtocolThatIsStatedForTheNodesListenerLimitsItsLogins(
+            String protocol, boolean certificates, boolean passwords, @TempDir Path directory) throws Exception {
+        try (ListenerCluster stated = new ListenerCluster(directory, 1, true, protocol)) {
+            ByteString id = prepare(stated);
+            String address = stated.inside(1, Port.NODES);
+            Path ca = stated.files.nodeCa();
+            ClientTls user = ClientTls.load(ca, stated.files.user("admin"), null, null, true);
+            Map<String, Object> login = new HashMap<>(sasl(stated, "SASL_SSL", "PLAIN"));
+            login.putAll(Map.of("bootstrap.servers", address, "ssl.truststore.location", ca.toString()));
+            try (GrpcCaller node =
+                            new GrpcCaller(address, ClientTls.load(ca, stated.files.node(1), null, null, true), id);
+                    GrpcCaller grpcCertificate = new GrpcCaller(address, user, id);
+                    KafkaCaller kafkaCertificate = new KafkaCaller(address, user, id);
+                    Admin grpcPassword = Admin.create(ClientConfig.of(address)
+                            .with("ssl.ca.location", ca.toString())
+                            .with("sasl.username", "admin")
+                            .with("sasl.password", PASSWORD));
+                    var kafkaPassword = org.apache.kafka.clients.admin.Admin.create(login)) {
+                assertThat(node.call("SecurityService/WhoAmI", "")).contains("Node:1");
+                assertThat(grpcCertificate.call("SecurityService/WhoAmI", ""))
+                        .contains(certificates ? "User:admin" : "requires a SASL login");
+                assertThat(succeeds(() -> kafkaCertificate.call("Metadata", "name=orders")))
+                        .isEqualTo(certificates);
+                assertThat(succeeds(() -> grpcPassword.security().whoAmI())).isEqualTo(passwords);
+                assertThat(succeeds(
+                                () -> kafkaPassword.describeCluster().nodes().get()))
+                        .isEqualTo(passwords);
+            }
+        }
+    }
+
+    private static boolean succeeds(ThrowingCallable call) {
+        return catchThrowable(call) == null;
     }
 
     @Test
