@@ -2,9 +2,13 @@
 package io.tidemark.cli.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.tidemark.client.consumer.GroupConsumer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -75,6 +79,7 @@ class SecuredMirrorTest {
                     .contains("orders is copied in full")
                     .contains("TOPIC_DELETE");
             east.admin("acl add --user link --operation delete,create,write,alter --topic orders --prefixed");
+            assertAHiddenReaderPreventsTheTruncation(east, west, failback);
             assertThat(west.admin(failback + " --yes")).doesNotContain("copied in full");
             east.await("consume orders.diverged.1 --from earliest", "a\nb\n"::equals);
             east.await("consume orders --from earliest", "a\nb\n"::equals);
@@ -83,6 +88,21 @@ class SecuredMirrorTest {
             assertThat(east.run("bob", 1, "consume orders.diverged.1 --from earliest"))
                     .contains("orders.diverged.1");
         }
+    }
+
+    private static void assertAHiddenReaderPreventsTheTruncation(SecuredSite east, SecuredSite west, String failback) {
+        east.admin("acl add --user link --deny --operation describe --group payroll");
+        try (GroupConsumer reader = GroupConsumer.create(
+                east.cluster.clientConfig().with("group.id", "payroll").with("auto.offset.reset", "earliest"))) {
+            reader.subscribe(List.of("orders"));
+            await().pollInSameThread().atMost(Duration.ofMinutes(1)).until(() -> !reader.poll(Duration.ofMillis(100))
+                    .isEmpty());
+            assertThat(west.admin(failback + " --dry-run"))
+                    .contains("orders is copied in full")
+                    .contains("Describe on all groups");
+        }
+        east.admin("acl remove --user link --deny --operation describe --group payroll --yes");
+        west.await(failback + " --dry-run", plan -> plan.contains("orders") && !plan.contains("copied in full"));
     }
 
     private static void switchOver(SecuredSite east, SecuredSite west) throws IOException {

@@ -22,6 +22,14 @@ public interface GroupAdmin extends AutoCloseable {
     /** All groups, ordered by id. Fails if a broker does not respond, rather than return a partial list. */
     List<GroupListing> listGroups();
 
+    /**
+     * Whether {@link #listGroups} leaves out a group with members because the caller may not describe it. Brokers reveal this from
+     * release 0.3.0, and only to a caller that may describe the cluster.
+     */
+    default boolean hidesActiveGroups() {
+        throw new UnsupportedOperationException("this implementation cannot detect hidden groups");
+    }
+
     /** A group with its members and committed offsets. */
     DescribeGroupResponse describeGroup(String groupId);
 

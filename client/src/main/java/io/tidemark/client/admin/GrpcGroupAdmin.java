@@ -77,6 +77,18 @@ final class GrpcGroupAdmin implements GroupAdmin {
     @Override
     public List<GroupListing> listGroups() {
         List<GroupListing> groups = new ArrayList<>();
+        listings().forEach(listing -> groups.addAll(listing.getGroupsList()));
+        groups.sort(Comparator.comparing(GroupListing::getGroupId));
+        return groups;
+    }
+
+    @Override
+    public boolean hidesActiveGroups() {
+        return listings().stream().anyMatch(ListGroupsResponse::getHidesActiveGroups);
+    }
+
+    private List<ListGroupsResponse> listings() {
+        List<ListGroupsResponse> listings = new ArrayList<>();
         DescribeClusterResponse cluster = anyNode.ask(
                         new AnyNodeCalls.Question<>(
                                 "describe the cluster",
@@ -88,14 +100,13 @@ final class GrpcGroupAdmin implements GroupAdmin {
         for (BrokerDescription broker : cluster.getBrokersList()) {
             // A fenced broker leads nothing, and so coordinates nothing.
             if (!broker.getFenced()) {
-                groups.addAll(groupsOf(broker));
+                listings.add(groupsOf(broker));
             }
         }
-        groups.sort(Comparator.comparing(GroupListing::getGroupId));
-        return groups;
+        return listings;
     }
 
-    private List<GroupListing> groupsOf(BrokerDescription broker) {
+    private ListGroupsResponse groupsOf(BrokerDescription broker) {
         NodeAddress node = NodeAddress.of(broker.getEndpoint());
         long deadlineMs = MonotonicClock.nowMs() + timeoutMs;
         String problem;
@@ -108,7 +119,7 @@ final class GrpcGroupAdmin implements GroupAdmin {
                                 ATTEMPT_TIMEOUT_MS)
                         .get();
                 if (answer.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED) {
-                    return answer.getGroupsList();
+                    return answer;
                 }
                 problem = answer.getErrorMessage();
             } catch (ExecutionException failed) {

@@ -77,11 +77,15 @@ final class IncrementalFailback implements AutoCloseable {
     private ReverseMirrorRequest reversal(boolean preview) {
         String refusal = refusal();
         Map<String, String> groups = refusal.isEmpty() ? control.activeGroups() : Map.of();
+        boolean hidden = refusal.isEmpty() && control.hidesActiveGroups();
         return topics.reversal(target.image(), link, ends, (reversal, match) -> {
             String group = groups.get(match.source().getName());
             String obstacle = refusal;
             if (group != null && hasTail(match)) {
                 obstacle = "group " + group + " has members on the old source, which may have read unmirrored records";
+            } else if (hidden && hasTail(match)) {
+                obstacle = "the link's user may not describe a group that has members on the old source, which may have"
+                        + " read unmirrored records; grant it Describe on all groups";
             } else if (obstacle.isEmpty()) {
                 obstacle = reversal.keepsName(match.local()) ? difference(match) : "it was renamed after the failover";
             }

@@ -242,6 +242,13 @@ final class SourceControl implements AutoCloseable {
         return byTopic;
     }
 
+    /** Whether {@link #activeGroups} may be incomplete. */
+    boolean hidesActiveGroups() {
+        try (GroupAdmin groups = GroupAdmin.create(config)) {
+            return groups.hidesActiveGroups();
+        }
+    }
+
     /** Why the source would not let the link truncate the topics; empty if it would. */
     String truncationDenial(List<TopicDescription> topics) {
         ReverseMirrorRequest.Builder probe = ReverseMirrorRequest.newBuilder();

@@ -309,9 +309,16 @@ final class GroupWire {
                                 .build()));
             }
         }
+        long active = countActive(groups);
         groups.removeIf(group -> !authorizer.allows(context, Permission.GROUP_DESCRIBE, group.getGroupId()));
+        response.setHidesActiveGroups(countActive(groups) < active
+                && authorizer.allows(context, Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER));
         groups.sort(Comparator.comparing(GroupListing::getGroupId));
         return response.addAllGroups(groups).build();
+    }
+
+    private static long countActive(List<GroupListing> groups) {
+        return groups.stream().filter(group -> group.getMemberCount() > 0).count();
     }
 
     private static GroupState state(Group group) {
