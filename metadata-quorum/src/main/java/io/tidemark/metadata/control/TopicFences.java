@@ -23,9 +23,11 @@ final class TopicFences {
         if (wanted.getHolder().isEmpty() || wanted.getHolder().length() > HOLDER_MAX_CHARS) {
             return "the holder of a fence must have 1 to " + HOLDER_MAX_CHARS + " characters";
         }
-        // A failover is never undone, and must fence even if its cluster was started from older data.
-        boolean isFailover = wanted.getActive() && alteration.getCleanupHeld();
-        if (!isFailover && versionOf(before, wanted.getHolder()) > wanted.getVersion()) {
+        // A failover is never undone, and must fence even if its cluster was started from older data. Nor may the
+        // fences that a topic's owner has recorded fail its request, which also covers the topics of others.
+        if (wanted.getActive() && alteration.getCleanupHeld()) {
+            return null;
+        } else if (versionOf(before, wanted.getHolder()) > wanted.getVersion()) {
             return "a later request of mirror " + wanted.getHolder() + " has overtaken this one";
         }
         return others(before, wanted).stream().filter(TopicFence::getActive).count() >= FENCES_MAX
@@ -40,7 +42,10 @@ final class TopicFences {
             after.setState(TOPIC_STATE_READ_ONLY);
         }
         if (fences.size() >= FENCES_MAX) {
-            fences.stream().filter(fence -> !fence.getActive()).findFirst().ifPresent(fences::remove);
+            fences.remove(fences.stream()
+                    .filter(fence -> !fence.getActive())
+                    .findFirst()
+                    .orElse(fences.get(0)));
         }
         after.clearFences()
                 .addAllFences(fences)
