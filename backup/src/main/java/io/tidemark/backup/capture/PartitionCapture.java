@@ -112,10 +112,8 @@ public final class PartitionCapture {
             case DIFFERENT -> onDiverged(nowMs);
             case UNKNOWN -> startTimeline(0, Math.min(logStartOffset(), records.logStartOffset()), nowMs, 0);
             case DELETED -> {
-                // A restore to a time before the deletion was seen would put the new records after the copied ones.
-                if (probeOffset == timeline.endOffset()
-                        && logStartOffset() < probeOffset
-                        && records.highWatermark() > probeOffset) {
+                // The log may have had other records at the copied offsets until the deletion was seen.
+                if (probeOffset == timeline.endOffset() && logStartOffset() < probeOffset) {
                     startTimeline(nowMs, probeOffset, nowMs, 0);
                 }
             }

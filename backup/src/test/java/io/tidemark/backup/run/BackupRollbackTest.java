@@ -88,14 +88,14 @@ class BackupRollbackTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void recordsThatFollowDeletedOnesAreJoinedToThemOnlyIfTheBrokerKeptRunning(boolean rolledBack) {
+    @CsvSource({"false,3", "true,3", "false,0", "true,0"})
+    void deletedRecordsStayRestorableSinceTheLastBackupOnlyIfTheBrokerKeptRunning(boolean rolledBack, int added) {
         log.fill(10);
         backUp();
         if (rolledBack) {
             log.rollBack(5);
         }
-        log.fill(rolledBack ? 8 : 3);
+        log.fill(rolledBack ? 5 + added : added);
         long writtenMs = source.nowMs();
         log.trim(10);
         backUp();
