@@ -52,7 +52,8 @@ public final class OffsetsTopic {
      * @param nodeMinimum this node's min.insync.replicas; it or the cluster's default can lower the topic's minimum
      */
     static CreateTopic creation(ClusterImage image, int partitionCount, int replicationFactor, int nodeMinimum) {
-        // A broker that was shut down gracefully gets no replicas. Its absence must not reduce the topic to one copy.
+        // Below level 8, a broker that was shut down gets no replicas. Its absence must not reduce the topic to one
+        // copy.
         int placeable = (int) image.brokers().values().stream()
                 .filter(broker -> !broker.inControlledShutdown())
                 .count();

@@ -3,6 +3,7 @@ package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import java.util.ArrayList;
@@ -17,8 +18,8 @@ import java.util.TreeMap;
  * so are the brokers that come after a given leader, so that its load spreads when it fails. What is even within the
  * topic goes first, then what evens out the cluster. The same image and entropy give the same choice.
  *
- * <p>Brokers that are fenced or drained are used only when there are too few others. A fenced one is then never the
- * preferred leader, a drained one only when all are.
+ * <p>Brokers that are fenced, shut down or drained are used only when there are too few others. Only a drained one can then be
+ * the preferred leader, and only when all are drained.
  */
 final class ReplicaPlacement {
     private static final Comparator<Load> BY_LEADERS = Comparator.<Load>comparingInt(load -> load.topicLeaders)
@@ -41,6 +42,7 @@ final class ReplicaPlacement {
             Load load = new Load(
                     broker.brokerId(),
                     anyWilling ? broker.takesLeaders() : broker.isEligible(),
+                    !broker.isEligible() && image.featureLevel() >= FeatureLevel.STOPPED_REPLICAS,
                     rack,
                     Math.floorMod(i - first, usable.size()));
             loads.put(broker.brokerId(), load);
@@ -61,10 +63,11 @@ final class ReplicaPlacement {
         }
     }
 
-    /** Brokers that may get replicas, in order of their ids: all but those that are shutting down. */
+    /** Brokers that may get replicas, in order of their ids: those that are shut down only from {@link FeatureLevel#STOPPED_REPLICAS}. */
     static List<BrokerImage> candidates(ClusterImage image) {
         return image.brokers().values().stream()
-                .filter(broker -> !broker.inControlledShutdown())
+                .filter(broker ->
+                        !broker.inControlledShutdown() || image.featureLevel() >= FeatureLevel.STOPPED_REPLICAS)
                 .toList();
     }
 
@@ -137,6 +140,7 @@ final class ReplicaPlacement {
 
     private static Comparator<Load> byFollowers() {
         return Comparator.<Load>comparingInt(load -> load.rack.partitionReplicas)
+                .thenComparing(load -> load.isLastResort)
                 .thenComparingInt(load -> load.topicReplicas)
                 .thenComparingInt(load -> load.clusterReplicas)
                 .thenComparingInt(load -> load.rank);
@@ -144,6 +148,7 @@ final class ReplicaPlacement {
 
     private static Comparator<Load> bySuccession(Load leader) {
         return Comparator.<Load>comparingInt(load -> load.rack.partitionReplicas)
+                .thenComparing(load -> load.isLastResort)
                 .thenComparingInt(load -> load.topicReplicas)
                 .thenComparingInt(load -> leader.successors.getOrDefault(load.brokerId, 0))
                 .thenComparingInt(load -> load.clusterReplicas)
@@ -174,6 +179,9 @@ final class ReplicaPlacement {
     private static final class Load {
         final int brokerId;
         final boolean mayLead;
+        /** A partition with too few running replicas would refuse writes. */
+        final boolean isLastResort;
+
         final Rack rack;
         final int rank;
         final Map<Integer, Integer> successors = new TreeMap<>();
@@ -182,7 +190,8 @@ final class ReplicaPlacement {
         int clusterLeaders;
         int clusterReplicas;
 
-        Load(int brokerId, boolean mayLead, Rack rack, int rank) {
+        Load(int brokerId, boolean mayLead, boolean isLastResort, Rack rack, int rank) {
+            this.isLastResort = isLastResort;
             this.brokerId = brokerId;
             this.mayLead = mayLead;
             this.rack = rack;

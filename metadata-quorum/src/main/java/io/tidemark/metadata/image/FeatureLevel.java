@@ -50,6 +50,9 @@ public final class FeatureLevel {
     /** Every topic config and value that Kafka accepts, and its replication throttles. */
     public static final int KAFKA_CONFIGS = 8;
 
+    /** Brokers that were shut down gracefully get replicas if there are too few others, as those that crashed do. */
+    public static final int STOPPED_REPLICAS = 8;
+
     /** A backup can lower or withdraw the restorable point that it reported. */
     public static final int BACKUP_LOCATIONS = 8;
 

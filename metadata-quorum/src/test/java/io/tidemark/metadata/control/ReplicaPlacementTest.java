@@ -3,9 +3,15 @@ package io.tidemark.metadata.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.metadata.command.ClusterCommand.AddPartitions;
+import io.tidemark.metadata.command.ClusterCommand.BeginShutdown;
 import io.tidemark.metadata.command.ClusterCommand.CreateTopic;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.v1.ErrorCode;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.ToIntFunction;
@@ -90,6 +96,51 @@ class ReplicaPlacementTest {
                 .allSatisfy(replicas -> assertThat(replicas).doesNotContain(3));
         assertThat(ReplicaPlacement.place(cluster.image, 3, 20, 4))
                 .allSatisfy(replicas -> assertThat(replicas.get(0)).isNotEqualTo(3));
+    }
+
+    @Test
+    void topicsAndPartitionsAreCreatedWhileBrokersAreShutDown() {
+        TestCluster cluster = cluster(4, 1, FeatureLevel.STOPPED_REPLICAS);
+        cluster.ok(new BeginShutdown(cluster.life(2)));
+        cluster.ok(new BeginShutdown(cluster.life(3)));
+        cluster.fence(3);
+        UUID id = new UUID(5, 0);
+
+        cluster.ok(new CreateTopic("t", id, 6, 3, TestCluster.configs(), List.of()));
+        cluster.ok(new AddPartitions(id, 12, List.of()));
+
+        assertThat(Objects.requireNonNull(cluster.image.topic("t")).partitions())
+                .hasSize(12)
+                .allSatisfy(partition -> {
+                    assertThat(partition.replicas()).hasSize(3);
+                    assertThat(partition.leader()).isIn(0, 1);
+                    assertThat(partition.isr()).containsExactlyInAnyOrder(0, 1);
+                });
+    }
+
+    @Test
+    void anOlderFeatureLevelPlacesNothingOnABrokerThatIsShutDown() {
+        TestCluster cluster = cluster(3, 1, FeatureLevel.STOPPED_REPLICAS - 1);
+        cluster.ok(new BeginShutdown(cluster.life(2)));
+
+        assertThat(cluster.submit(new CreateTopic("t", new UUID(5, 0), 1, 3, TestCluster.configs(), List.of()))
+                        .error())
+                .isEqualTo(ErrorCode.ERROR_CODE_INVALID_REPLICATION_FACTOR);
+    }
+
+    private static TestCluster cluster(int brokers, int racks, int featureLevel) {
+        TestCluster cluster = cluster(brokers, racks);
+        ClusterImage image = cluster.image;
+        cluster.image = new ClusterImage(
+                image.index(),
+                image.clusterId(),
+                image.brokers(),
+                image.topics(),
+                image.topicIds(),
+                image.clusterConfigs(),
+                image.nextProducerId(),
+                featureLevel);
+        return cluster;
     }
 
     private static TestCluster cluster(int brokers, int racks) {
