@@ -135,7 +135,8 @@ final class ConfigKey {
             "default.replication.factor",
             "3",
             number(1, 32_767),
-            "Default replication factor of new topics, capped at the size of the cluster.");
+            "Default replication factor of new topics, capped at the size of the cluster. For Kafka clients, a value"
+                    + " that is set is not capped.");
     static final Setting<Long> MIN_INSYNC_REPLICAS =
             ALL.define("min.insync.replicas", "2", number(1, 32_767), "Default min.insync.replicas of new topics.");
     static final Setting<Long> MESSAGE_MAX_BYTES = ALL.define(

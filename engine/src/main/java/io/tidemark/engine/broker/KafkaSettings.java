@@ -63,6 +63,16 @@ public record KafkaSettings(
                 config.sessionTimeoutMs());
     }
 
+    /**
+     * The replication factor for a Kafka client that names none: {@code default.replication.factor} if it is set, which Kafka
+     * does not lower while brokers have yet to register. Otherwise 0, which selects the default that fits the cluster.
+     */
+    public static int defaultReplicationFactor(NodeConfig config) {
+        return config.isSet(ConfigKey.DEFAULT_REPLICATION_FACTOR.name())
+                ? config.get(ConfigKey.DEFAULT_REPLICATION_FACTOR).intValue()
+                : 0;
+    }
+
     /** The addresses that a broker advertises to Kafka clients, by their names in {@link BrokerListeners}. */
     public static SortedMap<String, Endpoint> advertised(NodeConfig config) {
         SortedMap<String, Endpoint> addresses = new TreeMap<>();

@@ -2,6 +2,7 @@
 package io.tidemark.kafka.admin;
 
 import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.engine.broker.KafkaSettings;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaEndpoints;
 import java.util.List;
@@ -37,7 +38,7 @@ public final class AdminApis {
     public static List<KafkaApi> of(BrokerContext broker, KafkaEndpoints endpoints) {
         AdminCalls calls = new AdminCalls(broker);
         ConfigDescriptions described = new ConfigDescriptions(broker, calls);
-        TopicApis topics = new TopicApis(calls, described);
+        TopicApis topics = new TopicApis(calls, described, KafkaSettings.defaultReplicationFactor(broker.config()));
         AlterConfigsApis configs = new AlterConfigsApis(calls);
         ClusterApis cluster = new ClusterApis(broker, calls, endpoints);
         ReplicaApis replicas = new ReplicaApis(calls);

@@ -48,8 +48,10 @@ final class TopicApis {
     private final AdminCalls calls;
     private final TopicRequests topics;
     private final ConfigDescriptions configs;
+    private final int defaultReplicationFactor;
 
-    TopicApis(AdminCalls calls, ConfigDescriptions configs) {
+    TopicApis(AdminCalls calls, ConfigDescriptions configs, int defaultReplicationFactor) {
+        this.defaultReplicationFactor = defaultReplicationFactor;
         this.calls = calls;
         this.topics = calls.requests().topics();
         this.configs = configs;
@@ -96,7 +98,7 @@ final class TopicApis {
                         .ofAssignment(!topic.assignments().isEmpty()));
     }
 
-    private static CreateTopicRequest.Builder creation(CreatableTopic topic) {
+    private CreateTopicRequest.Builder creation(CreatableTopic topic) {
         if (!topic.assignments().isEmpty()
                 && (topic.numPartitions() != DEFAULT || topic.replicationFactor() != DEFAULT)) {
             throw Errors.INVALID_REQUEST.exception(
@@ -107,6 +109,9 @@ final class TopicApis {
                 .setReplicationFactor(
                         count(topic.replicationFactor(), Errors.INVALID_REPLICATION_FACTOR, "replication factor"))
                 .setPartitionCount(count(topic.numPartitions(), Errors.INVALID_PARTITIONS, "partition count"));
+        if (topic.replicationFactor() == DEFAULT && topic.assignments().isEmpty()) {
+            request.setReplicationFactor(defaultReplicationFactor);
+        }
         for (int partition = 0; partition < topic.assignments().size(); partition++) {
             CreatableReplicaAssignment replicas = topic.assignments().find(partition);
             if (replicas == null) {

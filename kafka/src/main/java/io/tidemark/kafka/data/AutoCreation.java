@@ -33,12 +33,14 @@ final class AutoCreation {
 
     private final AdminBackend backend;
     private final boolean enabled;
+    private final int replicationFactor;
     private final TopicRequests topics;
     private final ReportedNames reported = new ReportedNames(System::nanoTime);
     private final Map<String, CompletableFuture<?>> inFlight = new ConcurrentHashMap<>();
     private final AtomicLong failures = new AtomicLong();
 
-    AutoCreation(AdminBackend backend, boolean enabled) {
+    AutoCreation(AdminBackend backend, boolean enabled, int replicationFactor) {
+        this.replicationFactor = replicationFactor;
         this.backend = backend;
         this.enabled = enabled;
         this.topics = new AdminRequests(backend).topics();
@@ -79,8 +81,10 @@ final class AutoCreation {
             return earlier;
         }
         // The permission may have been revoked since the check, and the entry must not stay in flight then.
-        Future<?> unused = CompletableFuture.completedFuture(
-                        CreateTopicRequest.newBuilder().setName(name).build())
+        Future<?> unused = CompletableFuture.completedFuture(CreateTopicRequest.newBuilder()
+                        .setName(name)
+                        .setReplicationFactor(replicationFactor)
+                        .build())
                 .thenCompose(request -> topics.createTopic(context, request))
                 .whenComplete((response, failure) -> {
                     inFlight.remove(name);

@@ -44,7 +44,8 @@ final class MetadataApi {
         this.images = broker.dataPath().image();
         this.authorizer = broker.dataPath().authorizer();
         this.endpoints = endpoints;
-        this.autoCreation = new AutoCreation(broker.admin(), settings.autoCreateTopics());
+        this.autoCreation = new AutoCreation(
+                broker.admin(), settings.autoCreateTopics(), KafkaSettings.defaultReplicationFactor(broker.config()));
     }
 
     CompletableFuture<MetadataResponseData> metadata(KafkaCall call, MetadataRequestData request) {
