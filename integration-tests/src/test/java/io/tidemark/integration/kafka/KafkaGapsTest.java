@@ -55,6 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(90)
 class KafkaGapsTest {
     private static final String OWNER = "restore:test";
+    private static final int KAFKA_PYTHON = 4;
     private static final int KAFKA_GO = 10;
     private static final int KAFKA_JS = 11;
     private static final long TIME_MS = 1_000;
@@ -174,6 +175,9 @@ class KafkaGapsTest {
                     .as("kafka-go panics on consecutive empty batches")
                     .allMatch(batch -> batch.countOrNull() > 0);
             if (batches.get(0).countOrNull() == 0) {
+                assertThat(version)
+                        .as("kafka-python 2.0 throws on a response without any record")
+                        .isNotEqualTo(KAFKA_PYTHON);
                 assertThat(version == KAFKA_GO && fetched > 0)
                         .as("kafka-go returns to offset 1 after a response without any record")
                         .isFalse();
@@ -184,8 +188,9 @@ class KafkaGapsTest {
             for (MutableRecordBatch batch : batches) {
                 batch.ensureValid();
                 for (Record record : batch) {
-                    // kafka-go delivers control records, and KafkaJS advances only by records.
-                    if (record.offset() >= fetched && (!batch.isControlBatch() || version == KAFKA_GO)) {
+                    // kafka-go and kafka-python 2.0 deliver control records, and KafkaJS advances only by records.
+                    if (record.offset() >= fetched
+                            && (!batch.isControlBatch() || version == KAFKA_GO || version == KAFKA_PYTHON)) {
                         read.add(record.offset());
                     }
                     position = Math.max(position, record.offset() + 1);

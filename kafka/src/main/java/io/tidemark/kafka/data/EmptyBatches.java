@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>In 11, a commit marker at the last offset, because KafkaJS advances only by records.
  *   <li>In 10, a commit marker just below the fetch offset, in a batch that spans the rest. kafka-go returns to offset 1 after a
  *       response without any record, and delivers a marker as a message unless it precedes the position.
- *   <li>Below 10, a plain empty batch, because some of these clients do not know control batches.
+ *   <li>In 4, the same, even at offset 0. kafka-python 2.0 throws on a response without any record.
+ *   <li>Otherwise a plain empty batch, because some of these clients do not know control batches.
  * </ul>
  */
 final class EmptyBatches {
@@ -86,7 +87,7 @@ final class EmptyBatches {
             return emptyControlBatch(endOffset - 1, leaderEpoch);
         } else if (version == 11) {
             return marker(endOffset - 1, endOffset, leaderEpoch);
-        } else if (version == 10 && fetchOffset > 0) {
+        } else if (version == 4 || (version == 10 && fetchOffset > 0)) {
             long spanned = Math.min(endOffset - fetchOffset, Integer.MAX_VALUE - 1);
             return marker(fetchOffset - 1, fetchOffset + spanned, leaderEpoch);
         }
