@@ -163,6 +163,21 @@ class SwitchSafetyTest {
         assertThat(describeAsOldClient("jobs").getErrorMessage()).isEmpty();
     }
 
+    @Test
+    void aSwitchoverRefusesATopicThatAnotherLinkHasTakenOver() {
+        mirror("bills");
+        west.mirrors.create(
+                east.spec("bills").setName("second").setPrefix("second.").build());
+        west.awaitRecords("second.bills", "a");
+        west.mirrors.failover("bills");
+        eventually(() -> assertThat(west.mirrors.describe("bills").getLink().getSourceFenced())
+                .isTrue());
+        west.write("bills", "w");
+
+        assertThatThrownBy(() -> west.mirrors.switchover("second")).hasMessageContaining("/bills has made bills");
+        west.assertRefusesWrites("second.bills");
+    }
+
     /** The request with which release 0.2.0 ends its wait for a switch. */
     private static MirrorResponse describeAsOldClient(String name) {
         ManagedChannel channel = ManagedChannelBuilder.forTarget(west.cluster.bootstrapServers())

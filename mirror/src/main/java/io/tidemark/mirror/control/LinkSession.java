@@ -13,6 +13,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.sync.Drain;
+import io.tidemark.mirror.sync.Fencing;
 import io.tidemark.mirror.sync.LinkStep;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.Receipts;
@@ -169,6 +170,10 @@ final class LinkSession implements AutoCloseable {
     /** Returns what the fence waits for; empty once the source is read-only. It stays writable while the drain could not end. */
     private String fenceForDrain(MirrorLink link, SwitchedTopics switched, TopicSync sync) {
         switched.requireOriginals();
+        String rival = Fencing.rival(target.image().clusterId(), link, switched.affected());
+        if (!rival.isEmpty()) {
+            return "another switch to be aborted: " + rival;
+        }
         if (!switched.idsIn(TOPIC_STATE_UNSPECIFIED).isEmpty()) {
             ClusterImage image = target.image();
             String obstacle = SwitchoverCheck.ofTarget(image, descriptions.describe(image, link), sync.orphans());

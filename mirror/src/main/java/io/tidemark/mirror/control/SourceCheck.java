@@ -9,6 +9,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.remote.CommandParts;
 import io.tidemark.mirror.source.MirrorSource;
+import io.tidemark.mirror.sync.Fencing;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.Reversal;
@@ -74,6 +75,7 @@ final class SourceCheck {
         if (!failback) {
             requireMirrored(source);
             SwitchoverCheck.require(topics.obstacle(link));
+            SwitchoverCheck.require(Fencing.rival(image.clusterId(), link, topics.affected()));
         }
         if (reverses) {
             checkReversal(control, topics);

@@ -28,8 +28,29 @@ public final class Fencing {
     /** For a link of the cluster {@code clusterId}. */
     public Fencing(String clusterId, MirrorLink link, int sourceFeatureLevel) {
         this.link = link;
-        this.holder = clusterId + "/" + link.getSpec().getName();
+        this.holder = holder(clusterId, link);
         this.recorded = sourceFeatureLevel >= FeatureLevel.FENCES_AND_TRUNCATIONS;
+    }
+
+    private static String holder(String clusterId, MirrorLink link) {
+        return clusterId + "/" + link.getSpec().getName();
+    }
+
+    /**
+     * Why a switchover would give a topic a second writable copy; empty if it would not. Of two links that check this in a
+     * description that has their own fence, at most one passes.
+     */
+    public static String rival(String clusterId, MirrorLink link, List<TopicDescription> topics) {
+        for (TopicDescription topic : topics) {
+            for (TopicFence fence : topic.getStatus().getFencesList()) {
+                if (fence.getActive() && !fence.getHolder().equals(holder(clusterId, link))) {
+                    return "mirror " + fence.getHolder() + " has made " + topic.getName()
+                            + " read-only to take over its writes, so two copies would accept them. Abort one switch,"
+                            + " or make the source topic writable if that mirror is gone";
+                }
+            }
+        }
+        return "";
     }
 
     /** What is left to do until the topics are read-only. */

@@ -59,6 +59,25 @@ class FencingTest {
         assertThat(answer(late).message()).contains("has overtaken");
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"MIRROR_PHASE_DRAINING", "MIRROR_PHASE_FAILING_OVER"})
+    void aSwitchoverYieldsToTheFenceOfAnotherLink(MirrorPhase other) {
+        fence("north", other, 1);
+        assertThat(rivalOf("west")).startsWith("mirror north/dr has made");
+        assertThat(rivalOf("north")).isEmpty();
+    }
+
+    @Test
+    void ofTwoSimultaneousSwitchoversOneContinuesOnceTheOtherIsAborted() {
+        fence("west", MIRROR_PHASE_DRAINING, 1);
+        fence("north", MIRROR_PHASE_DRAINING, 1);
+        assertThat(List.of(rivalOf("west"), rivalOf("north"))).doesNotContain("");
+        unfence("west", 2);
+        assertThat(rivalOf("north")).isEmpty();
+        unfence("north", 2);
+        assertThat(east.topic("t").state(0)).isEqualTo(TOPIC_STATE_WRITABLE);
+    }
+
     @Test
     void aLateFenceDoesNotUndoTheAbort() {
         List<TopicAlteration> late = fencing("west", MIRROR_PHASE_DRAINING, 1).fence(described());
@@ -100,6 +119,13 @@ class FencingTest {
         Fencing fencing = fencing(clusterId, MIRROR_PHASE_MIRRORING, version);
         east.apply(new TopicStateCommands.Alter(fencing.unfence(described())));
         assertThat(fencing.unfence(described())).isEmpty();
+    }
+
+    private String rivalOf(String clusterId) {
+        MirrorLink link = MirrorLink.newBuilder()
+                .setSpec(MirrorSpec.newBuilder().setName("dr"))
+                .build();
+        return Fencing.rival(clusterId, link, described());
     }
 
     private CommandAnswer answer(List<TopicAlteration> alterations) {
