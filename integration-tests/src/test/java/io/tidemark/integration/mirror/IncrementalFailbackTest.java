@@ -22,12 +22,14 @@ import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorSwitchOptions;
 import io.tidemark.v1.MirrorTail;
 import io.tidemark.v1.PartitionRecord;
+import io.tidemark.v1.Reassignment;
 import io.tidemark.v1.SwitchMirrorRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -211,17 +213,88 @@ class IncrementalFailbackTest {
             three.awaitRecords("pay", "a", "b", "w1", "w2", "w3");
 
             three.startStoppedNodes();
-            eventually(() -> {
-                PartitionRecord partition = three.topic("pay").getPartitions(0);
-                assertThat(partition.getIsrCount()).isEqualTo(3);
-                if (partition.getLeader() != away) {
-                    three.admin.electLeaders(ElectionKind.ELECTION_KIND_PREFERRED, "pay", List.of(0));
-                }
-                assertThat(partition.getLeader()).isEqualTo(away);
-            });
+            awaitLeader(three, "pay", away);
             three.awaitRecords("pay", "a", "b", "w1", "w2", "w3");
             assertTail(three, "pay.diverged.1", "e1", "e2");
         }
+    }
+
+    @Test
+    void aReplicaThatMissedTwoFailbacksDropsTheFirstTailToo() {
+        try (LinkSite three = new LinkSite(3)) {
+            mirror(three, "tax");
+            three.write("tax", "e1", "e2");
+            int away = three.topic("tax").getPartitions(0).getLeader();
+            three.cluster.stop(away);
+            failOver("tax", "w1", "w2", "w3");
+            assertThat(failBack("tax").getFullCopiesList()).isEmpty();
+            three.awaitRecords("tax", "a", "b", "w1", "w2", "w3");
+            eventually(() -> three.mirrors.switchover("tax"));
+            west.pause("tax");
+            three.write("tax", "e3");
+            failOver("tax", "w4");
+            assertThat(failBack("tax").getFullCopiesList()).isEmpty();
+
+            three.startStoppedNodes();
+            awaitLeader(three, "tax", away);
+            three.awaitRecords("tax", "a", "b", "w1", "w2", "w3", "w4");
+        }
+    }
+
+    /** A replica that has copied a compacted log does not know how far that was compacted. */
+    @Test
+    void aKeyThatTheTailHasReplacedSurvivesOnARebuiltReplica() {
+        try (LinkSite two = new LinkSite(
+                2, Map.of("offsets.topic.num.partitions", "1", "log.retention.check.interval.ms", "100"))) {
+            two.admin.createTopic("users", 1, 1, Map.of());
+            two.write("users", "key");
+            two.write("users", "b");
+            west.mirrors.create(two.spec("users").build());
+            west.awaitRecords("users", "key", "b");
+            west.pause("users");
+            two.write("users", "key");
+            two.admin.alterConfigs(
+                    "users",
+                    Map.of("cleanup.policy", "compact", "segment.ms", "100", "min.cleanable.dirty.ratio", "0"),
+                    List.of());
+            eventually(() -> assertThat(firstValue(two, "users")).isEqualTo("b"));
+            failOver("users", "w");
+            eventually(() ->
+                    assertThat(two.topic("users").getStatus().getCleanupHeld()).isTrue());
+            int other = 3 - two.topic("users").getPartitions(0).getLeader();
+            two.admin.reassign(List.of(Reassignment.newBuilder()
+                    .setTopic("users")
+                    .addReplicas(other)
+                    .build()));
+            eventually(() -> assertThat(two.topic("users").getPartitions(0).getReplicasList())
+                    .containsExactly(other));
+
+            List<String> fullCopies = failBack("users").getFullCopiesList();
+            eventually(() -> assertThat(two.mirrors.describe("users").getPartitionsList())
+                    .anyMatch(partition -> partition.getEndOffset() == 3));
+            assertThat(firstValue(two, "users")).isEqualTo("key");
+            assertThat(fullCopies).singleElement().asString().contains("compact");
+        }
+    }
+
+    private static String firstValue(LinkSite site, String topic) {
+        TopicPartition partition = new TopicPartition(topic, 0);
+        try (Consumer consumer = Consumer.create(site.cluster.clientConfig())) {
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, 0);
+            return read(consumer, 1).get(0);
+        }
+    }
+
+    private static void awaitLeader(LinkSite site, String topic, int broker) {
+        eventually(() -> {
+            PartitionRecord partition = site.topic(topic).getPartitions(0);
+            assertThat(partition.getIsrCount()).isEqualTo(3);
+            if (partition.getLeader() != broker) {
+                site.admin.electLeaders(ElectionKind.ELECTION_KIND_PREFERRED, topic, List.of(0));
+            }
+            assertThat(partition.getLeader()).isEqualTo(broker);
+        });
     }
 
     /** Leaves a paused link that has copied two records. */

@@ -5,6 +5,7 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_NOT_AUTHORIZED;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_BACK;
 
 import io.tidemark.client.TidemarkException;
+import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
@@ -86,6 +87,8 @@ final class IncrementalFailback implements AutoCloseable {
             } else if (hidden && hasTail(match)) {
                 obstacle = "the link's user may not describe a group that has members on the old source, which may have"
                         + " read unmirrored records; grant it Describe on all groups";
+            } else if (obstacle.isEmpty() && hasTail(match) && isCompacted(match)) {
+                obstacle = "it is compacted, so unmirrored records may have replaced earlier ones on the old source";
             } else if (obstacle.isEmpty()) {
                 obstacle = reversal.keepsName(match.local()) ? difference(match) : "it was renamed after the failover";
             }
@@ -190,6 +193,15 @@ final class IncrementalFailback implements AutoCloseable {
                         control.read(match.source(), number, offset, 1).response()),
                 CommonPrefix.Side.of(target.readBatch(promoted, number, offset)),
                 copier(match, number));
+    }
+
+    /** A leader's compacted end does not rule that out, because a replica that copied a compacted log reports none. */
+    private boolean isCompacted(SwitchedTopics.Match match) {
+        String policy = TopicConfigs.CLEANUP_POLICY.name();
+        return match.local().configs().getOrDefault(policy, "").contains("compact")
+                || control.admin().describeConfigs(match.source().getName()).stream()
+                        .anyMatch(entry -> entry.getName().equals(policy)
+                                && entry.getValue().contains("compact"));
     }
 
     private boolean hasTail(SwitchedTopics.Match match) {
