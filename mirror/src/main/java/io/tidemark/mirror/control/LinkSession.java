@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 final class LinkSession implements AutoCloseable {
     private static final int PARALLEL_CALLS = 4;
 
+    /** Reading a group takes two round trips, and every group that is consuming waits for all others. */
+    private static final int PARALLEL_GROUPS = 50;
+
     /** The shortest pause between copies of the offsets of groups that are consuming. */
     private static final int ACTIVE_GROUPS_MS = 200;
 
@@ -50,9 +53,9 @@ final class LinkSession implements AutoCloseable {
     private final MirrorSource source;
     private final ExecutorService pool = Tasks.pool("mirror-sync", PARALLEL_CALLS, 2 * TopicFollower.CHUNK);
     /** Separate, so that slow topic and config requests do not hold up group offsets. */
-    private final ExecutorService groupPool = Tasks.pool("mirror-groups", PARALLEL_CALLS, 2 * TopicFollower.CHUNK);
+    private final ExecutorService groupPool = Tasks.elasticPool("mirror-groups", PARALLEL_GROUPS);
 
-    private final ExecutorService refreshPool = Tasks.pool("mirror-refresh", PARALLEL_CALLS, 2 * TopicFollower.CHUNK);
+    private final ExecutorService refreshPool = Tasks.elasticPool("mirror-refresh", PARALLEL_GROUPS);
     private final ScheduledExecutorService refresher =
             Executors.newSingleThreadScheduledExecutor(new NamedThreads("mirror-offsets"));
     private final TopicFollower topics;

@@ -11,6 +11,8 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -35,6 +37,23 @@ final class Tasks {
                 new NamedThreads(name));
         pool.allowCoreThreadTimeOut(true);
         return pool;
+    }
+
+    /** A pool that starts a thread only if none is free. When all are busy, the caller runs the task. */
+    static ExecutorService elasticPool(String name, int threadsMax) {
+        return new ThreadPoolExecutor(
+                0,
+                threadsMax,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                new NamedThreads(name),
+                (task, pool) -> {
+                    if (pool.isShutdown()) {
+                        throw new RejectedExecutionException(name + " has stopped");
+                    }
+                    task.run();
+                });
     }
 
     static <T> T await(Future<T> result) {
