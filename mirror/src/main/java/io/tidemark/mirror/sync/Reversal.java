@@ -38,6 +38,8 @@ public final class Reversal {
     private final MirrorLink link;
     private final Set<String> taken;
     private final ReverseMirrorRequest.Builder request = ReverseMirrorRequest.newBuilder();
+    private int unlistedTails;
+    private int unlistedFullCopies;
 
     /** Starts with the reversed link and no topics. {@code sourceNames} are the names of all the old source's topics. */
     public Reversal(ClusterImage image, MirrorLink link, Collection<String> sourceNames) {
@@ -122,6 +124,8 @@ public final class Reversal {
     public void explainFullCopy(String name, String reason) {
         if (request.getLinkBuilder().getFullCopiesCount() < FULL_COPIES_MAX) {
             request.getLinkBuilder().addFullCopies(name + " is copied in full: " + reason + ".");
+        } else {
+            unlistedFullCopies++;
         }
     }
 
@@ -169,6 +173,8 @@ public final class Reversal {
                         .setForkOffset(fork)
                         .setEndOffset(sourceEnds.get(partition))
                         .setKeptAs(keptAs);
+            } else if (sourceEnds.get(partition) > fork) {
+                unlistedTails++;
             }
         }
     }
@@ -180,7 +186,16 @@ public final class Reversal {
 
     /** The request for the old source. */
     public ReverseMirrorRequest request() {
-        return request.build();
+        ReverseMirrorRequest.Builder complete = request.clone();
+        if (unlistedFullCopies > 0) {
+            complete.getLinkBuilder().addFullCopies("More topics are copied in full: " + unlistedFullCopies + ".");
+        }
+        if (unlistedTails > 0) {
+            complete.getLinkBuilder()
+                    .addFullCopies("The list of unmirrored records is incomplete. More partitions have some: "
+                            + unlistedTails + ". Check every NAME.diverged.N on the old source before you delete it.");
+        }
+        return complete.build();
     }
 
     /** An upper estimate of the final request's size, from a preview that was built before the switch began. */

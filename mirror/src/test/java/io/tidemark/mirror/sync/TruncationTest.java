@@ -9,13 +9,16 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.PartitionTruncation;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicStatus;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The old source's decision on a reversal that truncates a topic. */
@@ -68,6 +71,19 @@ class TruncationTest {
     void aChangeOfTheTopicAloneCannotTruncateIt() {
         assertThatThrownBy(() -> east.apply(new TopicStateCommands.Alter(request.getTopicsList())))
                 .hasMessageContaining("only a failback");
+    }
+
+    @Test
+    void listsThatReachTheirLimitsSayWhatTheyOmit() {
+        Reversal reversal = new Reversal(west.image, west.link(), List.of("wide"));
+        reversal.addUncopied(ByteString.EMPTY, "wide", Collections.nCopies(1_007, 1L));
+        IntStream.range(0, 103).forEach(number -> reversal.explainFullCopy("t" + number, "reason"));
+
+        assertThat(reversal.request().getLink().getTailsCount()).isEqualTo(1_000);
+        assertThat(reversal.request().getLink().getFullCopiesList())
+                .hasSize(102)
+                .contains("More topics are copied in full: 3.")
+                .anyMatch(line -> line.contains("More partitions have some: 7."));
     }
 
     private int leaderEpoch() {
