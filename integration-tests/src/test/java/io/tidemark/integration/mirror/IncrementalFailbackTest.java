@@ -17,6 +17,7 @@ import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.consumer.GroupConsumer;
+import io.tidemark.integration.kafka.DataClients;
 import io.tidemark.v1.ElectionKind;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorSwitchOptions;
@@ -112,6 +113,34 @@ class IncrementalFailbackTest {
         assertThat(east.committed("orders", "orders")).isEqualTo(3);
         east.write("orders", "e3");
         west.awaitRecords("orders", "a", "b", "w1", "w2", "w3", "e3");
+    }
+
+    @Test
+    void aKafkaConsumerReturnsToTheForkAndASecondMirrorOfTheTailStops() {
+        mirror(east, "fees");
+        east.write("fees", "e1", "e2");
+        west.mirrors.create(
+                east.spec("fees").setName("second").setPrefix("second.").build());
+        west.awaitRecords("second.fees", "a", "b", "e1", "e2");
+        List<String> read = new ArrayList<>();
+        try (var consumer = DataClients.consumer(east.cluster.kafkaBootstrap(), "fees", Map.of())) {
+            Runnable poll = () -> consumer.poll(Duration.ofMillis(100)).forEach(record -> read.add(record.value()));
+            eventually(() -> {
+                poll.run();
+                assertThat(read).contains("e2");
+            });
+            failOver("fees", "w1", "w2", "w3");
+            assertThat(failBack("fees").getFullCopiesList()).isEmpty();
+            east.awaitRecords("fees", "a", "b", "w1", "w2", "w3");
+            eventually(() -> {
+                poll.run();
+                assertThat(read).contains("w3");
+            });
+        }
+        assertThat(read).containsExactly("a", "b", "e1", "e2", "w1", "w2", "w3");
+        eventually(() -> assertThat(west.mirrors.describe("second").getPartitionsList())
+                .anyMatch(partition -> partition.getMessage().contains("truncated")));
+        west.awaitRecords("second.fees", "a", "b", "e1", "e2");
     }
 
     @Test

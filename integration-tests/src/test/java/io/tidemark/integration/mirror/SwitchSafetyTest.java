@@ -11,6 +11,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.tidemark.backup.repository.Repository;
+import io.tidemark.backup.restore.Restore;
+import io.tidemark.backup.restore.RestoreTarget;
+import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.run.Backup;
 import io.tidemark.backup.run.BackupOptions;
 import io.tidemark.backup.store.MemoryStore;
@@ -131,6 +135,34 @@ class SwitchSafetyTest {
 
         west.mirrors.resume("mails");
         west.awaitRecords("mails", "a", "b");
+    }
+
+    /** The restart forgets the backup's restore point, so the next import keeps an arrival time before it. */
+    @Test
+    void recordsThatWaitedOutAPauseAndARestartAreBackedUp() {
+        mirror("texts");
+        west.pause("texts");
+        east.write("texts", "b");
+        MemoryStore store = new MemoryStore();
+        backUp(store, "texts");
+        west.cluster.stop(1);
+        west.startStoppedNodes();
+        eventually(() -> west.mirrors.resume("texts"));
+        west.awaitRecords("texts", "a", "b");
+        backUp(store, "texts");
+
+        try (RestoreTarget target = RestoreTarget.connect(west.cluster.clientConfig())) {
+            RestoreOptions options = RestoreOptions.defaults().withRename("texts", "restored");
+            Restore.prepare(Repository.open(store, null), target, options).run();
+        }
+        west.awaitRecords("restored", "a", "b");
+    }
+
+    private static void backUp(MemoryStore store, String topic) {
+        try (Backup backup = Backup.create(
+                west.cluster.clientConfig(), store, BackupOptions.defaults().withTopics(Pattern.compile(topic)))) {
+            backup.runOnce();
+        }
     }
 
     @Test
