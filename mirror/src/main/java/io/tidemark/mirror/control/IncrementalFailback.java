@@ -30,6 +30,9 @@ import java.util.stream.IntStream;
 final class IncrementalFailback implements AutoCloseable {
     private static final int PARALLEL_CALLS = 4;
 
+    /** Each partition takes a round trip, and a client waits 20 seconds for the whole plan. */
+    private static final long PREVIEW_MS = 5_000;
+
     private final TargetCluster target;
     private final SourceControl control;
     private final MirrorLink link;
@@ -37,13 +40,17 @@ final class IncrementalFailback implements AutoCloseable {
     private final Map<String, List<Long>> ends;
     private final ExecutorService pool = Tasks.pool("mirror-failback", PARALLEL_CALLS, 2 * TopicFollower.CHUNK);
     private final TailCopies tails;
+    private final long deadlineMs;
+    private volatile boolean late;
 
     private IncrementalFailback(
             TargetCluster target,
             SourceControl control,
             MirrorLink link,
             SwitchedTopics topics,
-            Map<String, List<Long>> ends) {
+            Map<String, List<Long>> ends,
+            boolean preview) {
+        this.deadlineMs = preview ? target.broker().clock().monotonicMs() + PREVIEW_MS : Long.MAX_VALUE;
         this.target = target;
         this.control = control;
         this.link = link;
@@ -68,11 +75,26 @@ final class IncrementalFailback implements AutoCloseable {
         if (link.getPhase() != MIRROR_PHASE_FAILING_BACK) {
             return topics.reversal(target.image(), link, ends);
         }
-        try (IncrementalFailback failback = new IncrementalFailback(target, control, link, topics, ends)) {
-            return link.getOptions().getIncremental()
-                    ? failback.reversal(preview)
-                    : topics.reversal(target.image(), link, ends, failback::rename);
+        try (IncrementalFailback failback = new IncrementalFailback(target, control, link, topics, ends, preview)) {
+            ReverseMirrorRequest.Builder request = (link.getOptions().getIncremental()
+                            ? failback.reversal(preview)
+                            : topics.reversal(target.image(), link, ends, failback::rename))
+                    .toBuilder();
+            if (failback.late) {
+                request.getLinkBuilder()
+                        .addFullCopies("This plan had no time to compare every partition. The failback compares them"
+                                + " all, and may list more records or copy more topics in full.");
+            }
+            return request.build();
         }
+    }
+
+    /** Whether a preview must assume that the remaining partitions agree below the fork. Thread-safe. */
+    private boolean isLate() {
+        if (target.broker().clock().monotonicMs() >= deadlineMs) {
+            late = true;
+        }
+        return late;
     }
 
     private ReverseMirrorRequest reversal(boolean preview) {
@@ -147,6 +169,8 @@ final class IncrementalFailback implements AutoCloseable {
         long fork = match.local().forkOffset(number);
         if (fork <= 0) {
             return 0;
+        } else if (isLate()) {
+            return fork;
         }
         return CommonPrefix.tailStart(
                 fork,
@@ -185,6 +209,8 @@ final class IncrementalFailback implements AutoCloseable {
             return "nothing was mirrored, because the partition was added too late";
         } else if (endsOf(match).get(number) < fork) {
             return "the old source has lost records before the fork";
+        } else if (isLate()) {
+            return "";
         }
         long offset = Math.max(0, fork - 1);
         return CommonPrefix.obstacle(
@@ -199,9 +225,10 @@ final class IncrementalFailback implements AutoCloseable {
     private boolean isCompacted(SwitchedTopics.Match match) {
         String policy = TopicConfigs.CLEANUP_POLICY.name();
         return match.local().configs().getOrDefault(policy, "").contains("compact")
-                || control.admin().describeConfigs(match.source().getName()).stream()
-                        .anyMatch(entry -> entry.getName().equals(policy)
-                                && entry.getValue().contains("compact"));
+                || (!isLate()
+                        && control.admin().describeConfigs(match.source().getName()).stream()
+                                .anyMatch(entry -> entry.getName().equals(policy)
+                                        && entry.getValue().contains("compact")));
     }
 
     private boolean hasTail(SwitchedTopics.Match match) {
