@@ -2,9 +2,10 @@
 package io.tidemark.chaos.simulation;
 
 import io.tidemark.engine.replication.ReplicaState;
+import io.tidemark.metadata.image.MirrorLinks;
 import org.jspecify.annotations.Nullable;
 
-/** The high watermark lies within the log and, but for a recorded unclean election, nothing below it is ever cut. */
+/** The high watermark lies within the log and, but for an unclean election or a failback, nothing below it is ever cut. */
 final class HighWatermarkMonotone implements Invariant {
     @Override
     public String name() {
@@ -29,10 +30,15 @@ final class HighWatermarkMonotone implements Invariant {
             step.stage().world().reached("follower copies again after missed tombstones");
             return null;
         }
-        if (fell && step.metadata().lastUncleanLeaderEpoch() < 0) {
+        if (fell && step.metadata().lastUncleanLeaderEpoch() < 0 && !wasFailedBack(step)) {
             return "fell without an unclean election: " + step;
         }
         return null;
+    }
+
+    private static boolean wasFailedBack(ReplicaStep step) {
+        return MirrorLinks.truncations(step.stage().quorum().image())
+                .containsKey(step.host().key());
     }
 
     /** A follower that lacks compacted offsets may drop its log; {@link CandidateCompleteness} checks that nobody counts on it. */
