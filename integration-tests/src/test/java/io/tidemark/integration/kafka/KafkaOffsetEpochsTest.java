@@ -15,7 +15,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** librdkafka and franz-go commit no position whose leader epoch is below that of the offset which a group was reset to. */
+/** franz-go marks no record for commit whose leader epoch is below that of the offset which its group was reset to. */
 @Timeout(120)
 class KafkaOffsetEpochsTest {
     private static final String TOPIC = "t";
