@@ -231,12 +231,19 @@ final class FetchCall {
                 path.directory().startedMs());
         attempts.remove(attempt);
         if (taken || counting) {
+            boolean reachedLimit = taken && read.hasMore() && passBytes - foundBytes <= read.maxBytes();
             foundBytes += sizeBytes;
+            if (reachedLimit) {
+                // As in Kafka, later partitions do not get the room that was too small for this one's next batch.
+                passBytes = 0;
+            }
         } else if (sizeBytes > 0 && foundBytes == 0) {
             queue(read, sizeBytes, cost(sizeBytes));
             return;
+        } else if (sizeBytes > 0 && fits) {
+            passBytes = 0; // The budget is used up.
         } else if (sizeBytes > 0) {
-            passBytes = 0;
+            mayPark = false; // A later partition's batch may still fit.
         }
         if (counting && sizeBytes > 0 && missingBytes() > 0 && !read.hasMore()) {
             watch(read);

@@ -72,6 +72,12 @@ class FetchRequestsTest {
             return response == null ? 0 : response.getSerializedSize();
         }
 
+        List<Boolean> hasRecords() {
+            return Objects.requireNonNull(response).getPartitionsList().stream()
+                    .map(partition -> !partition.getBatches().isEmpty())
+                    .toList();
+        }
+
         FetchedPartition first() {
             return Objects.requireNonNull(response).getPartitions(0);
         }
@@ -107,6 +113,26 @@ class FetchRequestsTest {
         IntStream.range(0, 8).forEach(partition -> broker.fill(partition, 1, 1_000_000));
 
         assertThat(new Call("a", request(8, 0)).size()).isBetween(2_000_000, 4 << 20);
+    }
+
+    @Test
+    void aPartitionThatReachesTheResponseLimitIsTheLastWithRecords() {
+        broker.fill(0, 3, 10_000);
+        broker.fill(1, 1, 100);
+
+        assertThat(new Call("a", request(2, 0).setMaxBytes(25_000)).hasRecords())
+                .containsExactly(true, false);
+    }
+
+    @Test
+    void aBatchThatDoesNotFitLeavesItsRoomToLaterPartitionsAndEndsTheWait() {
+        broker.fill(0, 1, 10_000);
+        broker.fill(1, 1, 20_000);
+        broker.fill(2, 1, 100);
+        FetchRequest.Builder request =
+                request(3, 0).setMaxBytes(25_000).setMinBytes(25_000).setMaxWaitMs(3_000);
+
+        assertThat(new Call("a", request).hasRecords()).containsExactly(true, false, true);
     }
 
     @Test
