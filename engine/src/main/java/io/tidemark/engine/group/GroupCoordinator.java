@@ -12,10 +12,12 @@ import io.tidemark.engine.group.WaitingHeartbeats.Waiting;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +52,9 @@ public final class GroupCoordinator {
     private boolean allowsMigration;
     /** The groups whose members a failed append may still change. */
     private Set<String> inDoubt = Collections.emptySortedSet();
+
+    /** By group, when its topics lost their last reader. A new coordinator starts again, which only delays an expiry. */
+    private Map<String, Map<UUID, Long>> unreadSinceMs = new TreeMap<>();
 
     private boolean hasDeferredAssignments;
     private long nextExpiryMs = Long.MIN_VALUE;
@@ -457,9 +462,19 @@ public final class GroupCoordinator {
 
     private void expireOffsets(GroupTime time, Consumer<GroupEffect> out) {
         commits.keepOnly(writes.decided());
+        Map<String, Map<UUID, Long>> lastCheck = unreadSinceMs;
+        unreadSinceMs = new TreeMap<>();
         for (Group group : new ArrayList<>(writes.decided().byId().values())) {
             GroupDraft draft = writes.draft(group.groupId());
-            OffsetChanges.expire(draft, topics, settings.offsetsRetentionMs(), time.wallMs());
+            Map<UUID, Long> unread = OffsetChanges.unreadSince(
+                    group,
+                    topics,
+                    lastCheck.getOrDefault(group.groupId(), Collections.emptySortedMap()),
+                    time.wallMs());
+            if (!unread.isEmpty()) {
+                unreadSinceMs.put(group.groupId(), unread);
+            }
+            OffsetChanges.expire(draft, topics, unread, settings.offsetsRetentionMs(), time.wallMs());
             if (budget.isHalfFull()) {
                 OffsetChanges.forgetIfUnused(draft);
             }

@@ -6,12 +6,15 @@ import io.tidemark.engine.group.GroupReply.PerPartition;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** Commits and removes offsets. */
 final class OffsetChanges {
@@ -67,7 +70,12 @@ final class OffsetChanges {
                 draft.emit(new GroupRecord.Offset(
                         group.groupId(),
                         key,
-                        new CommittedOffset(fork, leaderEpoch, offset.metadata(), offset.commitTimestampMs())));
+                        new CommittedOffset(
+                                fork,
+                                leaderEpoch,
+                                offset.metadata(),
+                                offset.commitTimestampMs(),
+                                offset.expireTimestampMs())));
             }
         });
     }
@@ -120,19 +128,24 @@ final class OffsetChanges {
 
     /**
      * Removes the offsets that no member has used for the retention time (KIP-211), and then the group if nothing is left.
-     * The offsets of held topics are renewed.
+     * The offsets of held topics are renewed. {@code unreadSinceMs} comes from {@link #unreadSince}.
      */
-    static void expire(GroupDraft draft, GroupTopics topics, long retentionMs, long wallMs) {
+    static void expire(
+            GroupDraft draft, GroupTopics topics, Map<UUID, Long> unreadSinceMs, long retentionMs, long wallMs) {
         Group group = draft.group();
         draft.allowSplit();
         GroupEpoch epoch = group.epoch();
         long emptySinceMs = epoch == null || group.hasMembers() ? Long.MIN_VALUE : epoch.emptySinceMs();
         Set<UUID> used = usedTopics(group, topics);
         group.offsets().forEach((key, offset) -> {
-            if (used.contains(key.topicId())) {
+            // A mirror cannot refresh the offsets of a group with members, and a failover needs them.
+            boolean awaitsFailover =
+                    offset.isMirrored() && group.hasMembers() && topics.known().contains(key.topicId());
+            if (used.contains(key.topicId()) || awaitsFailover) {
                 return;
             }
-            long idleMs = wallMs - Math.max(emptySinceMs, offset.commitTimestampMs());
+            long idleMs = wallMs
+                    - Math.max(unreadSinceMs.getOrDefault(key.topicId(), emptySinceMs), offset.commitTimestampMs());
             boolean isDue = offset.expireTimestampMs() == CommittedOffset.NO_EXPIRY_TIME
                     ? idleMs >= retentionMs
                     : wallMs >= offset.expireTimestampMs();
@@ -149,6 +162,34 @@ final class OffsetChanges {
         if (epoch != null && wallMs - epoch.emptySinceMs() >= Math.min(retentionMs, UNUSED_GROUP_MS)) {
             forgetIfUnused(draft);
         }
+    }
+
+    /**
+     * For each topic with offsets that none of the group's members subscribes to, the first check that found it so. The retention
+     * time counts from then: the commit of an idle topic may be much older, and its reader may only be restarting.
+     */
+    static Map<UUID, Long> unreadSince(Group group, GroupTopics topics, Map<UUID, Long> lastCheck, long wallMs) {
+        Map<UUID, Long> sinceMs = new TreeMap<>();
+        if (group.hasMembers()) {
+            group.offsets().keySet().stream()
+                    .map(PartitionKey::topicId)
+                    .filter(id -> topics.known().contains(id))
+                    .forEach(id -> sinceMs.put(id, lastCheck.getOrDefault(id, wallMs)));
+            subscribed(group, topics).forEach(topic -> sinceMs.remove(topic.topicId()));
+        }
+        return sinceMs;
+    }
+
+    private static Stream<GroupTopic> subscribed(Group group, GroupTopics topics) {
+        return Stream.concat(
+                        group.members().values().stream().map(Member::topics),
+                        group.classic().members().values().stream()
+                                .map(member -> ConsumerProtocol.topics(
+                                        member, name -> topics.byName().containsKey(name))))
+                .flatMap(Set::stream)
+                .distinct()
+                .map(name -> topics.byName().get(name))
+                .filter(Objects::nonNull);
     }
 
     /** Those that Kafka consumers subscribe to. A native member, or one whose subscription is uncertain, uses all that exist. */

@@ -50,13 +50,14 @@ class MirroredCommitTest {
         commit(5, CommittedOffset.MIRRORED, -1);
         TreeSet<UUID> ids = new TreeSet<>(Set.of(KEY.topicId()));
         for (long wallMs = 0; wallMs <= 1_040; wallMs += 10) {
-            OffsetChanges.expire(draft, new GroupTopics(new TreeMap<>(), ids, ids, new TreeMap<>()), 100, wallMs);
+            OffsetChanges.expire(
+                    draft, new GroupTopics(new TreeMap<>(), ids, ids, new TreeMap<>()), Map.of(), 100, wallMs);
         }
         GroupTopics promoted = new GroupTopics(new TreeMap<>(), ids);
-        OffsetChanges.expire(draft, promoted, 100, 1_090);
+        OffsetChanges.expire(draft, promoted, Map.of(), 100, 1_090);
         assertThat(draft.group().offsets())
                 .containsEntry(KEY, new CommittedOffset(5, CommittedOffset.MIRRORED, "", 1_000));
-        OffsetChanges.expire(draft, promoted, 100, 1_100);
+        OffsetChanges.expire(draft, promoted, Map.of(), 100, 1_100);
         assertThat(draft.group().offsets()).isEmpty();
     }
 

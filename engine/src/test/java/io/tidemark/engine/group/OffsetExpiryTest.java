@@ -26,6 +26,33 @@ class OffsetExpiryTest {
     }
 
     @Test
+    void theRetentionTimeOfAnIdleTopicCountsFromWhenItsReaderLeft() {
+        commit(new CommittedOffset(1, -1, "", 0));
+        stayAlive("a|wide", 1_100);
+        stayAlive("a", 900);
+        assertThat(rig.group().offsets()).hasSize(2);
+        stayAlive("a", 300);
+        assertThat(rig.group().offsets()).containsOnlyKeys(TestTopics.key("a", 0));
+    }
+
+    @Test
+    void aLiveGroupKeepsTheOffsetsThatAMirrorCopied() {
+        commit(new CommittedOffset(1, CommittedOffset.MIRRORED, "", 0));
+        rig.call(CoordinatorRig.heartbeat(new Identity("c", "", 0), "a", new TreeSet<>()));
+        assertThat(expiredAt(DAY_MS).offsets()).hasSize(2);
+    }
+
+    /** The rig's retention time is 1,000 s. */
+    private void stayAlive(String regex, int seconds) {
+        rig.topics(new TestTopics().with("a", 6).with("wide", 1));
+        for (int passed = 0; passed < seconds; passed += 2) {
+            rig.call(CoordinatorRig.heartbeat(new Identity("c", "", 0), regex, new TreeSet<>()));
+            rig.pass(2_000);
+        }
+        rig.commitAll();
+    }
+
+    @Test
     void aCommitsOwnRetentionTimeReplacesTheBrokers() {
         commit(new CommittedOffset(1, -1, "", 0, 5_000));
         assertThat(expiredAt(4_999).offsets()).hasSize(2);
@@ -51,7 +78,7 @@ class OffsetExpiryTest {
 
     private Group expiredAt(long wallMs) {
         GroupDraft draft = new GroupDraft(rig.group(), any -> true);
-        OffsetChanges.expire(draft, TOPICS, DAY_MS, wallMs);
+        OffsetChanges.expire(draft, TOPICS, Map.of(), DAY_MS, wallMs);
         return draft.group();
     }
 }
