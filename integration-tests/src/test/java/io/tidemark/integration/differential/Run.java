@@ -34,6 +34,7 @@ final class Run implements AutoCloseable {
         quotas = new QuotaSteps(client, topics);
         users = new UserSteps(client, topics);
         groups.awaitCoordinator();
+        users.addPermanentUser();
         topics.setUp();
     }
 
@@ -81,6 +82,7 @@ final class Run implements AutoCloseable {
         classic.disconnect();
         groups.awaitCoordinator();
         topics.awaitChanges();
+        users.addPermanentUser();
         client.observe("restart", "done");
     }
 }

@@ -61,6 +61,7 @@ final class UserSteps {
     }
 
     void alter(Dice dice) {
+        checkAfterRestart();
         var request = new AlterUserScramCredentialsRequestData();
         for (int left = dice.any(0, 1, 1, 1, 1, 2); left > 0; left--) {
             if (dice.oneIn(3)) {
@@ -99,8 +100,12 @@ final class UserSteps {
         hasRestarted = true;
     }
 
-    /** Logs in, and runs the action as that user if the broker accepts the login. */
-    void logIn(Dice dice, Runnable action) {
+    /**
+     * Kafka's ScramDelta.apply drops a mechanism's map when a deletion leaves it empty, and with it the users that the same delta
+     * adds later. A broker that restarts without a snapshot replays its whole log as one delta, so it forgets users, which the
+     * controller still knows. This compares a login, and then removes the users from both systems.
+     */
+    private void checkAfterRestart() {
         if (hasRestarted) {
             hasRestarted = false;
             if (hasSetUp) {
@@ -110,6 +115,20 @@ final class UserSteps {
             tearDown();
             hasSetUp = false;
         }
+    }
+
+    /** Gives Kafka a user that stays, so that the changes of concurrent sequences never meet that defect. */
+    void addPermanentUser() {
+        for (byte mechanism = 1; mechanism <= 2 && client.broker.appliesLate(); mechanism++) {
+            client.ask(new AlterUserScramCredentialsRequestData()
+                    .setUpsertions(List.of(credential("permanent", mechanism))));
+        }
+        topics.awaitApplied();
+    }
+
+    /** Logs in, and runs the action as that user if the broker accepts the login. */
+    void logIn(Dice dice, Runnable action) {
+        checkAfterRestart();
         if (!hasSetUp) {
             for (byte mechanism = 1; mechanism <= 2; mechanism++) {
                 client.ask(new AlterUserScramCredentialsRequestData()
