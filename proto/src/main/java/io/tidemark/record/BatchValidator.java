@@ -39,9 +39,9 @@ public final class BatchValidator {
     }
 
     /**
-     * Validates a client's batch with its records, and repairs two header faults in place that Kafka tolerates and client
-     * libraries therefore have: an epoch or sequence without a producer id, and a largest timestamp that is not the records'.
-     * The CRC is verified before a repair and recomputed after it.
+     * Validates a client's batch with its records, and tolerates two header faults as Kafka does, since client libraries
+     * have them. An epoch or sequence without a producer id stays, and has no effect. A largest timestamp that is not the
+     * records' is repaired in place; the CRC is verified before that and recomputed after it.
      *
      * @param batch one writable batch between position and limit
      * @param needsKeys whether the topic is compacted: every record must have a key, and their number is limited
@@ -62,14 +62,11 @@ public final class BatchValidator {
         if (fault == null) {
             fault = attributesFault(view);
         }
-        if (fault == null
-                && rules.repairs
-                && RecordBatch.producerId(view) == RecordBatch.NO_PRODUCER_ID
-                && producerFault(view) != null) {
-            RecordBatch.setProducer(view, RecordBatch.NO_PRODUCER_ID, (short) -1, -1);
-        }
         if (fault == null) {
             fault = headerFault(view);
+        }
+        if (fault == null && !(rules.repairs && RecordBatch.producerId(view) == RecordBatch.NO_PRODUCER_ID)) {
+            fault = producerFault(view);
         }
         if (fault == null && rules.needsKeys) {
             fault = compactedCountFault(view);
@@ -177,10 +174,7 @@ public final class BatchValidator {
                     "the batch has " + count + " records but last offset delta " + RecordBatch.lastOffsetDelta(batch));
         }
         BatchFault fault = timestampFault("base", RecordBatch.baseTimestampMs(batch));
-        if (fault == null) {
-            fault = timestampFault("largest", RecordBatch.maxTimestampMs(batch));
-        }
-        return fault == null ? producerFault(batch) : fault;
+        return fault == null ? timestampFault("largest", RecordBatch.maxTimestampMs(batch)) : fault;
     }
 
     private static @Nullable BatchFault timestampFault(String which, long timestampMs) {

@@ -277,9 +277,10 @@ class BatchValidatorTest {
 
     @ParameterizedTest
     @CsvSource({"0, 0, -1", "-1, 0, 5", "-1, -1, -1"})
-    void admitRepairsTheHeadersThatOtherLibrariesWrite(short epoch, int sequence, long maxTimestampMs) {
+    void admitRepairsTheLargestTimestampAndKeepsAnEpochWithoutProducerId(
+            short epoch, int sequence, long maxTimestampMs) {
         ByteBuffer expected = batch(Compression.GZIP);
-        RecordBatch.setProducer(expected, -1, (short) -1, -1);
+        RecordBatch.setProducer(expected, -1, epoch, sequence);
         ByteBuffer foreign = batch(Compression.GZIP).putLong(BatchSurgery.MAX_TIMESTAMP_AT, maxTimestampMs);
         RecordBatch.setProducer(foreign, -1, epoch, sequence);
 

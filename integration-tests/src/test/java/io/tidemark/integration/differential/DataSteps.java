@@ -123,6 +123,13 @@ final class DataSteps {
         }));
     }
 
+    /** Some libraries, such as KafkaJS, send an epoch and a sequence without a producer id. */
+    void produceWithoutId(Dice dice) {
+        Writer writer = new Writer(-1, dice.any(0, 0, -1, 7), dice.any(0, 0, -1, 5));
+        client.call(
+                produceRequest(client, client.topic(), Map.of(dice.below(2), Batches.generate(client, dice, writer))));
+    }
+
     /** Whether the broker acknowledges an earlier batch with these sequences. Kafka then acknowledges this one too. */
     private boolean repeatsKnownSequences(String topic, int partition, MemoryRecords batch) {
         return sentLike(topic, partition, batch).stream()

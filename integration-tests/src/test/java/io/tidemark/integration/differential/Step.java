@@ -50,6 +50,7 @@ record Step(Kind kind, int seed) {
         CONSUMER_LEAVE(3, run -> run.consumers::leave),
         CONSUMER_REQUEST(12, run -> run.consumers::probe),
         MIGRATION(1, run -> run.migration::migrate),
+        PRODUCE_WITHOUT_ID(3, run -> run.data::produceWithoutId),
         CLAIM_SHARED_NAMES(-1, run -> dice -> run.claimSharedNames()),
         BEFORE_EXPIRY(-1, run -> run.aging::beforeExpiry),
         AFTER_EXPIRY(-1, run -> run.aging::afterExpiry),
