@@ -44,6 +44,8 @@ final class ClassicSteps {
         String id = "";
         JoinGroupRequestData join = new JoinGroupRequestData();
         short version;
+        /** A restart has left Kafka with only the selected one of its protocols. */
+        boolean hasForgottenProtocols;
 
         Member(Client client, String name, boolean isStatic) {
             this.name = name;
@@ -74,6 +76,11 @@ final class ClassicSteps {
         request.setMemberId(restarts ? "" : dice.mostly(member.id, "stranger"));
         if (restarts && !isUnchanged) {
             client.tag("static-resubscribes", request);
+        }
+        if (joined().stream()
+                .anyMatch(each -> each.hasForgottenProtocols
+                        && (each.equals(member) || request.protocols().find("range") == null))) {
+            client.tag("forgotten-protocols", request);
         }
         send(member, request);
         if (request.memberId().isEmpty() && member.instanceId == null && member.version >= 4) {
@@ -132,6 +139,7 @@ final class ClassicSteps {
         JoinGroupResponseData response = client.receive(member.connection, member.join, member.version, any -> {});
         if (response.errorCode() == 0) {
             member.id = response.memberId();
+            member.hasForgottenProtocols = false;
             generation = response.generationId();
             // An older client that takes over the leader's instance is given its predecessor's id as the leader's.
             leaderId = response.leader().startsWith(member.name) ? member.id : response.leader();
@@ -239,7 +247,13 @@ final class ClassicSteps {
         }
     }
 
-    void disconnect() {
+    void onRestart() {
+        joined().forEach(member ->
+                member.hasForgottenProtocols = member.join.protocols().size() > 1);
+        disconnect();
+    }
+
+    private void disconnect() {
         all.forEach(member -> member.connection.close());
     }
 

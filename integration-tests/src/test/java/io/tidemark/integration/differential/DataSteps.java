@@ -14,6 +14,7 @@ import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -26,6 +27,7 @@ import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartiti
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
@@ -361,6 +363,22 @@ final class DataSteps {
                                 .setName(topic)
                                 .setPartitionIndexes(dice.few(client::partition)))
                         .toList()));
+    }
+
+    /** Counts the producers whose last batch has no timestamp. Kafka takes them for expired when it restarts. */
+    long untimedProducers(List<MetadataResponseTopic> topics) {
+        var request = new DescribeProducersRequestData();
+        topics.forEach(topic -> request.topics()
+                .add(new DescribeProducersRequestData.TopicRequest()
+                        .setName(topic.name())
+                        .setPartitionIndexes(topic.partitions().stream()
+                                .map(each -> each.partitionIndex())
+                                .toList())));
+        return client.<DescribeProducersResponseData>ask(request).topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .flatMap(partition -> partition.activeProducers().stream())
+                .filter(producer -> producer.lastTimestamp() == RecordBatch.NO_TIMESTAMP)
+                .count();
     }
 
     void deleteRecords(Dice dice) {

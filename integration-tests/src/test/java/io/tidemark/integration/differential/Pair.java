@@ -21,6 +21,7 @@ final class Pair implements AutoCloseable {
     private static final List<String> KAFKA_SETTINGS = List.of(
             "message.max.bytes=1048588",
             "offsets.retention.check.interval.ms=2000000000",
+            "producer.id.expiration.check.interval.ms=2000000000",
             "log.initial.task.delay.ms=0",
             "log.segment.delete.delay.ms=1000",
             "log.index.size.max.bytes=65536",

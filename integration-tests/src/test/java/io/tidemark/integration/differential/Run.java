@@ -75,14 +75,19 @@ final class Run implements AutoCloseable {
     }
 
     void restart() {
+        long untimed = data.untimedProducers(topics.describeAll());
         client.broker.restart().run();
         data.onRestart();
         users.onRestart();
         client.close();
-        classic.disconnect();
+        classic.onRestart();
         groups.awaitCoordinator();
         topics.awaitChanges();
         users.addPermanentUser();
+        if (untimed > 0) {
+            client.observe(
+                    "untimed-producers", data.untimedProducers(topics.describeAll()) == untimed ? "kept" : "forgotten");
+        }
         client.observe("restart", "done");
     }
 }
