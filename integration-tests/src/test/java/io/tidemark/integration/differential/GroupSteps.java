@@ -12,6 +12,8 @@ import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -189,7 +191,18 @@ final class GroupSteps {
                 .groupState();
     }
 
+    /** Listing reassignments needs that permission and no other. */
+    private boolean mayDescribeCluster() {
+        return client.<ListPartitionReassignmentsResponseData>ask(
+                                client.caller(), new ListPartitionReassignmentsRequestData().setTopics(List.of()))
+                        .errorCode()
+                == 0;
+    }
+
     void list(Dice dice) {
+        if (client.hasTag(Client.AS_USER) && mayDescribeCluster()) {
+            client.tag("describes-cluster", dice);
+        }
         ListGroupsRequestData request = new ListGroupsRequestData();
         if (dice.oneIn(3)) {
             request.setStatesFilter(List.of(dice.any("Empty", "empty", " Empty ", "Dead", "other")));
