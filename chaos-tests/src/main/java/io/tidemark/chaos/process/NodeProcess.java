@@ -125,6 +125,8 @@ final class NodeProcess {
             words.add("@" + home.resolve("conf").resolve("jvm-small.options"));
         }
         words.addAll(classArchive(home));
+        // A killed JVM does not delete the native libraries that it has unpacked.
+        words.add("-Djava.io.tmpdir=" + configFile.toAbsolutePath().getParent());
         words.addAll(jvmOptions);
         words.add("-Dlogback.configurationFile=" + home.resolve("conf").resolve("logback.xml"));
         words.add("-Djava.util.logging.config.file=" + home.resolve("conf").resolve("logging.properties"));
