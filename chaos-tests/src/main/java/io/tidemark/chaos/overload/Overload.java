@@ -55,7 +55,7 @@ public final class Overload implements Callable<Integer> {
             names = "--fill-time",
             paramLabel = "SECONDS",
             description = "longest wait of such a case for its limit (${DEFAULT-VALUE})")
-    private int fillSeconds = 5;
+    private int fillSeconds = 60;
 
     private Overload() {}
 

@@ -15,10 +15,10 @@ import java.util.Map;
 
 /** Runs the cases of a greedy caller and prints a line for each. They share one cluster until a case disturbs its nodes. */
 record ShareReport(Path home, Path directory, OverloadRun.Profile profile, Duration fillTime) {
-    /** The ratio of the profiles' direct memory. */
-    private static final int SERVER_SCALE = 8;
+    /** The ratio of the profiles' heaps, rounded up. */
+    private static final int SERVER_SCALE = 11;
 
-    /** Returns false if a case failed. */
+    /** Returns false if a case failed or did not reach its limit. */
     boolean run(List<String> names, List<Protocol> protocols) throws IOException {
         Deque<Map.Entry<String, Protocol>> cases = new ArrayDeque<>();
         for (String name : ShareRun.names(Protocol.GRPC)) {
@@ -35,7 +35,7 @@ record ShareReport(Path home, Path directory, OverloadRun.Profile profile, Durat
                 ShareRun.Result result;
                 do {
                     result = apply(run, cases.remove(), files);
-                    passed &= result.failures().isEmpty();
+                    passed &= result.failures().isEmpty() && result.reachedLimit();
                 } while (!cases.isEmpty() && !result.disturbedNodes());
             }
         }
