@@ -18,6 +18,11 @@ public interface Authorizer {
     /** Whether the caller has the permission on a topic name, a group id or {@link #CLUSTER}. For filters: nothing is audited. */
     boolean allows(RequestContext context, Permission permission, String resource);
 
+    /** Like {@link #allows}, without what follows from a permission on another kind of resource. For reports, not for access. */
+    default boolean allowsDirectly(RequestContext context, Permission permission, String resource) {
+        return allows(context, permission, resource);
+    }
+
     /** The refusal for a caller that lacks the permission; null if it has it. A denial goes to the audit log. */
     default @Nullable Refusal check(RequestContext context, Permission permission, String resource) {
         return allows(context, permission, resource) ? null : denial(context, permission, resource);

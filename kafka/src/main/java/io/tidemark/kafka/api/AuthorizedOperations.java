@@ -11,10 +11,14 @@ import org.apache.kafka.common.acl.AclOperation;
 public final class AuthorizedOperations {
     private AuthorizedOperations() {}
 
-    /** The operations on a topic name, a group id or {@link Authorizer#CLUSTER}. */
+    /** The operations on a topic name, a group id or {@link Authorizer#CLUSTER}. As in Kafka, only the resource's own ACLs count, and the cluster's operations are hidden from a caller that may not describe it. */
     public static int of(Authorizer authorizer, RequestContext context, Permission.Resource kind, String resource) {
+        if (kind == Permission.Resource.CLUSTER && !authorizer.allows(context, Permission.CLUSTER_DESCRIBE, resource)) {
+            return 0;
+        }
         return Stream.of(Permission.values())
-                .filter(permission -> permission.resource() == kind && authorizer.allows(context, permission, resource))
+                .filter(permission ->
+                        permission.resource() == kind && authorizer.allowsDirectly(context, permission, resource))
                 .flatMap(AuthorizedOperations::operations)
                 .mapToInt(operation -> 1 << operation.code())
                 .sum();

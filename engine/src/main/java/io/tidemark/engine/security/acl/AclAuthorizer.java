@@ -75,6 +75,14 @@ public final class AclAuthorizer implements Authorizer, ImageListener {
     }
 
     @Override
+    public boolean allowsDirectly(RequestContext context, Permission permission, String resource) {
+        return allows(context, permission, resource)
+                && (!enforces(permission)
+                        || isSuperUser(context)
+                        || index.grantsDirectly(context, permission, resource));
+    }
+
+    @Override
     public @Nullable Refusal check(RequestContext context, Permission permission, String resource) {
         if (mode == AuthorizationMode.AUTHORIZATION_MODE_OFF || grants(context, permission, resource)) {
             return null;

@@ -57,6 +57,14 @@ final class AclIndex {
 
     /** Whether the ACLs give a user the permission. */
     boolean grants(RequestContext user, Permission permission, String resource) {
+        return grantsDirectly(user, permission, resource)
+                || (permission == Permission.TOPIC_CREATE
+                        && grantsDirectly(user, Permission.CLUSTER_CREATE, Authorizer.CLUSTER))
+                || (permission == Permission.CLUSTER_IDEMPOTENT_WRITE && writesAnyTopic(user));
+    }
+
+    /** Whether the ACLs of the resource itself give a user the permission. */
+    boolean grantsDirectly(RequestContext user, Permission permission, String resource) {
         int mask =
                 switch (permission.resource()) {
                     case TOPIC -> topicMask(user, resource);
@@ -72,13 +80,9 @@ final class AclIndex {
             case TOPIC_ALTER_CONFIGS, CLUSTER_ALTER_CONFIGS -> Grant.permits(mask, ACL_OPERATION_ALTER_CONFIGS);
             case TOPIC_DESCRIBE_CONFIGS, CLUSTER_DESCRIBE_CONFIGS ->
                 Grant.permits(mask, ACL_OPERATION_DESCRIBE_CONFIGS);
-            case CLUSTER_CREATE -> Grant.permits(mask, ACL_OPERATION_CREATE);
-            case TOPIC_CREATE ->
-                Grant.permits(mask, ACL_OPERATION_CREATE)
-                        || grants(user, Permission.CLUSTER_CREATE, Authorizer.CLUSTER);
+            case TOPIC_CREATE, CLUSTER_CREATE -> Grant.permits(mask, ACL_OPERATION_CREATE);
             case TOPIC_IMPORT -> Grant.permits(mask, ACL_OPERATION_WRITE) && Grant.permits(mask, ACL_OPERATION_ALTER);
-            case CLUSTER_IDEMPOTENT_WRITE ->
-                Grant.permits(mask, ACL_OPERATION_IDEMPOTENT_WRITE) || writesAnyTopic(user);
+            case CLUSTER_IDEMPOTENT_WRITE -> Grant.permits(mask, ACL_OPERATION_IDEMPOTENT_WRITE);
             case CLUSTER_ACTION -> false;
         };
     }

@@ -98,6 +98,20 @@ class AclAuthorizerTest {
     }
 
     @Test
+    void aPermissionThatFollowsFromAnotherResourceIsNotDirect() {
+        authorizer.readyAt(0);
+        apply(new SecurityCommands.AlterAcls(
+                parse("ALLOW alice WRITE TOPIC t; ALLOW alice CREATE CLUSTER kafka-cluster"), List.of()));
+
+        assertThat(Permission.values())
+                .filteredOn(permission ->
+                        authorizer.allows(ALICE, permission, "t") != authorizer.allowsDirectly(ALICE, permission, "t"))
+                .containsExactly(Permission.TOPIC_CREATE, CLUSTER_IDEMPOTENT_WRITE);
+        assertThat(authorizer.allowsDirectly(ROOT, CLUSTER_IDEMPOTENT_WRITE, CLUSTER))
+                .isTrue();
+    }
+
+    @Test
     void hostsAreComparedAsAddresses() {
         AclIndex index = new AclIndex(parse("ALLOW alice READ TOPIC t FE80::01; ALLOW alice READ TOPIC t 10.0.0.1"));
 
