@@ -45,8 +45,10 @@ final class ConsumerHeartbeatApi {
         try {
             validate(request, topic -> authorizer.check(context, Permission.TOPIC_DESCRIBE, topic) == null);
         } catch (ApiException invalid) {
-            return CompletableFuture.completedFuture(
-                    response(new Outcome(null, Errors.forException(invalid), invalid.getMessage()), ""));
+            Outcome refusal = authorizer.check(context, Permission.GROUP_READ, request.groupId()) == null
+                    ? new Outcome(null, Errors.forException(invalid), invalid.getMessage())
+                    : new Outcome(null, Errors.GROUP_AUTHORIZATION_FAILED, null);
+            return CompletableFuture.completedFuture(response(refusal, ""));
         }
         // From version 1, the client chooses its id.
         String memberId = call.version() == 0

@@ -74,6 +74,9 @@ final class OffsetFetchApi {
         for (OffsetFetchRequestTopics topic : wanted.topics() == null ? all(call, offsets, image) : wanted.topics()) {
             boolean isVisible = wanted.topics() == null
                     || path.authorizer().check(call.context(), Permission.TOPIC_DESCRIBE, topic.name()) == null;
+            // Version 1 has only the partitions to carry the group's error.
+            short partitionError =
+                    isVisible || error != Errors.NONE.code() ? error : Errors.TOPIC_AUTHORIZATION_FAILED.code();
             UUID topicId = isVisible ? image.topicIds().get(topic.name()) : null;
             OffsetFetchResponseTopics partitions = new OffsetFetchResponseTopics().setName(topic.name());
             for (int partition : topic.partitionIndexes()) {
@@ -87,7 +90,7 @@ final class OffsetFetchApi {
                                     .setCommittedOffset(offset.offset())
                                     .setCommittedLeaderEpoch(Math.max(-1, offset.leaderEpoch()))
                                     .setMetadata(offset.metadata())
-                                    .setErrorCode(isVisible ? error : Errors.TOPIC_AUTHORIZATION_FAILED.code()));
+                                    .setErrorCode(partitionError));
                 }
             }
             result.topics().add(partitions);
