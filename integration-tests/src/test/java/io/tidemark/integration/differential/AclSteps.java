@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
@@ -121,6 +123,27 @@ final class AclSteps {
                     response.resources().forEach(resource -> sort(resource.acls()));
                     sort(response.resources());
                 });
+    }
+
+    /** Tags a user's step if an ACL of this sequence allows the operation on the cluster. */
+    static void tagClusterGrant(Client client, AclOperation operation, String tag) {
+        if (!client.hasTag(Client.AS_USER)) {
+            return;
+        }
+        DescribeAclsResponseData allowed = client.ask(new DescribeAclsRequestData()
+                .setResourceTypeFilter((byte) CLUSTER)
+                .setResourceNameFilter(null)
+                .setPatternTypeFilter(ANY)
+                .setPrincipalFilter(null)
+                .setHostFilter(null)
+                .setOperation(ANY)
+                .setPermissionType(AclPermissionType.ALLOW.code()));
+        if (allowed.resources().stream()
+                .flatMap(resource -> resource.acls().stream())
+                .filter(acl -> client.names.isOwn(acl.principal().replaceFirst("^User:", "")))
+                .anyMatch(acl -> acl.operation() == operation.code() || acl.operation() == AclOperation.ALL.code())) {
+            client.tag(tag, operation);
+        }
     }
 
     private void sort(List<?> elements) {

@@ -9,12 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
+import org.apache.kafka.common.message.DescribeProducersResponseData.ProducerState;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -92,6 +95,7 @@ final class DataSteps {
             }
             batches.put(partition, dice.isOdd() ? Batches.distort(client, dice, batch) : batch);
         }
+        tagRepeatAfterDeletion(topic, batches.keySet());
         if (hasRestarted && client.hasTag("retry")) {
             client.tag("retry-after-restart", batches);
         }
@@ -123,6 +127,16 @@ final class DataSteps {
                 history.add(batch);
             }
         }));
+    }
+
+    /** Marks a request that repeats sequences where DeleteRecords may have removed the original. */
+    private void tagRepeatAfterDeletion(String topic, Set<Integer> partitions) {
+        if ((client.hasTag("retry") || client.hasTag("reused-sequences"))
+                && partitions.stream()
+                        .anyMatch(partition ->
+                                offset(client, topic, partition, ListOffsetsRequest.EARLIEST_TIMESTAMP) > 0)) {
+            client.tag("repeat-after-deletion", partitions);
+        }
     }
 
     /** Some libraries, such as KafkaJS, send an epoch and a sequence without a producer id. */
@@ -343,6 +357,7 @@ final class DataSteps {
     }
 
     void epochEnd(Dice dice) {
+        AclSteps.tagClusterGrant(client, AclOperation.CLUSTER_ACTION, "cluster-action");
         OffsetForLeaderEpochRequestData request = new OffsetForLeaderEpochRequestData().setReplicaId(-1);
         request.topics()
                 .add(new OffsetForLeaderTopic()
@@ -367,18 +382,35 @@ final class DataSteps {
 
     /** Counts the producers whose last batch has no timestamp. Kafka takes them for expired when it restarts. */
     long untimedProducers(List<MetadataResponseTopic> topics) {
+        return producers(topics, (topic, partition) -> true)
+                .filter(producer -> producer.lastTimestamp() == RecordBatch.NO_TIMESTAMP)
+                .count();
+    }
+
+    /**
+     * Counts the producers of partitions whose records have all been deleted. When Kafka restarts, it discards a snapshot of
+     * producers that is not beyond the log start, and has no batches to rebuild it from.
+     */
+    long producersOfEmptiedLogs(List<MetadataResponseTopic> topics) {
+        return producers(
+                        topics,
+                        (topic, partition) -> offset(client, topic, partition, ListOffsetsRequest.EARLIEST_TIMESTAMP)
+                                == offset(client, topic, partition, ListOffsetsRequest.LATEST_TIMESTAMP))
+                .count();
+    }
+
+    private Stream<ProducerState> producers(List<MetadataResponseTopic> topics, BiPredicate<String, Integer> isWanted) {
         var request = new DescribeProducersRequestData();
         topics.forEach(topic -> request.topics()
                 .add(new DescribeProducersRequestData.TopicRequest()
                         .setName(topic.name())
                         .setPartitionIndexes(topic.partitions().stream()
                                 .map(each -> each.partitionIndex())
+                                .filter(partition -> isWanted.test(topic.name(), partition))
                                 .toList())));
         return client.<DescribeProducersResponseData>ask(request).topics().stream()
                 .flatMap(topic -> topic.partitions().stream())
-                .flatMap(partition -> partition.activeProducers().stream())
-                .filter(producer -> producer.lastTimestamp() == RecordBatch.NO_TIMESTAMP)
-                .count();
+                .flatMap(partition -> partition.activeProducers().stream());
     }
 
     void deleteRecords(Dice dice) {

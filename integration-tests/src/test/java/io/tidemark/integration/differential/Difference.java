@@ -70,10 +70,14 @@ record Difference(Exchange kafka, Exchange tidemark) {
         }
         boolean bothFailed = paths().stream()
                 .filter(path -> !path.endsWith("logAppendTimeMs"))
-                .allMatch(path -> path.endsWith("errorCode")
-                        && kafka.fields().containsKey(path)
-                        && tidemark.fields().containsKey(path));
+                .allMatch(path -> path.endsWith("errorCode") && isRefused(kafka, path) && isRefused(tidemark, path));
         return !bothFailed && !READ_ONLY.matcher(kafka.api()).matches();
+    }
+
+    /** {@code MEMBER_ID_REQUIRED} is no refusal: the group now has a pending member, and the join continues. */
+    private static boolean isRefused(Exchange exchange, String errorPath) {
+        String error = exchange.fields().get(errorPath);
+        return error != null && !error.equals("MEMBER_ID_REQUIRED");
     }
 
     /** The paths whose values differ. A different error explains all other differences at and below its place. */

@@ -53,6 +53,20 @@ class RecordedDifferentialTest {
         assertThat(result.divergedAt()).isEqualTo(steps.get(1));
     }
 
+    @Test
+    void aJoinThatContinuesOnOneBrokerOnlyEndsTheSequence() {
+        Step join = Step.parse("CLASSIC_JOIN:1");
+        Difference.Result result = Difference.compare(
+                List.of(join),
+                step -> joinError(step, "INCONSISTENT_GROUP_PROTOCOL"),
+                step -> joinError(step, "MEMBER_ID_REQUIRED"));
+        assertThat(result.divergedAt()).isEqualTo(join);
+    }
+
+    private static List<Exchange> joinError(Step step, String error) {
+        return List.of(new Exchange(step, "JoinGroup v5", List.of(), "", new TreeMap<>(Map.of("errorCode", error))));
+    }
+
     private static List<Exchange> response(Step step, String offset) {
         String label = step.kind() == Step.Kind.FETCH ? "Fetch v9" : "Produce v9";
         return List.of(new Exchange(step, label, List.of(), "", new TreeMap<>(Map.of("a/0/offset", offset))));

@@ -76,6 +76,7 @@ final class Run implements AutoCloseable {
 
     void restart() {
         long untimed = data.untimedProducers(topics.describeAll());
+        long emptied = data.producersOfEmptiedLogs(topics.describeAll());
         client.broker.restart().run();
         data.onRestart();
         users.onRestart();
@@ -87,6 +88,11 @@ final class Run implements AutoCloseable {
         if (untimed > 0) {
             client.observe(
                     "untimed-producers", data.untimedProducers(topics.describeAll()) == untimed ? "kept" : "forgotten");
+        }
+        if (emptied > 0) {
+            client.observe(
+                    "producers-of-emptied-logs",
+                    data.producersOfEmptiedLogs(topics.describeAll()) == emptied ? "kept" : "forgotten");
         }
         client.observe("restart", "done");
     }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsAssignment;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
@@ -142,6 +143,7 @@ final class TopicSteps {
 
     /** Usually creates the topic again, so that producers and groups meet its new incarnation. */
     void delete(Dice dice) {
+        AclSteps.tagClusterGrant(client, AclOperation.DELETE, "deletes-on-cluster");
         short version = client.version(ApiKeys.DELETE_TOPICS);
         String name = client.topic();
         int copies = dice.mostly(1, 0, 2);
@@ -211,6 +213,10 @@ final class TopicSteps {
             request.setCursor(new Cursor().setTopicName(client.topic()).setPartitionIndex(client.partition()));
             if (request.cursor().partitionIndex() == Integer.MAX_VALUE) {
                 client.tag("last-cursor", request);
+                if (topics.stream()
+                        .anyMatch(name -> name.compareTo(request.cursor().topicName()) > 0)) {
+                    client.tag("later-topic", request);
+                }
             }
         }
         client.call(request);
