@@ -15,7 +15,10 @@ import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
@@ -44,6 +47,8 @@ final class GreedyCaller implements AutoCloseable {
     private final Deque<InetSocketAddress> missing = new ArrayDeque<>();
     private final Deque<GreedyConnection> open = new ArrayDeque<>();
     private final AtomicLong sent = new AtomicLong();
+    private final Set<Channel> channels = new HashSet<>();
+    private final Future<?> ticks;
     private int handshakes;
 
     GreedyCaller(
@@ -59,7 +64,7 @@ final class GreedyCaller implements AutoCloseable {
         for (int i = 0; i < flood.connections(); i++) {
             missing.addAll(nodes);
         }
-        thread.scheduleWithFixedDelay(this::tick, 0, TICK_MS, TimeUnit.MILLISECONDS);
+        ticks = thread.scheduleWithFixedDelay(this::tick, 0, TICK_MS, TimeUnit.MILLISECONDS);
     }
 
     /** The number of requests so far. */
@@ -115,7 +120,11 @@ final class GreedyCaller implements AutoCloseable {
                 ctx.close();
             }
         });
-        channel.closeFuture().addListener(closed -> missing.add(node));
+        channels.add(channel);
+        channel.closeFuture().addListener(closed -> {
+            channels.remove(channel);
+            missing.add(node);
+        });
         ssl.handshakeFuture().addListener(done -> {
             handshakes--;
             if (done.isSuccess() && channel.isActive()) {
@@ -128,6 +137,14 @@ final class GreedyCaller implements AutoCloseable {
 
     @Override
     public void close() {
+        // A busy event loop can end without closing its channels, which would keep the user's share for the next case.
+        thread.submit(() -> {
+                    ticks.cancel(false);
+                    List.copyOf(channels)
+                            .forEach(
+                                    channel -> channel.pipeline().firstContext().close());
+                })
+                .syncUninterruptibly();
         thread.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 }
