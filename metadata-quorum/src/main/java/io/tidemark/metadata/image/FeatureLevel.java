@@ -68,8 +68,14 @@ public final class FeatureLevel {
     /** Classic members in a group of KIP-848 consumers, and offsets with a retention time of their own. */
     public static final int KAFKA_GROUP_MIGRATION = 8;
 
+    /** Transactional batches, their markers and pending offsets, and the topic of the transaction coordinators. */
+    public static final int TRANSACTIONS = 9;
+
+    /** Replica moves that the controller starts by itself, decommissioned brokers and granted stops. */
+    public static final int SELF_REPAIR = 9;
+
     /** The highest level that this software supports. */
-    public static final int LATEST = PRODUCER_STATE;
+    public static final int LATEST = TRANSACTIONS;
 
     private FeatureLevel() {}
 
