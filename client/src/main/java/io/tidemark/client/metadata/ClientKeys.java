@@ -120,7 +120,22 @@ public final class ClientKeys {
             "max.block.ms",
             "60000",
             millis(0, Integer.MAX_VALUE).map(Long::intValue),
-            "Maximum time that send blocks for metadata or buffer memory.");
+            "Maximum time that send blocks for metadata or buffer memory, and that a transaction's other calls block.");
+
+    /** Identifies a transactional producer across restarts. */
+    public static final ConfigKey<String> TRANSACTIONAL_ID = define(
+            "transactional.id",
+            "",
+            ValueType.TEXT,
+            "Identifies a TransactionalProducer across restarts. A new producer with the same id fences the old one.");
+
+    /** Time from a transaction's first write until the cluster aborts it. */
+    public static final ConfigKey<Integer> TRANSACTION_TIMEOUT_MS = define(
+            "transaction.timeout.ms",
+            "60000",
+            millis(1, Integer.MAX_VALUE).map(Long::intValue),
+            "Time from a transaction's first write until the cluster aborts it; at most the brokers'"
+                    + " transaction.max.timeout.ms.");
 
     /** Age at which metadata is refreshed even if no request has failed. */
     public static final ConfigKey<Integer> METADATA_MAX_AGE_MS = define(
@@ -170,6 +185,13 @@ public final class ClientKeys {
             "latest",
             oneOf(OffsetReset.class),
             "Where to start when the consumer has no position or its offset is out of range.");
+
+    /** Whether a consumer also reads the records of open and aborted transactions. */
+    public static final ConfigKey<IsolationLevel> ISOLATION_LEVEL = define(
+            "isolation.level",
+            "read_committed",
+            oneOf(IsolationLevel.class),
+            "Whether a consumer also reads the records of open and aborted transactions. End offsets and lag follow it.");
 
     /** Timeout of blocking calls that take no timeout argument. */
     public static final ConfigKey<Integer> DEFAULT_API_TIMEOUT_MS = define(
@@ -328,7 +350,6 @@ public final class ClientKeys {
         SETTINGS.hint("use group.remote.assignor", "partition.assignment.strategy");
         SETTINGS.hint("partitions are always assigned by the broker; remove it", "group.protocol");
         SETTINGS.hint("topics are never created automatically; remove it", "allow.auto.create.topics");
-        SETTINGS.hint("transactions are not supported", "transactional.id", "transaction.", "isolation.level");
         SETTINGS.hint("use ssl.ca.location, with a PEM file or a store", "ssl.truststore.");
         SETTINGS.hint("use ssl.certificate.location, with a PEM file or a store", "ssl.keystore.");
         SETTINGS.hint("use sasl.username and sasl.password", "sasl.jaas.config");
