@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation;
 
+import io.tidemark.chaos.simulation.faults.Fault;
+import io.tidemark.chaos.simulation.faults.Maintenance;
+import io.tidemark.chaos.simulation.invariants.LeaselessAcks;
+import io.tidemark.chaos.simulation.invariants.Rollbacks;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.metadata.control.TopicConfigs;

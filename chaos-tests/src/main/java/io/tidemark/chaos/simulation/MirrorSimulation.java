@@ -1,6 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation;
 
+import io.tidemark.chaos.simulation.cluster.Machine;
+import io.tidemark.chaos.simulation.cluster.Prng;
+import io.tidemark.chaos.simulation.cluster.SimBroker;
+import io.tidemark.chaos.simulation.cluster.SimCopier;
+import io.tidemark.chaos.simulation.cluster.SimLink;
+import io.tidemark.chaos.simulation.cluster.SimulationConfig;
+import io.tidemark.chaos.simulation.cluster.Stage;
+import io.tidemark.chaos.simulation.cluster.World;
+import io.tidemark.chaos.simulation.faults.Fault;
+import io.tidemark.chaos.simulation.faults.FaultPlan;
+import io.tidemark.chaos.simulation.faults.Operator;
+import io.tidemark.chaos.simulation.invariants.MirroredPartition;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.mirror.copy.CopyStatus;
@@ -126,7 +138,7 @@ final class MirrorSimulation {
     }
 
     private void check() {
-        Violation inTarget = target.world().violation();
+        Violation inTarget = Violation.in(target.world());
         report("the target's own invariants", inTarget == null ? null : inTarget.toString());
         for (CopyStatus status : statuses()) {
             target.world().reached("mirror " + status.state());
@@ -173,7 +185,7 @@ final class MirrorSimulation {
                 world.steps() + target.world().steps(),
                 world.nowMs(),
                 world.hash() ^ target.world().hash(),
-                world.violation(),
+                Violation.in(world),
                 target.world().coverage(),
                 List.of());
     }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation;
 
+import io.tidemark.chaos.simulation.cluster.SimulationConfig;
+import io.tidemark.chaos.simulation.faults.Fault;
+import io.tidemark.chaos.simulation.faults.FaultPlan;
 import java.util.ArrayList;
 import java.util.List;
 

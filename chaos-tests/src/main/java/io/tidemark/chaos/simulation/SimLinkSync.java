@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation;
 
+import io.tidemark.chaos.simulation.cluster.Prng;
+import io.tidemark.chaos.simulation.cluster.SimBroker;
+import io.tidemark.chaos.simulation.cluster.Stage;
+import io.tidemark.chaos.simulation.invariants.MirroredPartition;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.image.MirrorLinks;

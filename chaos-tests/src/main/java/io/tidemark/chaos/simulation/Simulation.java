@@ -1,6 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation;
 
+import io.tidemark.chaos.simulation.clients.SimArchiver;
+import io.tidemark.chaos.simulation.clients.SimConsumer;
+import io.tidemark.chaos.simulation.clients.SimImporter;
+import io.tidemark.chaos.simulation.clients.SimProducer;
+import io.tidemark.chaos.simulation.clients.SimReader;
+import io.tidemark.chaos.simulation.clients.Writes;
+import io.tidemark.chaos.simulation.cluster.Machine;
+import io.tidemark.chaos.simulation.cluster.Prng;
+import io.tidemark.chaos.simulation.cluster.SimBroker;
+import io.tidemark.chaos.simulation.cluster.SimDisk;
+import io.tidemark.chaos.simulation.cluster.SimNetwork;
+import io.tidemark.chaos.simulation.cluster.SimProcess;
+import io.tidemark.chaos.simulation.cluster.SimQuorum;
+import io.tidemark.chaos.simulation.cluster.SimulationConfig;
+import io.tidemark.chaos.simulation.cluster.Stage;
+import io.tidemark.chaos.simulation.cluster.World;
+import io.tidemark.chaos.simulation.faults.Fault;
+import io.tidemark.chaos.simulation.faults.FaultActions;
+import io.tidemark.chaos.simulation.faults.FaultPlan;
+import io.tidemark.chaos.simulation.faults.Operator;
+import io.tidemark.chaos.simulation.invariants.Histories;
+import io.tidemark.chaos.simulation.invariants.Oracle;
+import io.tidemark.chaos.simulation.invariants.Rest;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.ElectionKind;
 import io.tidemark.metadata.command.CommandAnswer;
@@ -18,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * One run: a phase in which things go wrong and safety is checked, then everything heals and the cluster must come to rest
  * with nothing missing.
  */
-final class Simulation implements Stage, SimQuorum.Cluster {
+public final class Simulation implements Stage, SimQuorum.Cluster {
     private static final long FULL_CHECK_STEPS = 1_000;
     private static final long SLICE_MICROS = 50_000;
     private static final long QUIET_MS = 4_000;
@@ -53,7 +76,7 @@ final class Simulation implements Stage, SimQuorum.Cluster {
      * @param hash of everything that happened: equal for equal seeds
      * @param lines what happened last, when it was asked to remember
      */
-    record Outcome(
+    public record Outcome(
             long seed,
             long steps,
             long virtualMs,
@@ -90,7 +113,7 @@ final class Simulation implements Stage, SimQuorum.Cluster {
     }
 
     /** Runs a plan after the observer has scheduled its own events. */
-    static Outcome observe(long seed, SimulationConfig config, FaultPlan plan, Consumer<Stage> observer) {
+    public static Outcome observe(long seed, SimulationConfig config, FaultPlan plan, Consumer<Stage> observer) {
         Simulation simulation = new Simulation(seed, config, plan, false);
         observer.accept(simulation);
         return simulation.run();
@@ -139,7 +162,7 @@ final class Simulation implements Stage, SimQuorum.Cluster {
         }
         oracle.checkAll();
         return new Outcome(
-                seed, world.steps(), world.nowMs(), world.hash(), world.violation(), world.coverage(), world.lines());
+                seed, world.steps(), world.nowMs(), world.hash(), Violation.in(world), world.coverage(), world.lines());
     }
 
     private void runFor(long ms) {

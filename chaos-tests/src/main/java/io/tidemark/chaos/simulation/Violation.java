@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation;
 
+import io.tidemark.chaos.simulation.cluster.World;
+import org.jspecify.annotations.Nullable;
+
 /**
  * An invariant that did not hold.
  *
@@ -9,4 +12,10 @@ package io.tidemark.chaos.simulation;
  * @param atMs virtual time, milliseconds
  * @param step how many steps had been taken
  */
-public record Violation(String invariant, String detail, long atMs, long step) {}
+public record Violation(String invariant, String detail, long atMs, long step) {
+    /** What ended the run in this world; null if nothing did. */
+    static @Nullable Violation in(World world) {
+        World.Breach breach = world.violation();
+        return breach == null ? null : new Violation(breach.invariant(), breach.detail(), breach.atMs(), breach.step());
+    }
+}

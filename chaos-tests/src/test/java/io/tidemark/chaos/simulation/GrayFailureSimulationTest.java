@@ -4,6 +4,12 @@ package io.tidemark.chaos.simulation;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.chaos.simulation.cluster.SimNetwork;
+import io.tidemark.chaos.simulation.cluster.SimulationConfig;
+import io.tidemark.chaos.simulation.cluster.Stage;
+import io.tidemark.chaos.simulation.cluster.World;
+import io.tidemark.chaos.simulation.faults.Fault;
+import io.tidemark.chaos.simulation.faults.FaultPlan;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;

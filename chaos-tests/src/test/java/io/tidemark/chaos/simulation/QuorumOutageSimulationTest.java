@@ -3,6 +3,7 @@ package io.tidemark.chaos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.chaos.simulation.invariants.LeaselessAcks;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -3,6 +3,9 @@ package io.tidemark.chaos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.chaos.simulation.cluster.SimulationConfig;
+import io.tidemark.chaos.simulation.faults.Fault;
+import io.tidemark.chaos.simulation.faults.FaultPlan;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;

@@ -3,6 +3,8 @@ package io.tidemark.chaos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.chaos.simulation.cluster.SimulationConfig;
+import io.tidemark.chaos.simulation.faults.FaultPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,11 @@ package io.tidemark.chaos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.chaos.simulation.clients.SimArchiver;
+import io.tidemark.chaos.simulation.cluster.SimNetwork;
+import io.tidemark.chaos.simulation.cluster.SimulationConfig;
+import io.tidemark.chaos.simulation.faults.Fault;
+import io.tidemark.chaos.simulation.faults.FaultPlan;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.chaos.simulation.cluster;
+
+import io.tidemark.engine.log.CompactionPolicy;
+import io.tidemark.engine.log.CompactionReport;
+import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.record.ArrivalStamp;
+import io.tidemark.record.BatchSubset;
+import io.tidemark.record.CompactedBatches;
+import io.tidemark.record.RecordBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * The batches of one partition as they were before any replica compacted them. Through it the replication invariants see
+ * logs as if nothing had been compacted; {@link CompactionKeepsLatestValues} checks what compaction has left.
+ */
+public final class OriginalBatches {
+    /** By leader epoch and base offset, which together identify a batch. */
+    private final Map<Integer, NavigableMap<Long, ByteBuffer>> batches = new TreeMap<>();
+
+    private long compactedEndOffset;
+    private long importedMarkEndOffset;
+
+    /** Compacts a log after saving the batches that it may rewrite. */
+    CompactionReport compact(PartitionLog log, CompactionPolicy policy, long nowMs, long upperOffset)
+            throws IOException {
+        log.scan(0, batch -> {
+            if (!isRewritten(batch)) {
+                ofEpoch(batch).put(RecordBatch.baseOffset(batch), batch);
+            }
+        });
+        CompactionReport report = log.compact(policy, nowMs, upperOffset);
+        compactedEndOffset = Math.max(compactedEndOffset, report.cleanedEndOffset());
+        return report;
+    }
+
+    /** The highest offset up to which any replica has compacted; 0 if none has. */
+    public long compactedEndOffset() {
+        return compactedEndOffset;
+    }
+
+    void onAppended(ByteBuffer batch, long stamp) {
+        if (ArrivalStamp.isImported(stamp) && CompactedBatches.hasExpiredTombstones(batch)) {
+            importedMarkEndOffset = Math.max(importedMarkEndOffset, RecordBatch.endOffset(batch));
+        }
+    }
+
+    /** The offset below which tombstones may have expired, here or at the source of an import. */
+    public long expiryEndOffset() {
+        return Math.max(compactedEndOffset, importedMarkEndOffset);
+    }
+
+    /** Like {@link PartitionLog#scan}, with the original batches in place of the compacted ones. */
+    public void scan(PartitionLog log, long fromOffset, PartitionLog.BatchVisitor visitor) throws IOException {
+        if (batches.isEmpty()) {
+            log.scan(fromOffset, visitor);
+            return;
+        }
+        long from = Math.max(fromOffset, log.logStartOffset());
+        log.scan(from, stored -> {
+            for (ByteBuffer batch : of(stored)) {
+                if (RecordBatch.endOffset(batch) > from) {
+                    visitor.onBatch(batch);
+                }
+            }
+        });
+    }
+
+    /** The batches that a stored one stands for. One of unknown origin stands for itself, and so matches nothing. */
+    public Collection<ByteBuffer> of(ByteBuffer stored) {
+        if (!isRewritten(stored)) {
+            return List.of(stored);
+        }
+        NavigableMap<Long, ByteBuffer> ofEpoch = ofEpoch(stored);
+        long from = RecordBatch.baseOffset(stored);
+        // An empty follower clips a placeholder at its log start, which may lie inside an original batch.
+        Map.Entry<Long, ByteBuffer> first = CompactedBatches.isPlaceholder(stored) ? ofEpoch.floorEntry(from) : null;
+        if (first != null && RecordBatch.endOffset(first.getValue()) > from) {
+            from = first.getKey();
+        }
+        Collection<ByteBuffer> originals =
+                ofEpoch.subMap(from, RecordBatch.endOffset(stored)).values();
+        return originals.isEmpty() ? List.of(stored) : originals;
+    }
+
+    private NavigableMap<Long, ByteBuffer> ofEpoch(ByteBuffer batch) {
+        return batches.computeIfAbsent(RecordBatch.leaderEpoch(batch), unused -> new TreeMap<>());
+    }
+
+    public static boolean isRewritten(ByteBuffer batch) {
+        return RecordBatch.count(batch) <= RecordBatch.lastOffsetDelta(batch)
+                || BatchSubset.deleteHorizonMs(batch) >= 0;
+    }
+}

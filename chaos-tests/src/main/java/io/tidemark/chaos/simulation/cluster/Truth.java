@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.chaos.simulation.cluster;
+
+import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.memory.MemoryLog;
+import io.tidemark.record.RecordBatch;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What was ever committed of one partition: every batch below the highest high watermark that any leader had. Only a
+ * recorded unclean election takes something back.
+ */
+public final class Truth {
+    private final List<BatchHeader> batches = new ArrayList<>();
+    private final Map<Long, Integer> nextSequences = new HashMap<>();
+    /** Batches that were committed until an unclean election lost them. */
+    private final Set<BatchHeader> lost = new HashSet<>();
+
+    /** The committed offset that each unclean election left, by its leader epoch. */
+    private final TreeMap<Integer, Long> keptByUncleanEpoch = new TreeMap<>();
+
+    private final OriginalBatches originals = new OriginalBatches();
+    private final IdentityHashMap<PartitionLog, ScannedLog> scannedLogs = new IdentityHashMap<>();
+    private long highWatermark;
+    private long unseenFrom;
+    private long unseenTo;
+    private int lossEpoch = -1;
+    private long losses;
+    private long latestAnswered = -1;
+
+    public ScannedLog scanned(PartitionLog log) {
+        return scannedLogs.computeIfAbsent(log, unused -> new ScannedLog((MemoryLog) log, originals));
+    }
+
+    public OriginalBatches originals() {
+        return originals;
+    }
+
+    public long highWatermark() {
+        return highWatermark;
+    }
+
+    /** Leader epoch of the last unclean election that is accounted for; -1 when there was none. */
+    public int lossEpoch() {
+        return lossEpoch;
+    }
+
+    public long losses() {
+        return losses;
+    }
+
+    public void lossSettled(int uncleanEpoch) {
+        if (uncleanEpoch > lossEpoch) {
+            lossEpoch = uncleanEpoch;
+            keptByUncleanEpoch.put(uncleanEpoch, highWatermark);
+        }
+    }
+
+    /**
+     * The offset up to which a reopened log must match the committed records. A leader that is deposed by an unclean
+     * election may continue to commit on its own. A log that ends in an earlier epoch than such an election therefore
+     * shares only the records that the election kept.
+     */
+    public long sharedEndOffset(PartitionLog log) {
+        List<BatchHeader> held = scanned(log).headers();
+        Map.Entry<Integer, Long> election = held.isEmpty()
+                ? null
+                : keptByUncleanEpoch.higherEntry(held.get(held.size() - 1).leaderEpoch());
+        return election == null ? Long.MAX_VALUE : election.getValue();
+    }
+
+    public long latestAnswered() {
+        return latestAnswered;
+    }
+
+    public void answeredLatest(long offset) {
+        latestAnswered = Math.max(latestAnswered, offset);
+    }
+
+    /** How the log differs from what was committed within the range; null when it does not. */
+    public @Nullable String difference(PartitionLog log, long from, long to) {
+        long start = Math.max(from, log.logStartOffset());
+        long end = Math.min(to, highWatermark);
+        if (start >= end) {
+            return null;
+        }
+        if (log.logEndOffset() < end) {
+            return "log ends at " + log.logEndOffset() + " below " + end;
+        }
+        List<BatchHeader> held = scanned(log).headers();
+        int index = indexOf(batches, start);
+        for (int i = indexOf(held, start); i < held.size(); i++) {
+            BatchHeader batch = held.get(i);
+            if (batch.baseOffset() >= end || isUnseen(batch.baseOffset(), batch.endOffset())) {
+                continue;
+            }
+            if (index >= batches.size() || !batches.get(index).equals(batch)) {
+                return "at offset " + batch.baseOffset() + " epoch " + batch.leaderEpoch() + " differs from committed "
+                        + (index < batches.size() ? batches.get(index) : "nothing");
+            }
+            index++;
+        }
+        return null;
+    }
+
+    private boolean isUnseen(long baseOffset, long endOffset) {
+        return baseOffset >= unseenFrom && endOffset <= unseenTo;
+    }
+
+    /** Takes in what a leader committed; the fault found in it, or null. */
+    public @Nullable String extend(PartitionLog log, long to) {
+        String[] fault = {null};
+        long from = highWatermark;
+        if (log.logStartOffset() > from) {
+            // Committed and deleted within one step: nobody can say any more what it was.
+            unseenFrom = from;
+            unseenTo = Math.min(to, log.logStartOffset());
+            nextSequences.clear();
+        }
+        scan(log, from, batch -> {
+            long base = RecordBatch.baseOffset(batch);
+            if (base < from || RecordBatch.endOffset(batch) > to) {
+                return;
+            }
+            if (base != highWatermark && log.logStartOffset() < base) {
+                fault[0] = "I17 offsets are dense: " + base + " follows " + highWatermark;
+            }
+            batches.add(BatchHeader.of(batch));
+            highWatermark = RecordBatch.endOffset(batch);
+            String sequence = sequenceFault(batch);
+            if (sequence != null) {
+                fault[0] = sequence;
+            }
+        });
+        highWatermark = Math.max(highWatermark, to);
+        return fault[0];
+    }
+
+    private @Nullable String sequenceFault(java.nio.ByteBuffer batch) {
+        long producerId = RecordBatch.producerId(batch);
+        if (producerId < 0) {
+            return null;
+        }
+        long producer = producerId << 16 | RecordBatch.producerEpoch(batch);
+        int first = RecordBatch.baseSequence(batch);
+        Integer expected = nextSequences.put(producer, first + RecordBatch.lastOffsetDelta(batch) + 1);
+        int wanted = expected == null ? 0 : expected;
+        return wanted == first || (expected == null && (losses > 0 || unseenTo > 0))
+                ? null
+                : "I15 sequences are contiguous: producer " + producerId + " epoch " + RecordBatch.producerEpoch(batch)
+                        + " has sequence " + first + " at offset " + RecordBatch.baseOffset(batch) + " instead of "
+                        + wanted;
+    }
+
+    /** An unclean election lost what the new leader's log does not hold. */
+    public void cutTo(PartitionLog log, int uncleanEpoch) {
+        List<BatchHeader> kept = new ArrayList<>();
+        int[] index = {indexOf(batches, log.logStartOffset())};
+        kept.addAll(batches.subList(0, Math.min(index[0], batches.size())));
+        boolean[] same = {true};
+        scan(log, log.logStartOffset(), batch -> {
+            same[0] = same[0]
+                    && index[0] < batches.size()
+                    && batches.get(index[0]).equals(BatchHeader.of(batch));
+            if (same[0]) {
+                kept.add(batches.get(index[0]++));
+            }
+        });
+        lost.addAll(batches.subList(kept.size(), batches.size()));
+        batches.clear();
+        batches.addAll(kept);
+        highWatermark = batches.isEmpty()
+                ? Math.min(highWatermark, log.logStartOffset())
+                : batches.get(batches.size() - 1).endOffset();
+        // Their offsets are given out again.
+        unseenTo = Math.min(unseenTo, highWatermark);
+        nextSequences.clear();
+        latestAnswered = -1;
+        lossSettled(uncleanEpoch);
+        losses++;
+    }
+
+    /**
+     * A leader of an unclean election may bring back what an earlier such election had lost. That is committed again even
+     * above its own high watermark: another replica's may still cover it, and nobody joins the ISR without it.
+     */
+    public @Nullable String adopt(PartitionLog log, long leaderHighWatermark) {
+        long[] end = {leaderHighWatermark};
+        scan(log, highWatermark, batch -> {
+            if (lost.contains(BatchHeader.of(batch))) {
+                end[0] = Math.max(end[0], RecordBatch.endOffset(batch));
+            }
+        });
+        if (end[0] <= highWatermark) {
+            return null;
+        }
+        nextSequences.clear();
+        losses++;
+        return extend(log, end[0]);
+    }
+
+    /** Whether the batch at the offset was committed as it is, or was deleted before it could be seen. */
+    public boolean holds(long baseOffset, long endOffset, int crc) {
+        if (isUnseen(baseOffset, endOffset)) {
+            return true;
+        }
+        int index = indexOf(batches, baseOffset);
+        if (index >= batches.size()) {
+            return false;
+        }
+        BatchHeader committed = batches.get(index);
+        return committed.baseOffset() == baseOffset && committed.endOffset() == endOffset && committed.crc() == crc;
+    }
+
+    /** Index of the batch that holds the offset or is the first after it. */
+    private static int indexOf(List<BatchHeader> batches, long offset) {
+        int low = 0;
+        int high = batches.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (batches.get(middle).endOffset() <= offset) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    private void scan(PartitionLog log, long from, PartitionLog.BatchVisitor visitor) {
+        try {
+            originals.scan(log, from, visitor);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.chaos.simulation.faults;
+
+import io.tidemark.chaos.simulation.cluster.Stage;
+import io.tidemark.chaos.simulation.cluster.World;
+import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
+import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/** The less common things that an operator does to a running cluster, for {@link Fault.Kind#MAINTENANCE}. */
+public final class Maintenance {
+    private static final long GRACE_MS = 4_000;
+    private static final long THROTTLE_BYTES_PER_SECOND = 20_000;
+
+    /** Saved plans refer to positions, so add to the end only. */
+    public enum Task {
+        UNDELETE,
+        ADD_PARTITION,
+        DRAIN,
+        THROTTLED_MOVE
+    }
+
+    private final Stage stage;
+    private final Consumer<ClusterCommand> submit;
+
+    Maintenance(Stage stage, Consumer<ClusterCommand> submit) {
+        this.stage = stage;
+        this.submit = submit;
+    }
+
+    /** @param brokers some brokers in random order: the target of a move, and the first is the one to drain */
+    void run(Fault fault, TopicImage topic, List<Integer> brokers) {
+        Task task = Task.values()[fault.b()];
+        UUID id = topic.topicId();
+        stage.world().reached("maintenance " + task);
+        switch (task) {
+            case UNDELETE ->
+                during(fault, new ClusterCommand.DeleteTopic(id, GRACE_MS), new ClusterCommand.UndeleteTopic(id));
+            case ADD_PARTITION ->
+                submit.accept(
+                        new ClusterCommand.AddPartitions(id, topic.partitions().size() + 1, List.of()));
+            case DRAIN -> drain(fault, brokers.get(0));
+            case THROTTLED_MOVE -> {
+                var move =
+                        new ClusterCommand.ReplicaChange(new PartitionKey(id, 0), brokers, THROTTLE_BYTES_PER_SECOND);
+                submit.accept(new ClusterCommand.ReassignPartitions(List.of(move)));
+            }
+        }
+    }
+
+    private void drain(Fault fault, int brokerId) {
+        BrokerImage broker = stage.quorum().image().brokers().get(brokerId);
+        if (broker != null) {
+            BrokerLife life = new BrokerLife(brokerId, broker.brokerEpoch());
+            during(fault, new ClusterCommand.DrainBroker(life, true), new ClusterCommand.DrainBroker(life, false));
+        }
+    }
+
+    private void during(Fault fault, ClusterCommand begin, ClusterCommand end) {
+        submit.accept(begin);
+        stage.world().after(fault.forMs() * 1000, null, World.FAULT, () -> submit.accept(end));
+    }
+}

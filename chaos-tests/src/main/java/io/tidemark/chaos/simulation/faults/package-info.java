@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What goes wrong in a run, and what operators do to the cluster.
+ *
+ * <ul>
+ *   <li>A {@code FaultPlan} is a list of {@code Fault}s drawn from the seed. It is plain data, so it can be shrunk and stored.
+ *   <li>{@code FaultActions} executes it, and {@code Operator} submits the administrative commands.
+ *   <li>{@code ConfigChanges} and {@code Maintenance} cover changes of topic configs and the rarer operations.
+ * </ul>
+ */
+@NullMarked
+package io.tidemark.chaos.simulation.faults;
+
+import org.jspecify.annotations.NullMarked;

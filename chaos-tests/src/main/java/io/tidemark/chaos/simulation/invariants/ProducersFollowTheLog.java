@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.chaos.simulation.invariants;
+
+import io.tidemark.chaos.simulation.cluster.Machine;
+import io.tidemark.chaos.simulation.cluster.ScannedLog;
+import io.tidemark.chaos.simulation.cluster.SimBroker;
+import io.tidemark.chaos.simulation.cluster.Stage;
+import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.replication.ProducerStates.Batch;
+import io.tidemark.engine.replication.ProducerStates.Snapshot;
+import io.tidemark.engine.replication.ReplicaState;
+import io.tidemark.engine.runtime.PartitionHost;
+import io.tidemark.engine.runtime.ProducerFold;
+import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What every replica knows of producers is what its log says, also of what was deleted; and who has the same committed
+ * knows the same, however it came by its log. That holds for compacted logs too, which keep the headers of the last five
+ * batches of each producer.
+ */
+final class ProducersFollowTheLog implements Invariant {
+    @Override
+    public String name() {
+        return "I16 producer state is a function of the log";
+    }
+
+    private record Held(int broker, long highWatermark, ScannedLog log) {}
+
+    private record Window(short producerEpoch, List<Batch> batches) {}
+
+    @Override
+    public @Nullable String onCluster(Stage stage) {
+        SortedMap<PartitionKey, Held> first = new TreeMap<>();
+        for (Machine machine : stage.machines()) {
+            SimBroker broker = machine.broker();
+            if (broker == null) {
+                continue;
+            }
+            for (PartitionHost host : broker.hosts()) {
+                PartitionLog log = machine.disk().log(host.key());
+                ReplicaState state = host.state();
+                boolean isAsked = log != null
+                        && state.role() != ReplicaState.Role.OFFLINE
+                        && state.logEndOffset() == log.logEndOffset();
+                if (!isAsked || log == null) {
+                    continue;
+                }
+                ScannedLog scanned = stage.oracle().truth(host.key()).scanned(log);
+                List<Snapshot> said = scanned.producers();
+                long compactedEnd = stage.oracle().truth(host.key()).originals().compactedEndOffset();
+                if (!windows(said).equals(windows(host.producers()))) {
+                    return "broker " + machine.node() + " " + host.label() + " knows " + host.producers()
+                            + ", its log says " + said;
+                }
+                if (state.highWatermark() < compactedEnd || isYetToBeTold(stage, machine.node(), host.key(), log)) {
+                    continue;
+                }
+                Held held = new Held(machine.node(), state.highWatermark(), scanned);
+                Held other = first.putIfAbsent(host.key(), held);
+                if (other != null && !mayHaveLost(stage, host.key()) && !agree(held, other)) {
+                    return host.label() + ": broker " + held.broker + " knows " + committed(held) + ", broker "
+                            + other.broker + " " + committed(other);
+                }
+            }
+        }
+        return null;
+    }
+
+    private static boolean mayHaveLost(Stage stage, PartitionKey key) {
+        PartitionImage partition = partition(stage, key);
+        return partition == null || partition.lastUncleanLeaderEpoch() >= 0;
+    }
+
+    /** Whether the log lost what it knew, and is not in sync again: the leader tells before it is. */
+    private static boolean isYetToBeTold(Stage stage, int broker, PartitionKey key, PartitionLog log) {
+        PartitionImage partition = partition(stage, key);
+        boolean isInSync = partition != null && partition.isr().contains(broker);
+        return !isInSync && !knowsAllProducers(log);
+    }
+
+    private static @Nullable PartitionImage partition(Stage stage, PartitionKey key) {
+        for (TopicImage topic : stage.quorum().image().topics().values()) {
+            if (topic.topicId().equals(key.topicId())) {
+                return topic.partitions().get(key.partition());
+            }
+        }
+        return null;
+    }
+
+    private static boolean agree(Held one, Held other) {
+        return one.highWatermark != other.highWatermark || committed(one).equals(committed(other));
+    }
+
+    private static Map<Long, Window> committed(Held held) {
+        return windows(held.log.producersBelow(held.highWatermark));
+    }
+
+    private static Map<Long, Window> windows(List<Snapshot> producers) {
+        Map<Long, Window> windows = new TreeMap<>();
+        for (Snapshot producer : producers) {
+            windows.put(producer.producerId(), new Window(producer.producerEpoch(), producer.batches()));
+        }
+        return windows;
+    }
+
+    private static boolean knowsAllProducers(PartitionLog log) {
+        try {
+            return log.fold(new ProducerFold(), Long.MAX_VALUE);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.chaos.simulation.invariants;
+
+import io.tidemark.chaos.simulation.cluster.Machine;
+import io.tidemark.chaos.simulation.cluster.SimVoter;
+import io.tidemark.chaos.simulation.cluster.Stage;
+import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
+
+/**
+ * Volumes that roll back without a reboot. A replica that lost committed records this way may be elected only when no intact
+ * eligible replica is left, or none returned within the wait; the run is then beyond the guarantee.
+ */
+public final class Rollbacks {
+    public static final String PASSED_OVER = "election passes over a rolled-back replica";
+    public static final String BEYOND_GUARANTEE = "rolled-back replica elected for want of an intact one";
+
+    private Rollbacks() {}
+
+    static void checkElections(MetadataStep step) {
+        for (TopicImage topic : step.after().topics().values()) {
+            for (int number = 0; number < topic.partitions().size(); number++) {
+                PartitionKey key = new PartitionKey(topic.topicId(), number);
+                PartitionImage before = step.before().partition(key);
+                PartitionImage after = topic.partitions().get(number);
+                if (before != null
+                        && before.unverifiedElr().contains(after.leader())
+                        && after.lastUncleanLeaderEpoch()
+                                <= step.stage().oracle().truth(key).lossEpoch()) {
+                    checkElection(step.stage(), key, before, after);
+                }
+            }
+        }
+    }
+
+    private static void checkElection(Stage stage, PartitionKey key, PartitionImage before, PartitionImage after) {
+        Machine winner = stage.machines().get(after.leader());
+        if (isIntact(stage, key, after.leader())) {
+            if (!before.elr().stream().allMatch(id -> isIntact(stage, key, id))) {
+                stage.world().reached(PASSED_OVER);
+            }
+        } else if (winner.disk().wasRolledBack(key)) {
+            // A winner with an unreported loss crashed after its report, and never leads in this epoch.
+            boolean avoidable = after.elr().stream().anyMatch(id -> isIntact(stage, key, id))
+                    && !winner.disk().hasUnreportedLoss(key);
+            if (avoidable && !mayHaveTimedOut(stage, before)) {
+                stage.world().violated("I26 an intact eligible replica wins the election", before + " -> " + after);
+            }
+            stage.world().reached(BEYOND_GUARANTEE);
+            stage.oracle().beyondBudget();
+        }
+    }
+
+    /** Simulated clocks run up to 3 % fast. */
+    private static boolean mayHaveTimedOut(Stage stage, PartitionImage partition) {
+        return partition.unverifiedElr().stream()
+                .anyMatch(id -> stage.world().nowMs() - stage.machines().get(id).startedMs()
+                        >= SimVoter.ROLLBACK_WAIT_MS * 0.95);
+    }
+
+    private static boolean isIntact(Stage stage, PartitionKey key, int brokerId) {
+        return CandidateCompleteness.faultOf(
+                        stage.oracle().truth(key),
+                        stage.machines().get(brokerId).disk().log(key))
+                == null;
+    }
+}
