@@ -122,6 +122,26 @@ public final class RecordBatch {
         return (attributes(batch) & TRANSACTIONAL_FLAG) != 0;
     }
 
+    /** Sets or clears the transactional flag, and updates the CRC. */
+    public static void setTransactional(ByteBuffer batch, boolean isTransactional) {
+        int others = attributes(batch) & ~TRANSACTIONAL_FLAG;
+        setAttributes(batch, isTransactional ? others | TRANSACTIONAL_FLAG : others);
+    }
+
+    /** Whether the batch is part of a transaction's data, and not its marker. */
+    public static boolean isTransactionalData(ByteBuffer batch) {
+        return (attributes(batch) & (TRANSACTIONAL_FLAG | CONTROL_FLAG)) == TRANSACTIONAL_FLAG;
+    }
+
+    static void setMarker(ByteBuffer batch) {
+        setAttributes(batch, attributes(batch) | TRANSACTIONAL_FLAG | CONTROL_FLAG);
+    }
+
+    private static void setAttributes(ByteBuffer batch, int attributes) {
+        batch.putShort(batch.position() + ATTRIBUTES_AT, (short) attributes);
+        setCrc(batch, Crc.compute(batch));
+    }
+
     /** Whether the batch holds control records. */
     public static boolean isControl(ByteBuffer batch) {
         return (attributes(batch) & CONTROL_FLAG) != 0;
