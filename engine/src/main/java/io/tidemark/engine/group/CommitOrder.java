@@ -20,6 +20,17 @@ final class CommitOrder {
         latestOfOthers = new RecentKeys(budget.recentKeyBytes());
     }
 
+    /** Applies a commit that is in order, and was sent to a coordinator with one of these leader epochs. */
+    GroupReply commit(GroupDraft draft, GroupRequest.Commit request, int firstLeaderEpoch, int leaderEpoch) {
+        int addressed = request.coordinatorEpoch().orElse(leaderEpoch);
+        if (addressed < firstLeaderEpoch || addressed > leaderEpoch) {
+            return Membership.failed(GroupError.NOT_COORDINATOR);
+        }
+        return isInOrder(request, draft.group())
+                ? OffsetChanges.commit(draft, request)
+                : Membership.failed(GroupError.OVERTAKEN);
+    }
+
     /** Notes a commit; false when a later one came before it. One without a number, or of nobody, has no order. */
     boolean isInOrder(GroupRequest.Commit commit, Group group) {
         boolean isMember = !commit.memberId().isEmpty();

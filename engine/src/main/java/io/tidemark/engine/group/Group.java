@@ -18,6 +18,7 @@ import org.pcollections.TreePMap;
  * @param currents what each member reads
  * @param offsets committed offsets
  * @param classic state of Kafka's classic protocol; it has members only while {@code members} is empty
+ * @param pending the offsets of open transactions by producer id
  */
 public record Group(
         String groupId,
@@ -26,7 +27,20 @@ public record Group(
         TreePMap<String, SortedSet<PartitionKey>> targets,
         TreePMap<String, CurrentAssignment> currents,
         TreePMap<PartitionKey, CommittedOffset> offsets,
-        ClassicGroup classic) {
+        ClassicGroup classic,
+        TreePMap<Long, PendingOffsets> pending) {
+    /** A group without open transactions. */
+    public Group(
+            String groupId,
+            @Nullable GroupEpoch epoch,
+            TreePMap<String, Member> members,
+            TreePMap<String, SortedSet<PartitionKey>> targets,
+            TreePMap<String, CurrentAssignment> currents,
+            TreePMap<PartitionKey, CommittedOffset> offsets,
+            ClassicGroup classic) {
+        this(groupId, epoch, members, targets, currents, offsets, classic, TreePMap.empty());
+    }
+
     /** A group that does not use the classic protocol. */
     public Group(
             String groupId,
@@ -58,7 +72,13 @@ public record Group(
                 && targets.isEmpty()
                 && currents.isEmpty()
                 && offsets.isEmpty()
+                && pending.isEmpty()
                 && classic.isNothing();
+    }
+
+    /** Whether an open transaction may still change the partition's offset. A consumer must not start from it (KIP-447). */
+    public boolean isPending(PartitionKey key) {
+        return pending.values().stream().anyMatch(open -> open.offsets().containsKey(key));
     }
 
     /** Whether only offset records lie between the two states. Compares references, so it takes constant time. */
@@ -151,20 +171,52 @@ public record Group(
     /** The group after a record. Records of different keys may come in any order. */
     Group with(GroupRecord record) {
         if (record instanceof GroupRecord.Epoch it) {
-            return new Group(groupId, it.value(), members, targets, currents, offsets, classic);
+            return new Group(groupId, it.value(), members, targets, currents, offsets, classic, pending);
         } else if (record instanceof GroupRecord.Subscription it) {
             return new Group(
-                    groupId, epoch, put(members, it.memberId(), it.value()), targets, currents, offsets, classic);
+                    groupId,
+                    epoch,
+                    put(members, it.memberId(), it.value()),
+                    targets,
+                    currents,
+                    offsets,
+                    classic,
+                    pending);
         } else if (record instanceof GroupRecord.Target it) {
             return new Group(
-                    groupId, epoch, members, put(targets, it.memberId(), it.value()), currents, offsets, classic);
+                    groupId,
+                    epoch,
+                    members,
+                    put(targets, it.memberId(), it.value()),
+                    currents,
+                    offsets,
+                    classic,
+                    pending);
         } else if (record instanceof GroupRecord.Current it) {
             return new Group(
-                    groupId, epoch, members, targets, put(currents, it.memberId(), it.value()), offsets, classic);
+                    groupId,
+                    epoch,
+                    members,
+                    targets,
+                    put(currents, it.memberId(), it.value()),
+                    offsets,
+                    classic,
+                    pending);
         } else if (record instanceof GroupRecord.Offset it) {
-            return new Group(groupId, epoch, members, targets, currents, put(offsets, it.key(), it.value()), classic);
+            return new Group(
+                    groupId, epoch, members, targets, currents, put(offsets, it.key(), it.value()), classic, pending);
         } else if (record instanceof ClassicRecord it) {
-            return new Group(groupId, epoch, members, targets, currents, offsets, classic.with(it));
+            return new Group(groupId, epoch, members, targets, currents, offsets, classic.with(it), pending);
+        } else if (record instanceof GroupRecord.Pending it) {
+            return new Group(
+                    groupId,
+                    epoch,
+                    members,
+                    targets,
+                    currents,
+                    offsets,
+                    classic,
+                    put(pending, it.producerId(), it.value()));
         }
         return this;
     }

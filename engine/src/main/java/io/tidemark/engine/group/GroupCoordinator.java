@@ -254,7 +254,11 @@ public final class GroupCoordinator {
         if (request instanceof GroupRequest.Leave leave) {
             return membership.leave(draft, leave, topics, wallMs);
         } else if (request instanceof GroupRequest.Commit commit) {
-            return commit(draft, commit);
+            return commits.commit(draft, commit, firstLeaderEpoch, leaderEpoch);
+        } else if (request instanceof GroupRequest.CommitInTransaction commit) {
+            return TransactionalOffsets.add(draft, commit, writes.decided(), wallMs);
+        } else if (request instanceof GroupRequest.EndTransaction marker) {
+            return TransactionalOffsets.end(draft, marker, writes.decided(), budget);
         } else if (request instanceof GroupRequest.DeleteOffsets delete) {
             return OffsetChanges.delete(draft, delete, topics);
         } else if (request instanceof GroupRequest.Delete) {
@@ -267,16 +271,6 @@ public final class GroupCoordinator {
         throw new IllegalArgumentException("not a change: " + request);
     }
 
-    private GroupReply commit(GroupDraft draft, GroupRequest.Commit request) {
-        int addressed = request.coordinatorEpoch().orElse(leaderEpoch);
-        if (addressed < firstLeaderEpoch || addressed > leaderEpoch) {
-            return Membership.failed(GroupError.NOT_COORDINATOR);
-        }
-        return commits.isInOrder(request, draft.group())
-                ? OffsetChanges.commit(draft, request)
-                : Membership.failed(GroupError.OVERTAKEN);
-    }
-
     /** Writes the draft and notifies waiting members, or returns the error for the limit that it exceeds. */
     private GroupError carryOut(GroupDraft draft, GroupTime time, Consumer<GroupEffect> out) {
         if (draft.records().isEmpty()) {
@@ -286,7 +280,7 @@ public final class GroupCoordinator {
             return GroupError.COORDINATOR_NOT_AVAILABLE;
         }
         List<Waiting> told = reconcileWaiting(draft);
-        GroupError refusal = writes.check(draft);
+        GroupError refusal = draft.isExempt() ? GroupError.NONE : writes.check(draft);
         if (refusal != GroupError.NONE) {
             return refusal;
         }
@@ -462,6 +456,7 @@ public final class GroupCoordinator {
 
     private void expireOffsets(GroupTime time, Consumer<GroupEffect> out) {
         commits.keepOnly(writes.decided());
+        carryOut(TransactionalOffsets.expireMarkers(writes.draft(""), writes.decided(), time.wallMs()), time, out);
         Map<String, Map<UUID, Long>> lastCheck = unreadSinceMs;
         unreadSinceMs = new TreeMap<>();
         for (Group group : new ArrayList<>(writes.decided().byId().values())) {

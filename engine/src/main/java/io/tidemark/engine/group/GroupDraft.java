@@ -17,6 +17,7 @@ final class GroupDraft {
     private Group group;
     private GroupUsage growth = GroupUsage.NONE;
     private boolean maySplit;
+    private boolean isExempt;
 
     GroupDraft(Group group, Predicate<GroupDraft> fits) {
         this.group = group;
@@ -34,6 +35,15 @@ final class GroupDraft {
 
     boolean maySplit() {
         return maySplit;
+    }
+
+    /** Declares that the change must not be refused for memory. */
+    void exemptFromLimits() {
+        isExempt = true;
+    }
+
+    boolean isExempt() {
+        return isExempt;
     }
 
     Group group() {

@@ -44,5 +44,7 @@ public enum GroupError {
     /** The classic member must rejoin. */
     REBALANCE_IN_PROGRESS,
     /** The KIP-848 member must retry with the epoch of its next heartbeat. */
-    STALE_MEMBER_EPOCH
+    STALE_MEMBER_EPOCH,
+    /** The transaction ended before its offsets arrived. */
+    TRANSACTION_ENDED
 }

@@ -14,6 +14,8 @@ public sealed interface GroupRecord
                 GroupRecord.Current,
                 GroupRecord.Offset,
                 GroupRecord.User,
+                GroupRecord.Pending,
+                GroupRecord.Marker,
                 ClassicRecord {
     /** The group; empty for what is about the partition. */
     String groupId();
@@ -43,7 +45,28 @@ public sealed interface GroupRecord
     /** The user whose share the group counts towards. */
     record User(String groupId, @Nullable String value) implements GroupRecord {}
 
-    /** A committed offset. */
+    /** The offsets of a producer's open transaction. */
+    record Pending(
+            String groupId, long producerId, @Nullable PendingOffsets value) implements GroupRecord {}
+
+    /** A producer's last transaction marker, for all groups of the partition. */
+    record Marker(long producerId, @Nullable LastMarker value) implements GroupRecord {
+        @Override
+        public String groupId() {
+            return "";
+        }
+    }
+
+    /** The number of an ended transaction, and when it ended in milliseconds since 1970-01-01 UTC. */
+    record LastMarker(long number, long timeMs) {}
+
+    /** A committed offset. A restore needs to know whether a transaction's marker wrote it. */
     record Offset(
-            String groupId, PartitionKey key, @Nullable CommittedOffset value) implements GroupRecord {}
+            String groupId, PartitionKey key, @Nullable CommittedOffset value, boolean isTransactional)
+            implements GroupRecord {
+        /** An offset outside a transaction. */
+        public Offset(String groupId, PartitionKey key, @Nullable CommittedOffset value) {
+            this(groupId, key, value, false);
+        }
+    }
 }

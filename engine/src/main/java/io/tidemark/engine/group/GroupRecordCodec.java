@@ -54,6 +54,10 @@ public final class GroupRecordCodec {
                     .setPartition(it.key().partition()));
         } else if (record instanceof GroupRecord.User it) {
             key.setUser(GroupEpochKey.newBuilder().setGroupId(it.groupId()));
+        } else if (record instanceof GroupRecord.Pending it) {
+            key.setPending(PendingRecordCodec.key(it.groupId(), it.producerId()));
+        } else if (record instanceof GroupRecord.Marker it) {
+            key.setMarker(PendingRecordCodec.key("", it.producerId()));
         } else if (record instanceof ClassicRecord.State it) {
             key.setClassicState(GroupEpochKey.newBuilder().setGroupId(it.groupId()));
         } else if (record instanceof ClassicRecord.Joined it) {
@@ -83,9 +87,15 @@ public final class GroupRecordCodec {
         } else if (record instanceof GroupRecord.Current it && it.value() != null) {
             value = toWire(it.value());
         } else if (record instanceof GroupRecord.Offset it && it.value() != null) {
-            value = toWire(it.value());
+            value = toWire(it.value())
+                    .setTransactionCommitMs(it.isTransactional() ? it.value().commitTimestampMs() : 0)
+                    .build();
         } else if (record instanceof GroupRecord.User it && it.value() != null) {
             value = GroupUserValue.newBuilder().setUser(it.value()).build();
+        } else if (record instanceof GroupRecord.Pending it && it.value() != null) {
+            value = PendingRecordCodec.value(it.value());
+        } else if (record instanceof GroupRecord.Marker it && it.value() != null) {
+            value = PendingRecordCodec.value(it.value());
         } else if (record instanceof ClassicRecord it) {
             value = ClassicRecordCodec.value(it);
         }
@@ -130,13 +140,7 @@ public final class GroupRecordCodec {
                             parsed.getCurrent().getGroupId(),
                             parsed.getCurrent().getMemberId(),
                             value == null ? null : fromWire(GroupCurrentValue.parseFrom(value)));
-                case OFFSET ->
-                    new GroupRecord.Offset(
-                            parsed.getOffset().getGroupId(),
-                            new PartitionKey(
-                                    fromWire(parsed.getOffset().getTopicId()),
-                                    parsed.getOffset().getPartition()),
-                            value == null ? null : fromWire(GroupOffsetValue.parseFrom(value)));
+                case OFFSET -> offset(parsed.getOffset(), value == null ? null : GroupOffsetValue.parseFrom(value));
                 case CLASSIC_STATE ->
                     ClassicRecordCodec.state(parsed.getClassicState().getGroupId(), value);
                 case CLASSIC_MEMBER -> ClassicRecordCodec.member(parsed.getClassicMember(), value);
@@ -148,11 +152,21 @@ public final class GroupRecordCodec {
                             value == null
                                     ? null
                                     : GroupUserValue.parseFrom(value).getUser().intern());
+                case PENDING -> PendingRecordCodec.pending(parsed.getPending(), value);
+                case MARKER -> PendingRecordCodec.marker(parsed.getMarker(), value);
                 case KIND_NOT_SET -> null;
             };
         } catch (InvalidProtocolBufferException malformed) {
             throw new IllegalArgumentException("malformed group record: " + malformed.getMessage(), malformed);
         }
+    }
+
+    private static GroupRecord offset(GroupOffsetKey key, @Nullable GroupOffsetValue value) {
+        return new GroupRecord.Offset(
+                key.getGroupId(),
+                new PartitionKey(fromWire(key.getTopicId()), key.getPartition()),
+                value == null ? null : fromWire(value),
+                value != null && value.getTransactionCommitMs() != 0);
     }
 
     private static GroupRecord.Began began(byte @Nullable [] value) throws InvalidProtocolBufferException {
@@ -235,7 +249,7 @@ public final class GroupRecordCodec {
                 fromWire(value.getRevokingList()));
     }
 
-    private static GroupOffsetValue toWire(CommittedOffset offset) {
+    static GroupOffsetValue.Builder toWire(CommittedOffset offset) {
         GroupOffsetValue.Builder value = GroupOffsetValue.newBuilder();
         if (offset.expireTimestampMs() != CommittedOffset.NO_EXPIRY_TIME) {
             value.setExpireTimestampMs(offset.expireTimestampMs());
@@ -243,11 +257,10 @@ public final class GroupRecordCodec {
         return value.setOffset(offset.offset())
                 .setLeaderEpoch(offset.leaderEpoch())
                 .setMetadata(offset.metadata())
-                .setCommitTimestampMs(offset.commitTimestampMs())
-                .build();
+                .setCommitTimestampMs(offset.commitTimestampMs());
     }
 
-    private static CommittedOffset fromWire(GroupOffsetValue value) {
+    static CommittedOffset fromWire(GroupOffsetValue value) {
         return new CommittedOffset(
                 value.getOffset(),
                 value.getLeaderEpoch(),
@@ -275,7 +288,7 @@ public final class GroupRecordCodec {
         return partitions;
     }
 
-    private static ByteString toWire(UUID id) {
+    static ByteString toWire(UUID id) {
         ByteBuffer bytes = ByteBuffer.allocate(16);
         bytes.putLong(id.getMostSignificantBits())
                 .putLong(id.getLeastSignificantBits())
@@ -283,7 +296,7 @@ public final class GroupRecordCodec {
         return ByteString.copyFrom(bytes);
     }
 
-    private static UUID fromWire(ByteString bytes) {
+    static UUID fromWire(ByteString bytes) {
         if (bytes.size() != 16) {
             throw new IllegalArgumentException("a topic id must have 16 bytes, not " + bytes.size());
         }

@@ -12,6 +12,8 @@ public sealed interface GroupRequest
         permits GroupRequest.Heartbeat,
                 GroupRequest.Leave,
                 GroupRequest.Commit,
+                GroupRequest.CommitInTransaction,
+                GroupRequest.EndTransaction,
                 GroupRequest.Describe,
                 GroupRequest.DescribeAll,
                 GroupRequest.Delete,
@@ -84,6 +86,34 @@ public sealed interface GroupRequest
                     Collections.emptySortedMap());
         }
     }
+
+    /**
+     * Offsets that take effect if a transaction commits. All are accepted or none; answered with {@link GroupReply.Done}.
+     *
+     * @param groupId the group
+     * @param caller the member of any protocol that read the records; empty ids and a negative epoch skip the check
+     * @param transaction the transaction, as its coordinator has granted it to this group
+     * @param offsets the offsets
+     */
+    record CommitInTransaction(
+            String groupId,
+            KafkaGroupRequest.Identity caller,
+            PendingOffsets.Transaction transaction,
+            SortedMap<PartitionKey, CommittedOffset> offsets)
+            implements GroupRequest {}
+
+    /**
+     * A transaction marker. Answered with {@link GroupReply.Done} once its effect is committed, also if it is a repetition.
+     * Every failure is retriable, and the memory for groups never causes one.
+     *
+     * @param groupId the group
+     * @param producerId producer id
+     * @param number transaction number
+     * @param isCommit false for an abort
+     * @param timeMs the commit time, which the offsets will bear; milliseconds since 1970-01-01 UTC
+     */
+    record EndTransaction(String groupId, long producerId, long number, boolean isCommit, long timeMs)
+            implements GroupRequest {}
 
     /** Asks for the group as it is committed. */
     record Describe(String groupId) implements GroupRequest {}

@@ -26,6 +26,8 @@ public final class GroupSizes {
             return member(it.member());
         } else if (request instanceof GroupRequest.Commit it) {
             return offsets(it.offsets().values());
+        } else if (request instanceof GroupRequest.CommitInTransaction it) {
+            return offsets(it.offsets().values());
         } else if (request instanceof GroupRequest.DeleteOffsets it) {
             return partitions(it.keys());
         } else if (request instanceof KafkaGroupRequest.CommitOffsets it) {
@@ -62,6 +64,7 @@ public final class GroupSizes {
         group.targets().forEach((key, value) -> records.add(new GroupRecord.Target(id, key, value)));
         group.currents().forEach((key, value) -> records.add(new GroupRecord.Current(id, key, value)));
         group.offsets().forEach((key, value) -> records.add(new GroupRecord.Offset(id, key, value)));
+        group.pending().forEach((key, value) -> records.add(new GroupRecord.Pending(id, key, value)));
         group.classic().members().forEach((key, value) -> records.add(new ClassicRecord.Joined(id, key, value)));
         group.classic()
                 .assignments()
@@ -90,6 +93,8 @@ public final class GroupSizes {
         if (record instanceof GroupRecord.Offset it) {
             CommittedOffset offset = group.offsets().get(it.key());
             return new GroupUsage(offset == null ? 0 : offset(offset), 0, 0);
+        } else if (record instanceof GroupRecord.Pending it) {
+            return new GroupUsage(pending(group.pending().get(it.producerId())), 0, 0);
         } else if (record instanceof GroupRecord.Current it) {
             CurrentAssignment current = group.current(it.memberId());
             return new GroupUsage(0, 0, partitions(current.assigned()) + partitions(current.revoking()));
@@ -139,6 +144,16 @@ public final class GroupSizes {
 
     private static long offsets(Collection<CommittedOffset> offsets) {
         return offsets.stream().mapToLong(GroupSizes::offset).sum();
+    }
+
+    private static long pending(@Nullable PendingOffsets open) {
+        return open == null
+                ? 0
+                : OFFSET_BYTES
+                        + text(open.transaction().transactionalId())
+                        + open.offsets().values().stream()
+                                .mapToLong(entry -> ENTRY_BYTES + offset(entry.offset()))
+                                .sum();
     }
 
     private static long offset(CommittedOffset offset) {

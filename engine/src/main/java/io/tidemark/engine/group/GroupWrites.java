@@ -199,7 +199,10 @@ final class GroupWrites {
         return underWay == null
                 ? Collections.emptySortedSet()
                 : underWay.records.stream()
-                        .filter(record -> !(record instanceof GroupRecord.Offset || record instanceof GroupRecord.User))
+                        .filter(record -> !(record instanceof GroupRecord.Offset
+                                || record instanceof GroupRecord.User
+                                || record instanceof GroupRecord.Pending
+                                || record instanceof GroupRecord.Marker))
                         .map(GroupRecord::groupId)
                         .collect(Collectors.toCollection(TreeSet::new));
     }

@@ -35,6 +35,7 @@ final class OffsetChanges {
             return Membership.failed(GroupError.FENCED_MEMBER_EPOCH);
         }
         SortedMap<PartitionKey, GroupError> errors = new TreeMap<>();
+        Set<PartitionKey> committed = new TreeSet<>();
         request.offsets().forEach((key, offset) -> {
             boolean mayCommit = request.memberId().isEmpty()
                     || group.current(request.memberId()).owns(key);
@@ -45,8 +46,10 @@ final class OffsetChanges {
                     && present.offset() > request.replacesUpTo().getOrDefault(key, -1L);
             if (mayCommit && !keepsLocal) {
                 draft.emit(new GroupRecord.Offset(group.groupId(), key, offset));
+                committed.add(key);
             }
         });
+        TransactionalOffsets.supersede(draft, committed);
         return new PerPartition(errors);
     }
 
@@ -83,6 +86,7 @@ final class OffsetChanges {
     /** Stores the offsets of a Kafka client that has passed its protocol's checks. */
     static void store(GroupDraft draft, KafkaGroupRequest.CommitOffsets request) {
         request.offsets().forEach((key, offset) -> draft.emit(new GroupRecord.Offset(request.groupId(), key, offset)));
+        TransactionalOffsets.supersede(draft, request.offsets().keySet());
     }
 
     static GroupReply delete(GroupDraft draft, GroupRequest.DeleteOffsets request, GroupTopics topics) {
@@ -109,6 +113,9 @@ final class OffsetChanges {
                 draft.emit(new GroupRecord.Offset(group.groupId(), key, null));
             }
         }
+        TransactionalOffsets.delete(
+                draft,
+                request.keys().stream().filter(key -> !read.contains(key)).toList());
         return new PerPartition(errors);
     }
 
@@ -122,6 +129,7 @@ final class OffsetChanges {
         }
         draft.allowSplit();
         group.offsets().keySet().forEach(key -> draft.emit(new GroupRecord.Offset(group.groupId(), key, null)));
+        TransactionalOffsets.deleteAll(draft);
         forget(draft);
         return new Done();
     }
@@ -141,7 +149,7 @@ final class OffsetChanges {
             // A mirror cannot refresh the offsets of a group with members, and a failover needs them.
             boolean awaitsFailover =
                     offset.isMirrored() && group.hasMembers() && topics.known().contains(key.topicId());
-            if (used.contains(key.topicId()) || awaitsFailover) {
+            if (used.contains(key.topicId()) || awaitsFailover || group.isPending(key)) {
                 return;
             }
             long idleMs = wallMs
@@ -225,7 +233,8 @@ final class OffsetChanges {
 
     /** Removes a group that has neither members nor offsets, without waiting for the retention time. */
     static void forgetIfUnused(GroupDraft draft) {
-        if (!draft.group().hasMembers() && draft.group().offsets().isEmpty()) {
+        Group group = draft.group();
+        if (!group.hasMembers() && group.offsets().isEmpty() && group.pending().isEmpty()) {
             forget(draft);
         }
     }

@@ -76,7 +76,7 @@ final class GroupWire {
             case GROUP_NOT_FOUND -> ErrorCode.ERROR_CODE_GROUP_NOT_FOUND;
             case PARTITION_NOT_OWNED -> ErrorCode.ERROR_CODE_PARTITION_NOT_OWNED;
             case GROUP_MAX_SIZE_REACHED, STATE_LIMIT_REACHED -> ErrorCode.ERROR_CODE_GROUP_MAX_SIZE_REACHED;
-            case OVERTAKEN, INVALID_REQUEST, INCONSISTENT_PROTOCOL, INVALID_SESSION_TIMEOUT ->
+            case OVERTAKEN, TRANSACTION_ENDED, INVALID_REQUEST, INCONSISTENT_PROTOCOL, INVALID_SESSION_TIMEOUT ->
                 ErrorCode.ERROR_CODE_INVALID_REQUEST;
         };
     }
@@ -106,6 +106,7 @@ final class GroupWire {
                 "the session timeout must be between group.min.session.timeout.ms and group.max.session.timeout.ms";
             case ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS -> "the group has started a rebalance; rejoin";
             case STALE_MEMBER_EPOCH -> "the member epoch is stale; retry after the next heartbeat";
+            case TRANSACTION_ENDED -> "the transaction ended before its offsets arrived; abort it";
         };
     }
 
@@ -185,15 +186,26 @@ final class GroupWire {
         }
         for (TopicPartitions topic : request.getTopicsList()) {
             for (int partition : topic.getPartitionsList()) {
-                response.addOffsets(offset(group, topic, partition));
+                TopicAccess.Resolved target = topics.resolve(
+                        context,
+                        Permission.TOPIC_DESCRIBE,
+                        new PartitionRef(topic.getTopic(), topic.getTopicId(), partition));
+                PartitionKey key = target.key();
+                if (group != null && key != null && group.isPending(key)) {
+                    // Released consumers retry this error, so they never start from an offset that is about to change.
+                    return response.clearOffsets()
+                            .setError(ErrorCode.ERROR_CODE_COORDINATOR_LOADING)
+                            .setErrorMessage("an open transaction has sent an offset for " + nameOf(key.topicId()) + "-"
+                                    + partition + "; retry until it has ended");
+                }
+                response.addOffsets(offset(group, target, topic, partition));
             }
         }
         return response;
     }
 
-    private io.tidemark.v1.CommittedOffset offset(@Nullable Group group, TopicPartitions topic, int partition) {
-        TopicAccess.Resolved target = topics.resolve(
-                context, Permission.TOPIC_DESCRIBE, new PartitionRef(topic.getTopic(), topic.getTopicId(), partition));
+    private io.tidemark.v1.CommittedOffset offset(
+            @Nullable Group group, TopicAccess.Resolved target, TopicPartitions topic, int partition) {
         PartitionKey key = target.key();
         CommittedOffset offset =
                 group == null || key == null ? null : group.offsets().get(key);
@@ -239,6 +251,7 @@ final class GroupWire {
             return response.setError(outcome.error()).setErrorMessage(outcome.message());
         }
         response.setState(state(group)).setGroupEpoch(group.groupEpoch());
+        response.setHasPendingOffsets(!group.pending().isEmpty());
         response.setAssignor(group.assignor()).setProtocol(protocol(group));
         group.classic().members().forEach((memberId, member) -> response.addMembers(member(group, memberId, member)));
         group.members().forEach((memberId, member) -> response.addMembers(member(group, memberId, member)));

@@ -6,12 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.tidemark.engine.group.CommittedOffset;
 import io.tidemark.engine.group.Group;
+import io.tidemark.engine.group.GroupRecord;
 import io.tidemark.engine.group.GroupReply;
+import io.tidemark.engine.group.Groups;
 import io.tidemark.engine.group.Member;
+import io.tidemark.engine.group.PendingOffsets;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchOffsetsRequest;
@@ -66,8 +71,46 @@ class GroupWireTest {
                 .isEqualTo(ErrorCode.ERROR_CODE_NOT_AUTHORIZED);
     }
 
+    @Test
+    void withholdsAnOffsetThatAnOpenTransactionMayChangeOnlyIfItIsNamed() {
+        PendingOffsets open = new PendingOffsets(
+                new PendingOffsets.Transaction("t", 1, 0, 1),
+                0,
+                TreePMap.singleton(
+                        new PartitionKey(OPEN, 0), new PendingOffsets.Entry(new CommittedOffset(9, 0, "", 0), 1)));
+        GroupReply pending = new GroupReply.Described(List.copyOf(new Groups(TreePMap.singleton("open", group("open")))
+                .with(new GroupRecord.Pending("open", 1, open))
+                .byId()
+                .values()));
+        FetchOffsetsRequest named = FetchOffsetsRequest.newBuilder()
+                .addTopics(TopicPartitions.newBuilder().setTopic("open").addPartitions(0))
+                .build();
+
+        assertThat(wire.offsets(named, pending).getError()).isEqualTo(ErrorCode.ERROR_CODE_COORDINATOR_LOADING);
+        assertThat(wire.offsets(FetchOffsetsRequest.getDefaultInstance(), pending)
+                        .getOffsets(0)
+                        .getOffset())
+                .isEqualTo(5);
+        assertThat(wire.description(pending).getHasPendingOffsets()).isTrue();
+    }
+
     private static TopicImage topic(UUID id, String name) {
-        return new TopicImage(id, name, List.of(), new TreeMap<>());
+        List<Integer> none = List.of();
+        PartitionImage partition = new PartitionImage(
+                List.of(1),
+                none,
+                none,
+                List.of(1),
+                none,
+                none,
+                1,
+                0,
+                0,
+                1,
+                RecoveryState.RECOVERED,
+                -1,
+                PartitionImage.NO_THROTTLE);
+        return new TopicImage(id, name, List.of(partition), new TreeMap<>());
     }
 
     private static Group group(String id) {
