@@ -47,13 +47,13 @@ final class AclSelection {
     @Option(
             names = "--transactional-id",
             paramLabel = "ID",
-            description = "A transactional id. Such ACLs are stored but have no effect.")
+            description = "A transactional id, or '*' for all; may be repeated.")
     private List<String> transactionalIds = new ArrayList<>();
 
     @Option(names = "--cluster-resource", description = "The cluster itself.")
     private boolean cluster;
 
-    @Option(names = "--prefixed", description = "Treat the names of topics and groups as prefixes.")
+    @Option(names = "--prefixed", description = "Treat the names of topics, groups and transactional ids as prefixes.")
     private boolean prefixed;
 
     @Option(
@@ -64,7 +64,7 @@ final class AclSelection {
                     "read, write, create, delete, alter, describe, describe-configs, alter-configs, idempotent-write or all; may be repeated.")
     private List<String> operations = new ArrayList<>();
 
-    @Option(names = "--producer", description = "Write and describe on the topics.")
+    @Option(names = "--producer", description = "Write and describe on the topics and transactional ids.")
     private boolean producer;
 
     @Option(names = "--consumer", description = "Read and describe on the topics, and read on the groups.")
@@ -93,10 +93,11 @@ final class AclSelection {
                     topic.matches("\\*|[a-zA-Z0-9._-]+"),
                     "\"" + topic + "\" is not a topic name; use --prefixed for all names with a prefix");
         }
-        for (String group : groups) {
+        for (String id :
+                Stream.concat(groups.stream(), transactionalIds.stream()).toList()) {
             require(
-                    !group.matches(".+\\*"),
-                    "\"" + group + "\" would match only itself; use --prefixed for all names with a prefix");
+                    !id.matches(".+\\*"),
+                    "\"" + id + "\" would match only itself; use --prefixed for all names with a prefix");
         }
         return toRemoval().stream().map(AclSelection::toAcl).distinct().toList();
     }
@@ -154,7 +155,7 @@ final class AclSelection {
     private Set<AclOperation> operationsOn(AclResourceType type) {
         Set<AclOperation> chosen = EnumSet.noneOf(AclOperation.class);
         operations.forEach(text -> chosen.add(AccessNames.parse("--operation", text, AclOperation.values())));
-        if (producer && type == ACL_RESOURCE_TYPE_TOPIC) {
+        if (producer && (type == ACL_RESOURCE_TYPE_TOPIC || type == ACL_RESOURCE_TYPE_TRANSACTIONAL_ID)) {
             chosen.addAll(List.of(ACL_OPERATION_WRITE, ACL_OPERATION_DESCRIBE));
         }
         if (consumer && type == ACL_RESOURCE_TYPE_TOPIC) {

@@ -17,6 +17,7 @@ import io.tidemark.engine.request.admin.AdminRequests;
 import io.tidemark.engine.request.admin.DrillRequests;
 import io.tidemark.engine.request.admin.TopicStateRequests;
 import io.tidemark.engine.request.group.GroupRequests;
+import io.tidemark.engine.request.transaction.TransactionRequests;
 import io.tidemark.engine.runtime.BrokerIdentity;
 import io.tidemark.engine.runtime.CleanShutdownFile;
 import io.tidemark.engine.runtime.Clock;
@@ -31,6 +32,7 @@ import io.tidemark.engine.runtime.RegisteredBoot;
 import io.tidemark.engine.runtime.StartingBrokers;
 import io.tidemark.engine.runtime.StopReport;
 import io.tidemark.engine.runtime.TopicSettings;
+import io.tidemark.engine.runtime.TransactionHost;
 import io.tidemark.engine.runtime.UntoldReport;
 import io.tidemark.engine.runtime.VolumeStamp;
 import io.tidemark.engine.transport.AdminService;
@@ -91,6 +93,7 @@ final class BrokerRole {
     private final boolean sameBoot;
     private final VolumeStamp volumeStamp;
     private final GroupHost groups;
+    private final TransactionHost transactions = new TransactionHost();
     private final BrokerHealth health;
     private final BrokerOutage outage;
     private final ImageProgress progress = new ImageProgress();
@@ -232,7 +235,8 @@ final class BrokerRole {
                 admin,
                 parts.loops(),
                 parts.metrics(),
-                parts.clock());
+                parts.clock(),
+                new TransactionRequests(transactions, parts.metadata()::image, parts.clock(), authorizer));
     }
 
     /** Warms up the storage. Log recovery and registration follow in the background, once the image is known. */

@@ -42,7 +42,11 @@ public enum Permission {
     /** Change cluster-wide configs and quotas. */
     CLUSTER_ALTER_CONFIGS(Resource.CLUSTER),
     /** Change users and ACLs. Granted like {@link #CLUSTER_ALTER}, but enforced in audit mode too. */
-    CLUSTER_ALTER_SECURITY(Resource.CLUSTER);
+    CLUSTER_ALTER_SECURITY(Resource.CLUSTER),
+    /** Start a producer with a transactional id, and write in its transactions. */
+    TRANSACTIONAL_ID_WRITE(Resource.TRANSACTIONAL_ID),
+    /** See a transactional id and its coordinator. */
+    TRANSACTIONAL_ID_DESCRIBE(Resource.TRANSACTIONAL_ID);
 
     /** The kinds of resource. */
     public enum Resource {
@@ -51,7 +55,9 @@ public enum Permission {
         /** Identified by the group id. */
         GROUP,
         /** Identified by {@link Authorizer#CLUSTER}. */
-        CLUSTER
+        CLUSTER,
+        /** Identified by the transactional id. */
+        TRANSACTIONAL_ID
     }
 
     private final Resource resource;

@@ -32,6 +32,7 @@ final class AclIndex {
     private final Map<String, NameRules> topics;
     private final Map<String, NameRules> groups;
     private final Map<String, NameRules> cluster;
+    private final Map<String, NameRules> transactionalIds;
 
     private final boolean usesHosts;
 
@@ -45,6 +46,7 @@ final class AclIndex {
         topics = byUser(acls, AclResourceType.ACL_RESOURCE_TYPE_TOPIC);
         groups = byUser(acls, AclResourceType.ACL_RESOURCE_TYPE_GROUP);
         cluster = byUser(acls, AclResourceType.ACL_RESOURCE_TYPE_CLUSTER);
+        transactionalIds = byUser(acls, AclResourceType.ACL_RESOURCE_TYPE_TRANSACTIONAL_ID);
     }
 
     private static Map<String, NameRules> byUser(Collection<Acl> acls, AclResourceType type) {
@@ -70,13 +72,15 @@ final class AclIndex {
                     case TOPIC -> topicMask(user, resource);
                     case GROUP -> mask(groups, user, resource);
                     case CLUSTER -> mask(cluster, user, Acls.CLUSTER_NAME);
+                    case TRANSACTIONAL_ID -> mask(transactionalIds, user, resource);
                 };
         return switch (permission) {
             case TOPIC_READ, GROUP_READ -> Grant.permits(mask, ACL_OPERATION_READ);
-            case TOPIC_WRITE -> Grant.permits(mask, ACL_OPERATION_WRITE);
+            case TOPIC_WRITE, TRANSACTIONAL_ID_WRITE -> Grant.permits(mask, ACL_OPERATION_WRITE);
             case TOPIC_DELETE, GROUP_DELETE -> Grant.permits(mask, ACL_OPERATION_DELETE);
             case TOPIC_ALTER, CLUSTER_ALTER, CLUSTER_ALTER_SECURITY -> Grant.permits(mask, ACL_OPERATION_ALTER);
-            case TOPIC_DESCRIBE, GROUP_DESCRIBE, CLUSTER_DESCRIBE -> Grant.permits(mask, ACL_OPERATION_DESCRIBE);
+            case TOPIC_DESCRIBE, GROUP_DESCRIBE, CLUSTER_DESCRIBE, TRANSACTIONAL_ID_DESCRIBE ->
+                Grant.permits(mask, ACL_OPERATION_DESCRIBE);
             case TOPIC_ALTER_CONFIGS, CLUSTER_ALTER_CONFIGS -> Grant.permits(mask, ACL_OPERATION_ALTER_CONFIGS);
             case TOPIC_DESCRIBE_CONFIGS, CLUSTER_DESCRIBE_CONFIGS ->
                 Grant.permits(mask, ACL_OPERATION_DESCRIBE_CONFIGS);

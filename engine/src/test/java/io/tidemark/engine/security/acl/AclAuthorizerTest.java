@@ -72,7 +72,7 @@ class AclAuthorizerTest {
             ALLOW alice WRITE TOPIC orders,                             TOPIC_WRITE TOPIC_DESCRIBE CLUSTER_IDEMPOTENT_WRITE
             ALLOW alice CREATE CLUSTER kafka-cluster,                   TOPIC_CREATE CLUSTER_CREATE
             ALLOW alice CLUSTER_ACTION CLUSTER kafka-cluster,           ''
-            ALLOW alice ALL TRANSACTIONAL_ID *,                         ''
+            ALLOW alice ALL TRANSACTIONAL_ID *,                         TRANSACTIONAL_ID_WRITE TRANSACTIONAL_ID_DESCRIBE
             """)
     void grantsExactlyKafkasPermissions(String acls, String expected) {
         AclIndex index = new AclIndex(parse(acls));

@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.request.transaction;
+
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
+
+import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.ControlLimits;
+import io.tidemark.engine.request.PartitionRef;
+import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.Refusal;
+import io.tidemark.engine.request.RejectedRequestException;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.TopicAccess;
+import io.tidemark.engine.runtime.Clock;
+import io.tidemark.engine.runtime.TransactionHost;
+import io.tidemark.engine.runtime.TransactionTopic;
+import io.tidemark.engine.transaction.Participants;
+import io.tidemark.engine.transaction.TransactionBudget;
+import io.tidemark.engine.transaction.TransactionRequest;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.security.FairShare;
+import io.tidemark.v1.AbortTransactionRequest;
+import io.tidemark.v1.AbortTransactionResponse;
+import io.tidemark.v1.AddToTransactionRequest;
+import io.tidemark.v1.AddToTransactionResponse;
+import io.tidemark.v1.DescribeTransactionRequest;
+import io.tidemark.v1.DescribeTransactionResponse;
+import io.tidemark.v1.EndTransactionRequest;
+import io.tidemark.v1.EndTransactionResponse;
+import io.tidemark.v1.FindCoordinatorResponse;
+import io.tidemark.v1.FindTransactionCoordinatorRequest;
+import io.tidemark.v1.InitTransactionsRequest;
+import io.tidemark.v1.InitTransactionsResponse;
+import io.tidemark.v1.LeaderHint;
+import io.tidemark.v1.ListTransactionsRequest;
+import io.tidemark.v1.ListTransactionsResponse;
+import io.tidemark.v1.ProducerEpoch;
+import io.tidemark.v1.TopicPartitions;
+import io.tidemark.v1.TransactionParticipant;
+import io.tidemark.v1.TransactionResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Operations on transactions. Thread-safe and non-blocking. A request that is malformed, or whose caller lacks the
+ * permission on the transactional id or the cluster, throws {@code RejectedRequestException}. Every other error is
+ * returned in the response.
+ */
+public final class TransactionRequests {
+    /** Most characters of a transactional id. Flink's and Streams' ids are longer than the names that they contain. */
+    public static final int ID_MAX_CHARS = 1_024;
+
+    private static final String LIMIT = "memory for transactional ids";
+
+    private final TransactionHost host;
+    private final Supplier<ClusterImage> image;
+    private final Authorizer authorizer;
+    private final TopicAccess topics;
+    private final TransactionViews views;
+
+    /** Creates the operations on one broker's coordinators. */
+    public TransactionRequests(TransactionHost host, Supplier<ClusterImage> image, Clock clock, Authorizer authorizer) {
+        this.host = host;
+        this.image = image;
+        this.authorizer = authorizer;
+        this.topics = new TopicAccess(image, authorizer);
+        this.views = new TransactionViews(image, authorizer, clock);
+    }
+
+    /** Finds the coordinator of a transactional id. The first call creates the state topic. */
+    public FindCoordinatorResponse findCoordinator(RequestContext context, FindTransactionCoordinatorRequest request) {
+        admit(context, Permission.TRANSACTIONAL_ID_DESCRIBE, request.getTransactionalId());
+        LeaderHint coordinator = coordinatorOf(context, request.getTransactionalId());
+        FindCoordinatorResponse.Builder response =
+                FindCoordinatorResponse.newBuilder().setCoordinator(coordinator);
+        TransactionResult refusal = host.unsupported();
+        if (refusal != null) {
+            response.setError(refusal.getError()).setErrorMessage(refusal.getErrorMessage());
+        } else if (coordinator.getLeaderId() < 0) {
+            host.createTopic();
+            response.setError(ERROR_CODE_COORDINATOR_NOT_AVAILABLE)
+                    .setErrorMessage("the transactional id has no coordinator yet; retry");
+        } else if (!context.network().isEmpty() && coordinator.getPort() == 0) {
+            response.setError(ERROR_CODE_COORDINATOR_NOT_AVAILABLE)
+                    .setErrorMessage("broker " + coordinator.getLeaderId()
+                            + " coordinates the transactional id, and does not advertise the listener "
+                            + context.network());
+        }
+        return response.build();
+    }
+
+    /** Starts a producer, in either protocol version. */
+    public CompletionStage<InitTransactionsResponse> init(RequestContext context, InitTransactionsRequest request) {
+        String id = request.getTransactionalId();
+        admit(context, Permission.TRANSACTIONAL_ID_WRITE, id);
+        String user = authorizer.shareOf(context);
+        ProducerEpoch producer = request.hasProducer() ? request.getProducer() : null;
+        return submit(context, new TransactionRequest.Init(id, request.getTransactionTimeoutMs(), producer, user))
+                .thenApply(result -> {
+                    if (result.equals(TransactionBudget.FULL) && !user.equals(FairShare.EXEMPT)) {
+                        authorizer.refusals().add(LIMIT, user);
+                    }
+                    return InitTransactionsResponse.newBuilder()
+                            .setError(result.getError())
+                            .setErrorMessage(result.getErrorMessage())
+                            .setCoordinator(coordinatorOf(context, id))
+                            .setProducer(result.getProducer())
+                            .build();
+                });
+    }
+
+    /** Adds partitions or a group under the rules of protocol version 1. {@code context.peer()} is the connection. */
+    public CompletionStage<AddToTransactionResponse> add(RequestContext context, AddToTransactionRequest request) {
+        admit(context, Permission.TRANSACTIONAL_ID_WRITE, request.getTransactionalId());
+        ControlLimits.check(
+                request.getPartitionsList().stream()
+                        .mapToLong(TopicPartitions::getPartitionsCount)
+                        .sum(),
+                ControlLimits.ENTRIES_MAX,
+                "partitions");
+        List<TransactionParticipant> participants = new ArrayList<>();
+        AddToTransactionResponse.Builder response = resolve(context, request.getPartitionsList(), participants);
+        if (request.hasGroupId()) {
+            ControlLimits.check(request.getGroupId().length(), ControlLimits.NAME_MAX_CHARS, "characters in group_id");
+            participants.add(Participants.ofGroup(request.getGroupId()));
+            Refusal denied = authorizer.check(context, Permission.GROUP_READ, request.getGroupId());
+            if (denied != null) {
+                response.clear().setError(denied.error()).setErrorMessage(denied.message());
+            }
+        }
+        if (response.getError() != ERROR_CODE_UNSPECIFIED) {
+            return CompletableFuture.completedFuture(response.build());
+        }
+        return submit(
+                        context,
+                        new TransactionRequest.Add(
+                                request.getTransactionalId(), request.getProducer(), participants, context.peer()))
+                .thenApply(result -> AddToTransactionResponse.newBuilder()
+                        .setError(result.getError())
+                        .setErrorMessage(result.getErrorMessage())
+                        .build());
+    }
+
+    private AddToTransactionResponse.Builder resolve(
+            RequestContext context, List<TopicPartitions> wanted, List<TransactionParticipant> found) {
+        AddToTransactionResponse.Builder response = AddToTransactionResponse.newBuilder();
+        for (TopicPartitions topic : wanted) {
+            for (int partition : topic.getPartitionsList()) {
+                TopicAccess.Resolved target = topics.resolve(
+                        context,
+                        Permission.TOPIC_WRITE,
+                        new PartitionRef(topic.getTopic(), topic.getTopicId(), partition));
+                PartitionKey key = target.key();
+                response.addPartitionErrors(target.error());
+                if (key == null) {
+                    response.setError(target.error()).setErrorMessage(target.message());
+                } else {
+                    found.add(Participants.of(key));
+                }
+            }
+        }
+        return response;
+    }
+
+    /** Commits or aborts under the rules of protocol version 2, which raise the epoch. */
+    public CompletionStage<EndTransactionResponse> end(RequestContext context, EndTransactionRequest request) {
+        return end(context, request, null);
+    }
+
+    /** Commits or aborts under the rules of protocol version 1. {@code context.peer()} is the connection. */
+    public CompletionStage<EndTransactionResponse> endKeepingEpoch(
+            RequestContext context, EndTransactionRequest request) {
+        return end(context, request, context.peer());
+    }
+
+    private CompletionStage<EndTransactionResponse> end(
+            RequestContext context, EndTransactionRequest request, @Nullable String connection) {
+        String id = request.getTransactionalId();
+        admit(context, Permission.TRANSACTIONAL_ID_WRITE, id);
+        return submit(context, new TransactionRequest.End(id, request.getProducer(), request.getCommit(), connection))
+                .thenApply(result -> EndTransactionResponse.newBuilder()
+                        .setError(result.getError())
+                        .setErrorMessage(result.getErrorMessage())
+                        .setCoordinator(coordinatorOf(context, id))
+                        .setProducer(result.getProducer())
+                        .build());
+    }
+
+    /** Lists the ids that this broker coordinates and the caller may describe. */
+    public CompletionStage<ListTransactionsResponse> list(RequestContext context, ListTransactionsRequest request) {
+        ControlLimits.check(
+                (long) request.getProducerIdsCount() + request.getStatesCount(), ControlLimits.ENTRIES_MAX, "filters");
+        return host.readAll().thenApply(read -> views.listing(context, request, read));
+    }
+
+    /** Describes an id, without the topics and groups that the caller may not describe. */
+    public CompletionStage<DescribeTransactionResponse> describe(
+            RequestContext context, DescribeTransactionRequest request) {
+        String id = request.getTransactionalId();
+        admit(context, Permission.TRANSACTIONAL_ID_DESCRIBE, id);
+        return host.read(id).thenApply(read -> views.description(context, id, read)
+                .setCoordinator(coordinatorOf(context, id))
+                .build());
+    }
+
+    /** Aborts an open transaction through its coordinator, wherever that is. Needs the permission to alter the cluster. */
+    public CompletionStage<AbortTransactionResponse> abort(RequestContext context, AbortTransactionRequest request) {
+        authorizer.require(context, Permission.CLUSTER_ALTER, Authorizer.CLUSTER);
+        if (!request.getTransactionalId().isEmpty() || !request.hasProducer()) {
+            checkId(request.getTransactionalId());
+        }
+        return authorizer
+                .audit()
+                .recording(context, request, host.calls().abort(request), TransactionResult::getError)
+                .thenApply(result -> AbortTransactionResponse.newBuilder()
+                        .setError(result.getError())
+                        .setErrorMessage(result.getErrorMessage())
+                        .build());
+    }
+
+    /** Throws {@link RejectedRequestException} unless the text can be a transactional id. */
+    public static void checkId(String transactionalId) {
+        if (transactionalId.isEmpty() || transactionalId.length() > ID_MAX_CHARS) {
+            throw RejectedRequestException.invalid(
+                    "INVALID_ID", "transactional_id must have 1 to " + ID_MAX_CHARS + " characters");
+        }
+    }
+
+    private void admit(RequestContext context, Permission permission, String transactionalId) {
+        checkId(transactionalId);
+        authorizer.require(context, permission, transactionalId);
+    }
+
+    private CompletionStage<TransactionResult> submit(RequestContext context, TransactionRequest request) {
+        CompletableFuture<TransactionResult> result = new CompletableFuture<>();
+        host.request(authorizer.shareOf(context), request, result::complete);
+        return result;
+    }
+
+    private LeaderHint coordinatorOf(RequestContext context, String transactionalId) {
+        PartitionKey key = TransactionTopic.partitionOf(image.get(), transactionalId);
+        return key == null
+                ? LeaderHint.newBuilder().setLeaderId(-1).build()
+                : topics.seenBy(context).leaderOf(key);
+    }
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.transaction;
+
+import static io.tidemark.v1.TransactionState.TRANSACTION_STATE_ONGOING;
+import static io.tidemark.v1.TransactionState.TRANSACTION_STATE_PREPARE_ABORT;
+import static io.tidemark.v1.TransactionState.TRANSACTION_STATE_PREPARE_COMMIT;
+
+import io.tidemark.v1.ProducerEpoch;
+import io.tidemark.v1.TransactionInfo;
+import io.tidemark.v1.TransactionRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.pcollections.TreePMap;
+
+/**
+ * The state of one partition of the transaction state topic at one point of its log. Immutable.
+ *
+ * @param byId the records by transactional id
+ */
+public record Transactions(TreePMap<String, TransactionRecord> byId) {
+    /** Before the first record. */
+    public static final Transactions NONE = new Transactions(TreePMap.empty());
+
+    /** The state after a record. */
+    public Transactions with(StateRecord record) {
+        if (record instanceof StateRecord.Id id) {
+            TransactionRecord value = id.value();
+            return new Transactions(
+                    value == null ? byId.minus(id.transactionalId()) : byId.plus(id.transactionalId(), value));
+        }
+        return this;
+    }
+
+    /** Whether the outcome is decided and some markers may be missing. */
+    public static boolean isEnding(TransactionRecord record) {
+        return record.getState() == TRANSACTION_STATE_PREPARE_COMMIT
+                || record.getState() == TRANSACTION_STATE_PREPARE_ABORT;
+    }
+
+    /** Whether a participant may hold undecided data of the record's transaction. */
+    public static boolean isUnfinished(TransactionRecord record) {
+        return record.getState() == TRANSACTION_STATE_ONGOING || isEnding(record);
+    }
+
+    /** A record's description, without its participants. */
+    public static TransactionInfo.Builder describe(String transactionalId, TransactionRecord record) {
+        return TransactionInfo.newBuilder()
+                .setTransactionalId(transactionalId)
+                .setProducer(record.getProducer())
+                .setState(record.getState())
+                .setTimeoutMs(record.getTimeoutMs())
+                .setStartTimeMs(record.getStartTimeMs());
+    }
+
+    /** The unfinished transactions that were written with one of these producer ids. */
+    public List<TransactionInfo> unfinishedOf(Set<Long> producerIds) {
+        List<TransactionInfo> found = new ArrayList<>();
+        byId.forEach((id, record) -> {
+            ProducerEpoch writer = isEnding(record) ? record.getMarker() : record.getProducer();
+            if (isUnfinished(record) && producerIds.contains(writer.getProducerId())) {
+                found.add(describe(id, record).setProducer(writer).build());
+            }
+        });
+        return found;
+    }
+}
