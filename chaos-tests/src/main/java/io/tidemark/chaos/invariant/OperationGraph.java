@@ -8,7 +8,7 @@ import java.util.Deque;
 import java.util.List;
 
 /** A directed graph over numbers, and its strongly connected components by Tarjan, without recursion. */
-final class OperationGraph {
+public final class OperationGraph {
     private static final int UNVISITED = -1;
 
     private final int[] firstEdge;
@@ -16,12 +16,12 @@ final class OperationGraph {
     private int[] target = new int[1024];
     private int edgeCount;
 
-    OperationGraph(int nodeCount) {
+    public OperationGraph(int nodeCount) {
         firstEdge = new int[nodeCount];
         Arrays.fill(firstEdge, -1);
     }
 
-    void edge(int from, int to) {
+    public void edge(int from, int to) {
         if (edgeCount == target.length) {
             nextEdge = Arrays.copyOf(nextEdge, edgeCount * 2);
             target = Arrays.copyOf(target, edgeCount * 2);
@@ -32,7 +32,7 @@ final class OperationGraph {
     }
 
     /** Sets of at least two nodes, each of which leads to every other. */
-    List<List<Integer>> cycles() {
+    public List<List<Integer>> cycles() {
         return new Search().run();
     }
 
