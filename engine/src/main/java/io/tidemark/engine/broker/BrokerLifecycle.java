@@ -112,10 +112,10 @@ public final class BrokerLifecycle {
     private void onDuplicate(String message, long nowMs) {
         if (duplicateSinceMs == NEVER) {
             duplicateSinceMs = nowMs;
-            actions.announce("is waiting for the previous registration of its id to expire: " + message);
+            actions.announce("is waiting for a conflicting registration to expire: " + message);
         }
         if (nowMs - duplicateSinceMs >= times.duplicateLimitMs()) {
-            end("another process is running as broker " + brokerId + "; stop it or give this node its own node.id");
+            end("another process is running as broker " + brokerId + " or at its address: " + message);
         } else {
             nextRegisterMs = nowMs + times.registerRetryMs();
         }

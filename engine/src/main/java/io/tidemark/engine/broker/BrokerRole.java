@@ -51,6 +51,7 @@ import io.tidemark.engine.transport.TransferService;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
 import io.tidemark.metadata.control.HealthGrade;
+import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.image.FeatureLevel;
@@ -339,6 +340,12 @@ final class BrokerRole {
         }
         if (current.phase() != BrokerLifecycle.Phase.RUNNING) {
             return "broker is " + current.phase();
+        }
+        // Brokers that register at the same time get past the controller's check.
+        BrokerImage other = parts.metadata().image().otherBrokerAt(config.advertisedListener(), config.nodeId());
+        if (other != null) {
+            return "broker " + other.brokerId() + " also advertises " + other.endpoint()
+                    + "; give each broker its own advertised.listeners";
         }
         if (!BrokerListeners.of(parts.metadata().image(), config.nodeId())
                 .entrySet()

@@ -86,6 +86,13 @@ final class BrokerRegistration {
                     "broker " + command.brokerId() + " is already running at " + previous.endpoint()
                             + "; stop it, wait for its session to expire, or choose another node.id");
         }
+        BrokerImage owner = cluster.before().otherBrokerAt(command.endpoint(), command.brokerId());
+        if (owner != null && clusterLevel >= FeatureLevel.SELF_REPAIR) {
+            return cluster.refused(
+                    ErrorCode.ERROR_CODE_DUPLICATE_BROKER_REGISTRATION,
+                    "broker " + owner.brokerId() + " already advertises " + owner.endpoint()
+                            + "; set advertised.listeners to an address that reaches broker " + command.brokerId());
+        }
         cluster.put(newLife());
         cluster.forEachPartition(this::leave);
         return registered(cluster.index());

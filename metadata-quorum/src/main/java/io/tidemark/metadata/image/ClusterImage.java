@@ -75,4 +75,13 @@ public record ClusterImage(
         return new ClusterImage(
                 laterIndex, clusterId, brokers, topics, topicIds, clusterConfigs, nextProducerId, featureLevel, tables);
     }
+
+    /** An unfenced broker other than {@code brokerId} that advertises this address; null if there is none. */
+    public @Nullable BrokerImage otherBrokerAt(Endpoint address, int brokerId) {
+        return brokers.values().stream()
+                .filter(other -> other.brokerId() != brokerId && !other.fenced())
+                .filter(other -> other.endpoint().equals(address))
+                .findFirst()
+                .orElse(null);
+    }
 }

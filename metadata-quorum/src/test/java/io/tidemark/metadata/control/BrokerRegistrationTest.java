@@ -7,6 +7,7 @@ import io.tidemark.metadata.command.ClusterCommand.AlterConfigs;
 import io.tidemark.metadata.command.ClusterCommand.BeginShutdown;
 import io.tidemark.metadata.command.ClusterCommand.ConfigChange;
 import io.tidemark.metadata.command.ClusterCommand.CreateTopic;
+import io.tidemark.metadata.command.ClusterCommand.FormatCluster;
 import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.image.Endpoint;
@@ -53,6 +54,33 @@ class BrokerRegistrationTest {
         assertThat(answer.error()).isEqualTo(ErrorCode.ERROR_CODE_DUPLICATE_BROKER_REGISTRATION);
         assertThat(answer.message()).contains("broker 1").contains("127.0.0.1:9093");
         assertThat(cluster.last.delta()).isNull();
+    }
+
+    @Test
+    void anAddressIsRefusedUntilTheBrokerThatAdvertisesItIsFenced() {
+        TestCluster cluster = new TestCluster();
+        cluster.ok(new FormatCluster("alpha", 1));
+        cluster.start(1, "");
+        UUID id = new UUID(5, 5);
+        RegisterBroker copied = new RegisterBroker(
+                5,
+                id,
+                cluster.broker(1).endpoint(),
+                "",
+                id,
+                -1,
+                false,
+                List.of(),
+                id,
+                RegisterBroker.NOT_OBSERVED,
+                FeatureLevel.LATEST);
+
+        assertThat(cluster.submit(copied).message())
+                .startsWith("broker 1 already advertises 127.0.0.1:9093; set advertised.listeners");
+        assertThat(cluster.last.delta()).isNull();
+
+        cluster.fence(1);
+        cluster.ok(copied);
     }
 
     @Test
