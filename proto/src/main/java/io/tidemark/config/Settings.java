@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -96,16 +97,21 @@ public final class Settings {
             }
         }
         String dotted = name.toLowerCase(Locale.ROOT).replace('_', '.').replace('-', '.');
-        return byName.keySet().stream()
-                .filter(known -> Math.abs(known.length() - dotted.length()) <= TYPOS_MAX
-                        && editDistance(known, dotted) <= TYPOS_MAX)
-                .min(Comparator.comparingInt(known -> editDistance(known, dotted)))
+        return closest(dotted)
                 .or(() -> byName.keySet().stream()
                         .filter(known ->
                                 ("." + known + ".").contains("." + dotted + ".") || dotted.endsWith("." + known))
                         .findFirst())
                 .map(known -> "did you mean " + known + "?")
                 .orElse("`tidemark reference` lists the supported settings");
+    }
+
+    /** Returns the known name that equals this one, or differs from it by a typo. */
+    public Optional<String> closest(String name) {
+        return byName.keySet().stream()
+                .filter(known ->
+                        Math.abs(known.length() - name.length()) <= TYPOS_MAX && editDistance(known, name) <= TYPOS_MAX)
+                .min(Comparator.comparingInt(known -> editDistance(known, name)));
     }
 
     /** Levenshtein distance. */

@@ -20,8 +20,11 @@ import java.util.Set;
 final class ConfigKey {
     static final Settings ALL = new Settings("unknown config key \"%s\"");
 
-    static final Setting<Long> NODE_ID =
-            ALL.define("node.id", null, number(0, 1_000_000), "Unique id of this node in the cluster. Required.");
+    static final Setting<Long> NODE_ID = ALL.define(
+            "node.id",
+            null,
+            number(0, 1_000_000),
+            "Unique id of this node in the cluster, or hostname for the number that ends the host name. Required.");
     static final Setting<Set<String>> PROCESS_ROLES = ALL.define(
             "process.roles",
             "broker,quorum",
@@ -95,6 +98,11 @@ final class ConfigKey {
             null,
             ConfigType.DIRECTORY,
             "Data directory of this node, prepared by 'tidemark format'. Required.");
+    static final Setting<Boolean> FORMAT_IF_EMPTY = ALL.define(
+            "format.if.empty",
+            "false",
+            ValueType.BOOLEAN,
+            "Whether a starting node formats an empty or missing data directory. Needs cluster.id.");
     static final Setting<String> BROKER_RACK =
             ALL.define("broker.rack", "", ValueType.TEXT, "Rack of this broker. Replicas are spread across racks.");
     static final Setting<Long> BROKER_SESSION_TIMEOUT_MS = ALL.define(

@@ -42,6 +42,7 @@ final class ConfigSources {
             }
         });
         sources.add(overrides, "--set");
+        Placeholders.expand(sources.values, environment);
         sources.validate();
         return ConfigKey.ALL.canonical(sources.values);
     }

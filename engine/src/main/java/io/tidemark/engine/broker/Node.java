@@ -23,7 +23,6 @@ import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.control.HealthGrade;
 import io.tidemark.metadata.image.Endpoint;
-import io.tidemark.metadata.ratis.DirectoryFormat;
 import io.tidemark.metadata.ratis.FormattedDirectory;
 import io.tidemark.metadata.ratis.QuorumNode;
 import io.tidemark.metadata.ratis.QuorumNodeConfig;
@@ -95,7 +94,7 @@ public final class Node {
             closing.add("network", loops);
             loops.listenOn(listeners.named());
             loops.clients().limitAddresses(ConfigKey.CONNECTIONS.byAddress(config));
-            directory = openDirectory();
+            directory = DataDirectory.open(config);
             closing.add("directory lock", DirectoryLock.take(directory.path()));
             NativeCodecs.prepare(System.getProperties(), directory.path());
             quorum = config.hasQuorumRole() ? startQuorum() : null;
@@ -183,22 +182,6 @@ public final class Node {
         if (quorum != null && config.number(ConfigKey.BROKER_STALL_TIMEOUT_MS) > 0) {
             quorum.enableHandover(broker == null ? () -> HealthGrade.OK : broker::storageGrade);
         }
-    }
-
-    private FormattedDirectory openDirectory() throws StartupException {
-        FormattedDirectory opened;
-        try {
-            opened = DirectoryFormat.open(config.dataDirectory());
-        } catch (IOException unusable) {
-            throw new StartupException(String.valueOf(unusable.getMessage()), unusable);
-        }
-        boolean otherCluster =
-                !config.clusterId().isEmpty() && !config.clusterId().equals(opened.clusterId());
-        if (otherCluster || opened.nodeId() != config.nodeId()) {
-            throw new StartupException(config.dataDirectory() + " belongs to node " + opened.nodeId() + " of cluster "
-                    + opened.clusterId() + "; correct log.dirs, node.id or cluster.id");
-        }
-        return opened;
     }
 
     private QuorumNode startQuorum() throws StartupException {

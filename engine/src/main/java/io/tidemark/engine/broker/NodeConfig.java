@@ -86,7 +86,15 @@ public final class NodeConfig {
         return config;
     }
 
+    /** Warnings about variables that resemble a setting but are none, such as a misspelled one or one of Kafka's. */
+    public static List<String> ignoredVariables(Map<String, String> environment) {
+        return IgnoredVariables.in(environment);
+    }
+
     private void check() throws ConfigException {
+        require(
+                !get(ConfigKey.FORMAT_IF_EMPTY) || !clusterId().isEmpty(),
+                "format.if.empty needs cluster.id, the same on every node; 'tidemark cluster new-id' makes one");
         ConfigKey.LISTENER_ROLES.checkRoles(this);
         KafkaSettings.check(this);
         ConfigKey.TLS.check(this);

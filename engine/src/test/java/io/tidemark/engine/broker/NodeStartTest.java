@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.metadata.ratis.DirectoryFormat;
+import io.tidemark.metadata.ratis.FormattedDirectory;
 import io.tidemark.metadata.ratis.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -13,6 +14,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +57,28 @@ class NodeStartTest {
     void refusesTheDirectoryOfAnotherCluster() throws Exception {
         DirectoryFormat.format(directory, "alone", 1);
         assertRefused(config(Map.of("cluster.id", "other")), "of cluster alone");
+    }
+
+    @Test
+    void formatsAnEmptyDirectoryOnceWhenAskedTo() throws Exception {
+        NodeConfig config = config(Map.of("format.if.empty", "true", "cluster.id", "alone"));
+        Files.createDirectory(directory.resolve("lost+found"));
+
+        FormattedDirectory first = DataDirectory.open(config);
+
+        assertThat(first.clusterId()).isEqualTo("alone");
+        assertThat(DataDirectory.open(config)).isEqualTo(first);
+        assertRefused(config(Map.of("format.if.empty", "true", "cluster.id", "other")), "of cluster alone");
+        assertThat(DirectoryFormat.open(directory)).isEqualTo(first);
+    }
+
+    @Test
+    void neverFormatsADirectoryWithDataOrWithoutAClusterId() throws Exception {
+        Files.createDirectory(directory.resolve("topics"));
+
+        assertRefused(config(Map.of("format.if.empty", "true", "cluster.id", "alone")), "holds other files (topics)");
+        assertThat(directory.toFile().list()).containsExactly("topics");
+        assertThatThrownBy(() -> config(Map.of("format.if.empty", "true"))).hasMessageContaining("needs cluster.id");
     }
 
     @Test

@@ -48,6 +48,11 @@ public final class DirectoryFormat {
         DurableFiles.replace(dir.resolve(META_FILE), meta.getBytes(UTF_8));
     }
 
+    /** Whether the directory has a mark, which may still be corrupt. */
+    public static boolean isFormatted(Path dir) {
+        return Files.exists(dir.resolve(META_FILE));
+    }
+
     /**
      * Reads a formatted directory's mark.
      *
@@ -93,7 +98,7 @@ public final class DirectoryFormat {
     }
 
     private static void refuseUsed(Path dir) throws IOException {
-        if (Files.exists(dir.resolve(META_FILE))) {
+        if (isFormatted(dir)) {
             FormattedDirectory there = open(dir);
             throw new DirectoryFormatException(
                     dir + " is already formatted, for node " + there.nodeId() + " of cluster " + there.clusterId());
