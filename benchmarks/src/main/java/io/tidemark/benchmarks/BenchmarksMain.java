@@ -4,6 +4,7 @@ package io.tidemark.benchmarks;
 import io.tidemark.benchmarks.aged.RestoreCostBenchmark;
 import io.tidemark.benchmarks.backup.BackupBenchmark;
 import io.tidemark.benchmarks.micro.AclCost;
+import io.tidemark.benchmarks.peer.DevStart;
 import io.tidemark.benchmarks.peer.QuietPartitions;
 import java.util.List;
 import picocli.CommandLine;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Command;
             MirrorCommand.class,
             SwitchesCommand.class,
             QuietPartitions.class,
+            DevStart.class,
             TlsCommand.class,
             AclCost.class
         })

@@ -26,6 +26,7 @@ import io.tidemark.cli.record.Produce;
 import io.tidemark.cli.reference.CompletionCommand;
 import io.tidemark.cli.reference.ReferenceCommand;
 import io.tidemark.cli.server.ConfigCommand;
+import io.tidemark.cli.server.DevCommand;
 import io.tidemark.cli.server.FormatCommand;
 import io.tidemark.cli.server.ServerCommand;
 import io.tidemark.cli.terminal.ExitCode;
@@ -50,6 +51,7 @@ import picocli.CommandLine.ScopeType;
             "",
             "Examples:",
             "  tidemark demo                        kill a node and verify every record",
+            "  tidemark dev                         one node for Kafka and gRPC clients",
             "  tidemark cluster start               three nodes on this machine",
             "  tidemark topic create orders --partitions 6",
             "  tidemark produce orders --file orders.csv",
@@ -66,10 +68,12 @@ final class TidemarkCommand {
      * takes a third of a second of each start.
      */
     static CommandLine commandLine(Session session, String... words) {
-        boolean isNode = words.length > 0 && words[0].equals(ServerCommand.NAME);
         CommandLine root = new CommandLine(new TidemarkCommand());
-        if (isNode) {
+        String name = words.length > 0 ? words[0] : "";
+        if (name.equals(ServerCommand.NAME)) {
             root.addSubcommand(new ServerCommand(session));
+        } else if (name.equals(DevCommand.NAME)) {
+            root.addSubcommand(new DevCommand(session));
         } else {
             addAll(root, session);
         }
@@ -80,6 +84,7 @@ final class TidemarkCommand {
         // Commands that cause outages or report their own progress keep the plain session.
         Session watched = WatchedClients.of(session);
         root.addSubcommand(new DemoCommand(session))
+                .addSubcommand(new DevCommand(session))
                 .addSubcommand(ClusterCommand.commandLine(session))
                 .addSubcommand(TopicCommand.commandLine(watched))
                 .addSubcommand(BrokerCommand.commandLine(watched))

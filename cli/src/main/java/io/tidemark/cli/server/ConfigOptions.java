@@ -28,9 +28,15 @@ public final class ConfigOptions {
     /** Loads the configuration; an invalid one is a usage error. */
     public NodeConfig load() {
         try {
-            return NodeConfig.load(file, System.getenv(), overrides);
+            return loadWith(Map.of());
         } catch (ConfigException e) {
             throw CommandException.usage(String.valueOf(e.getMessage()));
         }
+    }
+
+    NodeConfig loadWith(Map<String, String> flags) throws ConfigException {
+        Map<String, String> all = new LinkedHashMap<>(overrides);
+        all.putAll(flags);
+        return NodeConfig.load(file, System.getenv(), all);
     }
 }
