@@ -232,7 +232,7 @@ final class BrokerRole {
                 shared,
                 settings,
                 producerIds,
-                new GroupRequests(groups, config.groups(), parts.metadata()::image, parts.clock(), admin.authorizer()),
+                new GroupRequests(groups, config.groups(), parts.metadata()::image, parts.clock(), admin.authorizer(), transactions.calls()::grant),
                 admin,
                 parts.loops(),
                 parts.metrics(),

@@ -45,6 +45,6 @@ public enum GroupError {
     REBALANCE_IN_PROGRESS,
     /** The KIP-848 member must retry with the epoch of its next heartbeat. */
     STALE_MEMBER_EPOCH,
-    /** The transaction ended before its offsets arrived. */
+    /** The granted transaction ended before its offsets arrived. A retry asks the transaction coordinator again. */
     TRANSACTION_ENDED
 }

@@ -35,6 +35,14 @@ import io.tidemark.v1.LeaveGroupResponse;
 import io.tidemark.v1.ListGroupsRequest;
 import io.tidemark.v1.ListGroupsResponse;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import io.tidemark.v1.ProducerEpoch;
+import io.tidemark.v1.TransactionGrant;
+import io.tidemark.v1.TransactionResult;
+import io.tidemark.engine.request.Refusal;
+import io.tidemark.engine.transaction.Results;
+import io.tidemark.engine.group.KafkaGroupRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -50,10 +58,20 @@ public final class GroupRequests {
     private final Clock clock;
     private final Authorizer authorizer;
     private final TopicAccess topics;
+    private final TransactionalCommits transactional;
 
-    /** Creates the operations on one broker's coordinators. */
+    /** Creates the operations on one broker's coordinators, without transactions. */
     public GroupRequests(
             GroupHost host, GroupSettings settings, Supplier<ClusterImage> image, Clock clock, Authorizer authorizer) {
+        this(host, settings, image, clock, authorizer, (grant, result) -> result.accept(Results.failed(
+                ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL, "this broker has no transaction coordinator")));
+    }
+
+    /** Creates the operations on one broker's coordinators. {@code grants} calls transaction coordinators. */
+    public GroupRequests(
+            GroupHost host, GroupSettings settings, Supplier<ClusterImage> image, Clock clock, Authorizer authorizer,
+            BiConsumer<TransactionGrant, Consumer<TransactionResult>> grants) {
+        this.transactional = new TransactionalCommits(new GroupCalls(host, authorizer), grants);
         this.host = host;
         this.settings = settings;
         this.image = image;
@@ -65,6 +83,11 @@ public final class GroupRequests {
     /** The operations of Kafka's group protocols, on the same coordinators. */
     public KafkaGroupRequests kafka() {
         return new KafkaGroupRequests(host, settings, image, authorizer);
+    }
+
+    /** Transactional commits for an adapter that resolves the topics itself. */
+    public TransactionalCommits transactional() {
+        return transactional;
     }
 
     /** Finds the coordinator of a group. The first call creates the offsets topic. */
@@ -132,6 +155,34 @@ public final class GroupRequests {
                 new OffsetCommitCall(request, ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
         return submit(context, call.toRequest(clock.wallMs()))
                 .thenApply(reply -> call.answer(reply, coordinatorOf(context, request.getGroupId())));
+    }
+
+    /**
+     * Adds offsets to a producer's open transaction, under the rules of transaction version 2. If one offset is refused, the
+     * whole request has its error. The member is checked only if the request names one.
+     */
+    public CompletionStage<CommitOffsetsResponse> commitOffsetsInTransaction(
+            RequestContext context, String transactionalId, long producerId, int producerEpoch, CommitOffsetsRequest request) {
+        String groupId = request.getGroupId();
+        transactional.admit(context, transactionalId, groupId);
+        GroupValidation.checkId("group_id", groupId);
+        GroupValidation.check(request);
+        OffsetCommitCall call =
+                new OffsetCommitCall(request, ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
+        Refusal invalid = call.refusalInTransaction();
+        if (invalid != null) {
+            return CompletableFuture.completedFuture(OffsetCommitCall.failed(invalid));
+        }
+        ProducerEpoch producer = ProducerEpoch.newBuilder().setProducerId(producerId).setEpoch(producerEpoch).build();
+        String memberId = request.getMemberId();
+        return transactional
+                .commit(
+                        context,
+                        new TransactionalCommits.Sender(transactionalId, producer, false),
+                        groupId,
+                        new KafkaGroupRequest.Identity(memberId, "", memberId.isEmpty() ? -1 : Math.max(0, request.getMemberEpoch())),
+                        call.toRequest(clock.wallMs()).offsets())
+                .thenApply(outcome -> call.answer(outcome, coordinatorOf(context, groupId)));
     }
 
     /** Returns the committed offsets of the topics that the caller may describe. */

@@ -65,7 +65,8 @@ final class GroupWire {
             case NONE -> ErrorCode.ERROR_CODE_UNSPECIFIED;
             case NOT_COORDINATOR -> ErrorCode.ERROR_CODE_NOT_COORDINATOR;
             case COORDINATOR_LOADING -> ErrorCode.ERROR_CODE_COORDINATOR_LOADING;
-            case COORDINATOR_NOT_AVAILABLE -> ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE;
+            // A stale transaction coordinator can grant an ended transaction. The current one decides the retry.
+            case COORDINATOR_NOT_AVAILABLE, TRANSACTION_ENDED -> ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE;
             case REQUEST_TIMED_OUT -> ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT;
             case UNKNOWN_MEMBER -> ErrorCode.ERROR_CODE_UNKNOWN_MEMBER;
             case FENCED_MEMBER_EPOCH, STALE_MEMBER_EPOCH, ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS ->
@@ -76,7 +77,7 @@ final class GroupWire {
             case GROUP_NOT_FOUND -> ErrorCode.ERROR_CODE_GROUP_NOT_FOUND;
             case PARTITION_NOT_OWNED -> ErrorCode.ERROR_CODE_PARTITION_NOT_OWNED;
             case GROUP_MAX_SIZE_REACHED, STATE_LIMIT_REACHED -> ErrorCode.ERROR_CODE_GROUP_MAX_SIZE_REACHED;
-            case OVERTAKEN, TRANSACTION_ENDED, INVALID_REQUEST, INCONSISTENT_PROTOCOL, INVALID_SESSION_TIMEOUT ->
+            case OVERTAKEN, INVALID_REQUEST, INCONSISTENT_PROTOCOL, INVALID_SESSION_TIMEOUT ->
                 ErrorCode.ERROR_CODE_INVALID_REQUEST;
         };
     }
@@ -106,7 +107,7 @@ final class GroupWire {
                 "the session timeout must be between group.min.session.timeout.ms and group.max.session.timeout.ms";
             case ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS -> "the group has started a rebalance; rejoin";
             case STALE_MEMBER_EPOCH -> "the member epoch is stale; retry after the next heartbeat";
-            case TRANSACTION_ENDED -> "the transaction ended before its offsets arrived; abort it";
+            case TRANSACTION_ENDED -> "the transaction ended before its offsets arrived";
         };
     }
 

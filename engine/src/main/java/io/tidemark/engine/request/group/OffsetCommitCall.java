@@ -18,6 +18,7 @@ import io.tidemark.v1.PartitionCommit;
 import io.tidemark.v1.TopicState;
 import java.util.ArrayList;
 import java.util.List;
+import io.tidemark.engine.request.Refusal;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -83,6 +84,32 @@ final class OffsetCommitCall {
                 request.hasCoordinatorEpoch() ? OptionalInt.of(request.getCoordinatorEpoch()) : OptionalInt.empty(),
                 offsets,
                 replacesUpTo);
+    }
+
+    /** A transaction takes all offsets or none. Null if all are acceptable. */
+    @Nullable
+    Refusal refusalInTransaction() {
+        for (Wanted each : wanted) {
+            if (each.key == null) {
+                return new Refusal(each.error, each.message);
+            } else if (each.offset.hasMirrorReplacesUpTo()) {
+                return Refusal.invalid("mirror_replaces_up_to cannot be used in a transaction");
+            }
+        }
+        return null;
+    }
+
+    static CommitOffsetsResponse failed(Refusal refusal) {
+        return CommitOffsetsResponse.newBuilder()
+                .setError(refusal.error())
+                .setErrorMessage(refusal.message())
+                .build();
+    }
+
+    CommitOffsetsResponse answer(TransactionalCommits.Outcome outcome, LeaderHint coordinator) {
+        Refusal refusal = outcome.refusal();
+        GroupReply reply = outcome.reply() instanceof GroupReply.Done ? new GroupReply.PerPartition(new TreeMap<>()) : outcome.reply();
+        return refusal == null ? answer(reply, coordinator) : failed(refusal);
     }
 
     CommitOffsetsResponse answer(GroupReply reply, LeaderHint coordinator) {
