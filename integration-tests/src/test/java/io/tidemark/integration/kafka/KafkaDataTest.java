@@ -9,7 +9,6 @@ import static io.tidemark.integration.kafka.KafkaSocket.fetchRequest;
 import static io.tidemark.integration.kafka.KafkaSocket.frame;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -290,13 +289,6 @@ class KafkaDataTest {
                 new MetadataResponseData());
         assertThat(response.topics().find("unwanted").errorCode()).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
         assertThat(broker.describe("a b").errorCode()).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION.code());
-    }
-
-    @Test
-    void aTransactionalProducerFailsWithTheReason() {
-        try (var producer = producer(cluster.kafkaBootstrap(), Map.of("transactional.id", "tx"))) {
-            assertThatThrownBy(producer::initTransactions).hasStackTraceContaining("does not support transactions");
-        }
     }
 
     private static int seeds() {

@@ -24,10 +24,13 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The administration rows of the listener's API table. */
@@ -79,7 +82,17 @@ public final class AdminApis {
                         0,
                         ListPartitionReassignmentsRequestData.class,
                         replicas::listReassignments));
-        return Stream.concat(apis, security(calls)).toList();
+        return Stream.of(apis, security(calls), transactions(broker, calls))
+                .flatMap(rows -> rows)
+                .toList();
+    }
+
+    private static Stream<KafkaApi> transactions(BrokerContext broker, AdminCalls calls) {
+        TransactionAdminApis apis = new TransactionAdminApis(calls, broker.transactions());
+        return Stream.of(
+                KafkaApi.of(ApiKeys.LIST_TRANSACTIONS, 0, 2, ListTransactionsRequestData.class, apis::list),
+                KafkaApi.of(ApiKeys.DESCRIBE_TRANSACTIONS, 0, 0, DescribeTransactionsRequestData.class, apis::describe),
+                KafkaApi.of(ApiKeys.WRITE_TXN_MARKERS, 1, 1, WriteTxnMarkersRequestData.class, apis::writeMarkers));
     }
 
     private static Stream<KafkaApi> security(AdminCalls calls) {

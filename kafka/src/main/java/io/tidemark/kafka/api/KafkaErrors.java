@@ -40,6 +40,7 @@ public final class KafkaErrors {
             case ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL -> Errors.UNSUPPORTED_VERSION;
             case ERROR_CODE_TOPIC_NOT_WRITABLE -> Errors.POLICY_VIOLATION;
             case ERROR_CODE_TOPIC_RESTORING -> Errors.LEADER_NOT_AVAILABLE;
+            case ERROR_CODE_INVALID_TRANSACTION_STATE -> Errors.INVALID_TXN_STATE;
             default -> sameName(code);
         };
     }

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.apache.kafka.common.IsolationLevel;
 
 /** Steps that the data APIs share. */
 final class Calls {
@@ -17,6 +18,10 @@ final class Calls {
     /** Kafka names a topic once, the engine once per partition. Shortened, an overlong name stays illegal but not costly. */
     static String boundedName(String topic) {
         return topic.length() > TopicName.MAX_LENGTH ? topic.substring(0, TopicName.MAX_LENGTH + 1) : topic;
+    }
+
+    static boolean readsCommitted(byte isolationLevel) {
+        return isolationLevel == IsolationLevel.READ_COMMITTED.id();
     }
 
     /** Completes on the connection's thread after the delay, unless the connection has closed. */

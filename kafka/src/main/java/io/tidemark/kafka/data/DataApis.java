@@ -6,7 +6,10 @@ import io.tidemark.engine.broker.KafkaSettings;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaEndpoints;
 import java.util.List;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -26,11 +29,28 @@ public final class DataApis {
         DescribeProducersApi producers = new DescribeProducersApi(broker.dataPath());
         SessionFetchApi fetch =
                 new SessionFetchApi(new FetchApi(broker, settings, endpoints), broker.dataPath(), broker.clock());
+        TransactionApis transactions = new TransactionApis(broker);
         OffsetApis offsets = new OffsetApis(broker.dataPath());
         return List.of(
                 KafkaApi.of(ApiKeys.METADATA, 0, 13, MetadataRequestData.class, metadata::metadata),
-                KafkaApi.of(ApiKeys.PRODUCE, 3, 11, ProduceRequestData.class, produce::produce),
-                KafkaApi.of(ApiKeys.INIT_PRODUCER_ID, 0, 4, InitProducerIdRequestData.class, produce::initProducerId),
+                KafkaApi.of(ApiKeys.PRODUCE, 3, 12, ProduceRequestData.class, produce::produce),
+                KafkaApi.of(
+                        ApiKeys.INIT_PRODUCER_ID,
+                        0,
+                        5,
+                        InitProducerIdRequestData.class,
+                        (call, request) -> request.transactionalId() == null
+                                ? produce.initProducerId(call, request)
+                                : transactions.init(call, request)),
+                KafkaApi.of(
+                        ApiKeys.ADD_PARTITIONS_TO_TXN,
+                        0,
+                        3,
+                        AddPartitionsToTxnRequestData.class,
+                        transactions::addPartitions),
+                KafkaApi.of(
+                        ApiKeys.ADD_OFFSETS_TO_TXN, 0, 4, AddOffsetsToTxnRequestData.class, transactions::addOffsets),
+                KafkaApi.of(ApiKeys.END_TXN, 0, 5, EndTxnRequestData.class, transactions::end),
                 KafkaApi.of(ApiKeys.DESCRIBE_PRODUCERS, 0, 0, DescribeProducersRequestData.class, producers::describe),
                 KafkaApi.of(ApiKeys.FETCH, 4, 18, FetchRequestData.class, fetch::fetch),
                 KafkaApi.of(ApiKeys.LIST_OFFSETS, 1, 11, ListOffsetsRequestData.class, offsets::listOffsets),

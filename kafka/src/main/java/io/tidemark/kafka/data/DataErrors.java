@@ -3,12 +3,26 @@ package io.tidemark.kafka.data;
 
 import io.tidemark.engine.request.TopicAccess;
 import io.tidemark.kafka.api.KafkaErrors;
+import io.tidemark.kafka.api.TransactionCalls;
 import io.tidemark.v1.ErrorCode;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The errors of each data API. Clients throw on an error that Kafka never returns for that API and version. */
 final class DataErrors {
+    private static final int ABORTABLE_VERSION = 11;
+
     private DataErrors() {}
+
+    /** For a transactional batch. If it must start at sequence 0, a missing producer state means a missing batch. */
+    static Errors transactional(ErrorCode code, short version, String topic, boolean startsAtZero) {
+        return switch (code) {
+            case ERROR_CODE_INVALID_TRANSACTION_STATE, ERROR_CODE_PRODUCER_FENCED, ERROR_CODE_TRANSACTION_TOO_LARGE ->
+                TransactionCalls.refusedGrant(code, version >= ABORTABLE_VERSION);
+            case ERROR_CODE_UNKNOWN_PRODUCER_ID ->
+                startsAtZero ? Errors.OUT_OF_ORDER_SEQUENCE_NUMBER : Errors.UNKNOWN_PRODUCER_ID;
+            default -> produce(code, version, topic);
+        };
+    }
 
     static Errors produce(ErrorCode code, short version, String topic) {
         return switch (code) {

@@ -23,9 +23,11 @@ import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
 import io.tidemark.v1.FetchedPartition;
+import io.tidemark.v1.Isolation;
 import io.tidemark.v1.LeaderHint;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Node;
@@ -38,7 +40,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Fetch, without sessions; {@link SessionFetchApi} adds those. With no transactions, the last stable offset is the high watermark. Thread-safe. */
+/** Fetch, without sessions; {@link SessionFetchApi} adds those. Clients get the stored batches and skip the aborted ones themselves. Thread-safe. */
 final class FetchApi {
     private static final Logger LOG = LoggerFactory.getLogger(FetchApi.class);
     static final int WAIT_MAX_MS = 60_000;
@@ -212,6 +214,11 @@ final class FetchApi {
                 .setMaxWaitMs(request.minBytes() <= 0 ? 0 : Math.max(0, Math.min(WAIT_MAX_MS, request.maxWaitMs())))
                 .setMinBytes(Math.max(1, request.minBytes()))
                 .setMaxBytes(Math.max(1, Math.min(RESPONSE_MAX_BYTES, request.maxBytes())));
+        fetch.setRawBatches(true)
+                .setIsolation(
+                        Calls.readsCommitted(request.isolationLevel())
+                                ? Isolation.ISOLATION_READ_COMMITTED
+                                : Isolation.ISOLATION_READ_UNCOMMITTED);
         fetch.setRack(usableRack(endpoints.of(call), request.rackId()));
         for (var topic : request.topics()) {
             String name = Calls.boundedName(topic.topic());
@@ -264,6 +271,10 @@ final class FetchApi {
                         .setPartitionIndex(wanted.partition())
                         .setRecords(new StoredBatches(
                                 EmptyBatches.toKafka(result.getBatches(), wanted.fetchOffset(), version)));
+                if (error == Errors.NONE) {
+                    partition.setAbortedTransactions(
+                            Calls.readsCommitted(request.isolationLevel()) ? aborted(result) : null);
+                }
                 if (version >= 16
                         && result.hasCurrentLeader()
                         && (error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.FENCED_LEADER_EPOCH)) {
@@ -286,12 +297,21 @@ final class FetchApi {
         return new PartitionData()
                 .setErrorCode(error.code())
                 .setHighWatermark(result.getHighWatermark())
-                .setLastStableOffset(result.getHighWatermark())
+                .setLastStableOffset(
+                        result.hasLastStableOffset() ? result.getLastStableOffset() : result.getHighWatermark())
                 .setLogStartOffset(result.getLogStartOffset())
                 .setPreferredReadReplica(
                         result.hasPreferredReplica()
                                 ? result.getPreferredReplica().getLeaderId()
                                 : -1);
+    }
+
+    private static List<FetchResponseData.AbortedTransaction> aborted(FetchedPartition result) {
+        return result.getAbortedTransactionsList().stream()
+                .map(each -> new FetchResponseData.AbortedTransaction()
+                        .setProducerId(each.getProducerId())
+                        .setFirstOffset(each.getFirstOffset()))
+                .toList();
     }
 
     private void addHint(KafkaCall call, LeaderHint hint, PartitionData partition, FetchResponseData response) {

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * The partitions of one incremental fetch session (KIP-227), and what the client knows of each.
  *
  * <p>A partition is either active or watched. A fetch reads only the active ones. One whose reader is at the high watermark is
- * watched by its shard until something changes, so a quiet partition costs a fetch nothing.
+ * watched by its shard until something changes, so a quiet partition costs a fetch nothing. One whose reader waits at the last
+ * stable offset stays active.
  *
  * <p>For the connection's thread; only the end of a watch arrives from another.
  */
@@ -84,6 +85,7 @@ final class FetchSession {
         long turn;
 
         long highWatermark = -1;
+        long lastStableOffset = -1;
         long logStartOffset = -1;
         FetchRequests.@Nullable Fetch watch;
 
@@ -242,9 +244,11 @@ final class FetchSession {
         boolean failed = result.errorCode() != Errors.NONE.code();
         boolean hasRecords = result.records().sizeInBytes() > 0;
         boolean isIdle = !failed && !hasRecords && result.preferredReadReplica() < 0;
-        boolean moved =
-                result.highWatermark() != entry.highWatermark || result.logStartOffset() != entry.logStartOffset;
+        boolean moved = result.highWatermark() != entry.highWatermark
+                || result.lastStableOffset() != entry.lastStableOffset
+                || result.logStartOffset() != entry.logStartOffset;
         entry.highWatermark = failed ? -1 : result.highWatermark();
+        entry.lastStableOffset = result.lastStableOffset();
         entry.logStartOffset = result.logStartOffset();
         if (incremental && hasRecords) {
             // The others come first next time, so that a size limit cannot starve them.

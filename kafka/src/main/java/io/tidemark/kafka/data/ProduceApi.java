@@ -11,7 +11,9 @@ import io.tidemark.engine.request.ProduceRequests;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaEndpoints;
+import io.tidemark.kafka.api.TransactionCalls;
 import io.tidemark.record.BatchFault;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.Acks;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.InitProducerIdResponse;
@@ -40,7 +42,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ApiError;
 import org.jspecify.annotations.Nullable;
 
-/** Produce and InitProducerId. Thread-safe. */
+/** Produce, and InitProducerId without a transactional id. Thread-safe. */
 final class ProduceApi {
     private static final int TIMEOUT_MAX_MS = 300_000;
     private static final int OPENING_WAIT_MS = 5_000;
@@ -50,6 +52,9 @@ final class ProduceApi {
 
     /** Further errors of a response have only a code, so that a response cannot be much larger than its request. */
     private static final int MESSAGES_MAX = 64;
+
+    /** From this version, a transactional write adds its partition to the transaction (KIP-890). */
+    private static final int ADDS_PARTITION_VERSION = 12;
 
     private static final int RECORD_ERRORS_MAX = 1_000;
 
@@ -89,9 +94,6 @@ final class ProduceApi {
 
     /** As in Kafka, a producer without a transactional id gets a new id even if it presents its old one. */
     CompletableFuture<InitProducerIdResponseData> initProducerId(KafkaCall call, InitProducerIdRequestData request) {
-        if (request.transactionalId() != null) {
-            throw Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception("transactions are not supported");
-        }
         if ((request.producerId() == -1) != (request.producerEpoch() == -1)) {
             throw path.authorizer().check(call.context(), Permission.CLUSTER_IDEMPOTENT_WRITE, Authorizer.CLUSTER)
                             == null
@@ -125,6 +127,10 @@ final class ProduceApi {
         return path.image().get().topicIds().get(name);
     }
 
+    private static boolean isTransactional(ByteBuffer batch) {
+        return batch.remaining() >= RecordBatch.HEADER_BYTES && RecordBatch.isTransactional(batch.slice());
+    }
+
     private record Write(TopicPartition partition, ByteBuffer batch, PartitionProduceResponse result) {}
 
     /**
@@ -141,6 +147,7 @@ final class ProduceApi {
         private final ProduceResponseData response = new ProduceResponseData();
         private final CompletableFuture<ProduceResponseData> done = new CompletableFuture<>();
         private final AtomicInteger missing = new AtomicInteger(1);
+        private String transactionalId = "";
         private boolean hasValidAcks;
         private int errors;
         private int recordErrorsLeft = RECORD_ERRORS_MAX;
@@ -176,6 +183,9 @@ final class ProduceApi {
                             : ByteBuffer.allocate(0);
                     unsent.add(new Write(new TopicPartition(name, partition.index()), batch, result));
                 }
+            }
+            if (unsent.stream().anyMatch(write -> isTransactional(write.batch()))) {
+                transactionalId = TransactionCalls.requireWrite(call, path.authorizer(), request.transactionalId());
             }
             missing.addAndGet(unsent.size());
             submitAll(1);
@@ -217,14 +227,11 @@ final class ProduceApi {
             // first.
             ApiError refusal = BatchErrors.refusal(write.batch(), call.version(), hasValidAcks);
             CompletableFuture<ProduceResponse> outcome = new CompletableFuture<>();
-            ProduceRequest request = ProduceRequest.newBuilder()
-                    .setTopic(partition.topic())
-                    .setPartition(partition.partition())
-                    .setAcks(acks)
-                    .setTimeoutMs((int) Math.max(1, leftMs))
-                    .setBatch(refusal == null ? detach(write.batch()) : ByteString.EMPTY)
-                    .build();
+            ProduceRequest request = toEngine(write, leftMs, refusal == null);
+            // In transaction version 2 each transaction starts at sequence 0, and an open one is never forgotten.
+            boolean startsAtZero = !request.getTransactionalId().isEmpty() && !request.getPartitionAdded();
             IntPredicate mayResume = leaderEpoch -> sequence != null
+                    && !startsAtZero
                     && refused.mayResume(
                             partition,
                             sequence,
@@ -239,8 +246,37 @@ final class ProduceApi {
             }
             ApiError malformed =
                     outcome.isDone() ? malformed(write, outcome.join().getError(), refusal) : null;
-            watch(outcome.thenAccept(answer -> onOutcome(partition, sequence, answer, result, malformed)));
+            boolean isTransactional = !request.getTransactionalId().isEmpty();
+            watch(outcome.thenAccept(answer -> {
+                Errors error = malformed != null
+                        ? malformed.error()
+                        : isTransactional
+                                ? DataErrors.transactional(
+                                        answer.getError(), call.version(), partition.topic(), startsAtZero)
+                                : DataErrors.produce(answer.getError(), call.version(), partition.topic());
+                onOutcome(
+                        sequence == null || startsAtZero ? error : refused.onOutcome(partition, sequence, error),
+                        answer,
+                        result,
+                        malformed);
+            }));
             return true;
+        }
+
+        /** A transactional batch is replicated before its response whatever its acks, or a commit could lose it. */
+        private ProduceRequest toEngine(Write write, long leftMs, boolean withBatch) {
+            ProduceRequest.Builder request = ProduceRequest.newBuilder()
+                    .setTopic(write.partition().topic())
+                    .setPartition(write.partition().partition())
+                    .setAcks(acks)
+                    .setTimeoutMs((int) Math.max(1, leftMs))
+                    .setBatch(withBatch ? detach(write.batch()) : ByteString.EMPTY);
+            if (withBatch && isTransactional(write.batch())) {
+                request.setTransactionalId(transactionalId)
+                        .setPartitionAdded(call.version() < ADDS_PARTITION_VERSION)
+                        .setAcks(Acks.ACKS_ALL);
+            }
+            return request.build();
         }
 
         /** The error that replaces the engine's, if any. Also lists the records that the topic refuses (KIP-467). */
@@ -267,17 +303,7 @@ final class ProduceApi {
         }
 
         private void onOutcome(
-                TopicPartition partition,
-                RefusedSequences.@Nullable Sequence sequence,
-                ProduceResponse answer,
-                PartitionProduceResponse result,
-                @Nullable ApiError malformed) {
-            Errors error = malformed == null
-                    ? DataErrors.produce(answer.getError(), call.version(), partition.topic())
-                    : malformed.error();
-            if (sequence != null) {
-                error = refused.onOutcome(partition, sequence, error);
-            }
+                Errors error, ProduceResponse answer, PartitionProduceResponse result, @Nullable ApiError malformed) {
             result.setErrorCode(error.code())
                     .setBaseOffset(answer.getBaseOffset())
                     .setLogAppendTimeMs(answer.hasLogAppendTimeMs() ? answer.getLogAppendTimeMs() : -1)

@@ -2,9 +2,15 @@
 package io.tidemark.kafka.group;
 
 import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RejectedRequestException;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaEndpoints;
+import io.tidemark.kafka.api.KafkaErrors;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.FindCoordinatorResponse;
+import io.tidemark.v1.FindTransactionCoordinatorRequest;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -12,7 +18,7 @@ import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.protocol.Errors;
 
-/** FindCoordinator. Only groups have coordinators. */
+/** FindCoordinator, for groups and transactional ids. */
 final class FindCoordinatorApi {
     private static final byte GROUP = 0;
     private static final byte TRANSACTION = 1;
@@ -46,29 +52,47 @@ final class FindCoordinatorApi {
 
     private Coordinator locate(KafkaCall call, byte keyType, String key) {
         if (keyType == TRANSACTION) {
-            // Older clients retry every other error until they time out.
-            return failed(
-                    call.version() >= BATCHED_VERSION
-                            ? Errors.UNSUPPORTED_VERSION
-                            : Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-                    "Tidemark does not support transactions; remove transactional.id");
+            return locateTransaction(call, key);
         } else if (keyType != GROUP) {
             return failed(Errors.INVALID_REQUEST, "unsupported coordinator type " + keyType);
         }
         try {
-            int brokerId = broker.groups().kafka().findCoordinator(call.context(), key);
-            Node node = endpoints.of(call).node(broker.metadata().image(), brokerId);
-            return node == null
-                    ? failed(
-                            Errors.COORDINATOR_NOT_AVAILABLE,
-                            "the group has no coordinator with a Kafka listener yet; retry")
-                    : new Coordinator()
-                            .setNodeId(node.id())
-                            .setHost(node.host())
-                            .setPort(node.port());
+            return found(call, broker.groups().kafka().findCoordinator(call.context(), key), "group");
         } catch (RejectedRequestException rejected) {
             return failed(Outcome.error(key, rejected), rejected.refusal().message());
         }
+    }
+
+    private Coordinator locateTransaction(KafkaCall call, String transactionalId) {
+        try {
+            FindCoordinatorResponse response = broker.transactions()
+                    .findCoordinator(
+                            call.context(),
+                            FindTransactionCoordinatorRequest.newBuilder()
+                                    .setTransactionalId(transactionalId)
+                                    .build());
+            if (response.getError() == ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL) {
+                // Older clients retry every other error until they time out.
+                return failed(
+                        call.version() >= BATCHED_VERSION
+                                ? Errors.UNSUPPORTED_VERSION
+                                : Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+                        response.getErrorMessage());
+            }
+            return found(call, response.getCoordinator().getLeaderId(), "transactional id");
+        } catch (RejectedRequestException rejected) {
+            Refusal refusal = rejected.refusal();
+            return failed(KafkaErrors.of(refusal.error(), Permission.Resource.TRANSACTIONAL_ID), refusal.message());
+        }
+    }
+
+    private Coordinator found(KafkaCall call, int brokerId, String kind) {
+        Node node = endpoints.of(call).node(broker.metadata().image(), brokerId);
+        return node == null
+                ? failed(
+                        Errors.COORDINATOR_NOT_AVAILABLE,
+                        "the " + kind + " has no coordinator with a Kafka listener yet; retry")
+                : new Coordinator().setNodeId(node.id()).setHost(node.host()).setPort(node.port());
     }
 
     private static Coordinator failed(Errors error, String message) {

@@ -20,6 +20,7 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The group rows of the listener's API table. */
@@ -52,6 +53,12 @@ public final class GroupApis {
                         ConsumerGroupHeartbeatRequestData.class,
                         consumer::heartbeat),
                 KafkaApi.of(ApiKeys.OFFSET_COMMIT, 2, 9, OffsetCommitRequestData.class, changes::commit),
+                KafkaApi.of(
+                        ApiKeys.TXN_OFFSET_COMMIT,
+                        0,
+                        5,
+                        TxnOffsetCommitRequestData.class,
+                        new TxnOffsetCommitApi(broker)::commit),
                 KafkaApi.of(ApiKeys.OFFSET_DELETE, 0, 0, OffsetDeleteRequestData.class, changes::delete),
                 KafkaApi.of(ApiKeys.OFFSET_FETCH, 1, 9, OffsetFetchRequestData.class, offsets::fetch),
                 KafkaApi.of(ApiKeys.LIST_GROUPS, 0, 5, ListGroupsRequestData.class, admin::list),

@@ -30,7 +30,7 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 import org.apache.kafka.common.protocol.Errors;
 
-/** OffsetFetch. A partition without a committed offset, known or not, has offset -1 and no error. */
+/** OffsetFetch. A partition without a committed offset, known or not, has offset -1 and no error. With {@code require_stable}, one that an open transaction may still change has UNSTABLE_OFFSET_COMMIT (KIP-447). */
 final class OffsetFetchApi {
     private static final int GROUP_ERROR_VERSION = 2;
     private static final int BATCHED_VERSION = 8;
@@ -51,13 +51,14 @@ final class OffsetFetchApi {
                 .forEach(group -> wanted.putIfAbsent(group.groupId(), group));
         return Outcome.ofEach(call, wanted.keySet(), groups::describe).thenApply(outcomes -> {
             List<OffsetFetchResponseGroup> results = new ArrayList<>();
-            outcomes.forEach(
-                    (id, outcome) -> results.add(result(call, Objects.requireNonNull(wanted.get(id)), outcome)));
+            outcomes.forEach((id, outcome) -> results.add(
+                    result(call, Objects.requireNonNull(wanted.get(id)), outcome, request.requireStable())));
             return isBatched ? new OffsetFetchResponseData().setGroups(results) : single(results.get(0));
         });
     }
 
-    private OffsetFetchResponseGroup result(KafkaCall call, OffsetFetchRequestGroup wanted, Outcome outcome) {
+    private OffsetFetchResponseGroup result(
+            KafkaCall call, OffsetFetchRequestGroup wanted, Outcome outcome, boolean requireStable) {
         Group group = outcome.group();
         short error = group == null
                 ? outcome.code(Errors.GROUP_ID_NOT_FOUND, Errors.NONE)
@@ -82,7 +83,8 @@ final class OffsetFetchApi {
             for (int partition : topic.partitionIndexes()) {
                 PartitionKey key = topicId == null ? null : new PartitionKey(topicId, partition);
                 if (key == null || seen.add(key)) {
-                    CommittedOffset offset = key == null ? NONE : offsets.getOrDefault(key, NONE);
+                    boolean isUnstable = requireStable && group != null && key != null && group.isPending(key);
+                    CommittedOffset offset = key == null || isUnstable ? NONE : offsets.getOrDefault(key, NONE);
                     partitions
                             .partitions()
                             .add(new OffsetFetchResponsePartitions()
@@ -90,7 +92,7 @@ final class OffsetFetchApi {
                                     .setCommittedOffset(offset.offset())
                                     .setCommittedLeaderEpoch(Math.max(-1, offset.leaderEpoch()))
                                     .setMetadata(offset.metadata())
-                                    .setErrorCode(partitionError));
+                                    .setErrorCode(isUnstable ? Errors.UNSTABLE_OFFSET_COMMIT.code() : partitionError));
                 }
             }
             result.topics().add(partitions);

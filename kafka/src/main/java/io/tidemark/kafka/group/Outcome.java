@@ -67,7 +67,7 @@ record Outcome(
             case NOT_COORDINATOR -> Errors.NOT_COORDINATOR;
             case COORDINATOR_LOADING -> Errors.COORDINATOR_LOAD_IN_PROGRESS;
             // Clients treat REQUEST_TIMED_OUT from a group API as fatal.
-            case COORDINATOR_NOT_AVAILABLE, REQUEST_TIMED_OUT -> Errors.COORDINATOR_NOT_AVAILABLE;
+            case COORDINATOR_NOT_AVAILABLE, REQUEST_TIMED_OUT, TRANSACTION_ENDED -> Errors.COORDINATOR_NOT_AVAILABLE;
             case UNKNOWN_MEMBER -> Errors.UNKNOWN_MEMBER_ID;
             case FENCED_MEMBER_EPOCH -> Errors.FENCED_MEMBER_EPOCH;
             case FENCED_INSTANCE -> Errors.FENCED_INSTANCE_ID;
@@ -80,7 +80,6 @@ record Outcome(
             case ILLEGAL_GENERATION, PARTITION_NOT_OWNED -> Errors.ILLEGAL_GENERATION;
             case REBALANCE_IN_PROGRESS -> Errors.REBALANCE_IN_PROGRESS;
             case STALE_MEMBER_EPOCH -> Errors.STALE_MEMBER_EPOCH;
-            case TRANSACTION_ENDED -> Errors.INVALID_TXN_STATE;
             case OVERTAKEN, INVALID_REQUEST -> Errors.INVALID_REQUEST;
         };
     }

@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.errors.InvalidRegularExpression;
 
-/** Compiles a subscription's RE2 expression. RE2/J matches in linear time, but does not limit the size of its program. */
-final class TopicRegex {
+/** Compiles the RE2 expression of a subscription or a listing. RE2/J matches in linear time, but does not limit the size of its program. */
+public final class TopicRegex {
     private static final int EXPANDED_MAX = 2_000;
     private static final int MATCHING_MAX_MS = 1_000;
     // RE2/J recurses into groups and optional repetitions. These two keep it well within the smallest thread stack.
@@ -28,7 +28,7 @@ final class TopicRegex {
      * Returns a test that matches whole topic names, or throws {@link InvalidRegularExpression}. The test is for one pass over the
      * topics on the calling thread. All groups share that thread, so the pass has a limit on its CPU time.
      */
-    static Predicate<String> compile(String regex) {
+    public static Predicate<String> compile(String regex) {
         return compile(regex, ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime);
     }
 

@@ -2,12 +2,15 @@
 package io.tidemark.kafka.listener;
 
 import io.tidemark.engine.observe.EngineMetrics;
+import io.tidemark.kafka.api.ClientConnection;
 import io.tidemark.kafka.api.KafkaApi;
+import io.tidemark.kafka.api.KafkaCall;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
@@ -26,20 +29,17 @@ final class ApiTable {
     private static final SortedMap<String, Short> FEATURES =
             new TreeMap<>(Map.of("metadata.version", (short) 25, "group.version", (short) 1));
 
+    /** Every commit and abort raises the producer's epoch (KIP-890). Clients that ignore this use version 1. */
+    private static final short TRANSACTION_VERSION = 2;
+
+    private final BooleanSupplier hasTransactions;
     private final SortedMap<Short, KafkaApi> apis = new TreeMap<>();
     private final ResponseErrors errors;
 
-    ApiTable(List<KafkaApi> served, EngineMetrics metrics) {
+    ApiTable(List<KafkaApi> served, EngineMetrics metrics, BooleanSupplier hasTransactions) {
+        this.hasTransactions = hasTransactions;
         errors = new ResponseErrors(metrics);
-        add(KafkaApi.of(
-                ApiKeys.API_VERSIONS,
-                0,
-                4,
-                ApiVersionsRequestData.class,
-                (call, request) -> CompletableFuture.completedFuture(versions(
-                        new ApiVersionsRequest(request, call.version()).isValid()
-                                ? Errors.NONE
-                                : Errors.INVALID_REQUEST))));
+        add(KafkaApi.of(ApiKeys.API_VERSIONS, 0, 4, ApiVersionsRequestData.class, this::versions));
         served.forEach(this::add);
     }
 
@@ -62,6 +62,12 @@ final class ApiTable {
         return api;
     }
 
+    private CompletableFuture<ApiVersionsResponseData> versions(KafkaCall call, ApiVersionsRequestData request) {
+        ClientConnection.of(call).onApiVersions(call.version());
+        boolean isValid = new ApiVersionsRequest(request, call.version()).isValid();
+        return CompletableFuture.completedFuture(versions(isValid ? Errors.NONE : Errors.INVALID_REQUEST));
+    }
+
     ApiVersionsResponseData versions(Errors error) {
         ApiVersionsResponseData response = new ApiVersionsResponseData().setErrorCode(error.code());
         for (KafkaApi api : apis.values()) {
@@ -75,6 +81,11 @@ final class ApiTable {
         }
         if (error == Errors.NONE) {
             FEATURES.forEach((name, level) -> addFeature(response.setFinalizedFeaturesEpoch(0), name, level));
+            if (hasTransactions.getAsBoolean()) {
+                // Clients keep the features with the highest epoch, so a broker with an older image cannot take this
+                // back.
+                addFeature(response.setFinalizedFeaturesEpoch(1), "transaction.version", TRANSACTION_VERSION);
+            }
         }
         return response;
     }

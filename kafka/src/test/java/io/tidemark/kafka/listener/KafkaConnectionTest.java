@@ -63,7 +63,8 @@ class KafkaConnectionTest {
             List.of(
                     KafkaApi.of(ApiKeys.PRODUCE, 3, 11, ApiMessage.class, this::start),
                     KafkaApi.of(ApiKeys.METADATA, 0, 12, ApiMessage.class, this::start)),
-            new EngineMetrics(new SimpleMeterRegistry()));
+            new EngineMetrics(new SimpleMeterRegistry()),
+            () -> true);
 
     private int throttleMs;
     private int requestDelayMs;

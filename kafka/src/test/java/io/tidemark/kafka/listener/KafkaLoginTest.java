@@ -45,7 +45,8 @@ class KafkaLoginTest {
     private final ApiTable apis = new ApiTable(
             List.of(KafkaApi.of(
                     ApiKeys.PRODUCE, 3, 11, ApiMessage.class, (call, request) -> new CompletableFuture<>())),
-            new EngineMetrics(new SimpleMeterRegistry()));
+            new EngineMetrics(new SimpleMeterRegistry()),
+            () -> true);
 
     private static final class NoUsers implements Users, LoginEvents {
         @Override

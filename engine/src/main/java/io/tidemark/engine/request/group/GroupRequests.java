@@ -5,12 +5,15 @@ import com.google.protobuf.Message;
 import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupSettings;
+import io.tidemark.engine.group.KafkaGroupRequest;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.TopicAccess;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.GroupHost;
+import io.tidemark.engine.transaction.Results;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
@@ -34,17 +37,14 @@ import io.tidemark.v1.LeaveGroupRequest;
 import io.tidemark.v1.LeaveGroupResponse;
 import io.tidemark.v1.ListGroupsRequest;
 import io.tidemark.v1.ListGroupsResponse;
-import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import io.tidemark.v1.ProducerEpoch;
 import io.tidemark.v1.TransactionGrant;
 import io.tidemark.v1.TransactionResult;
-import io.tidemark.engine.request.Refusal;
-import io.tidemark.engine.transaction.Results;
-import io.tidemark.engine.group.KafkaGroupRequest;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -63,13 +63,23 @@ public final class GroupRequests {
     /** Creates the operations on one broker's coordinators, without transactions. */
     public GroupRequests(
             GroupHost host, GroupSettings settings, Supplier<ClusterImage> image, Clock clock, Authorizer authorizer) {
-        this(host, settings, image, clock, authorizer, (grant, result) -> result.accept(Results.failed(
-                ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL, "this broker has no transaction coordinator")));
+        this(
+                host,
+                settings,
+                image,
+                clock,
+                authorizer,
+                (grant, result) -> result.accept(Results.failed(
+                        ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL, "this broker has no transaction coordinator")));
     }
 
     /** Creates the operations on one broker's coordinators. {@code grants} calls transaction coordinators. */
     public GroupRequests(
-            GroupHost host, GroupSettings settings, Supplier<ClusterImage> image, Clock clock, Authorizer authorizer,
+            GroupHost host,
+            GroupSettings settings,
+            Supplier<ClusterImage> image,
+            Clock clock,
+            Authorizer authorizer,
             BiConsumer<TransactionGrant, Consumer<TransactionResult>> grants) {
         this.transactional = new TransactionalCommits(new GroupCalls(host, authorizer), grants);
         this.host = host;
@@ -162,7 +172,11 @@ public final class GroupRequests {
      * whole request has its error. The member is checked only if the request names one.
      */
     public CompletionStage<CommitOffsetsResponse> commitOffsetsInTransaction(
-            RequestContext context, String transactionalId, long producerId, int producerEpoch, CommitOffsetsRequest request) {
+            RequestContext context,
+            String transactionalId,
+            long producerId,
+            int producerEpoch,
+            CommitOffsetsRequest request) {
         String groupId = request.getGroupId();
         transactional.admit(context, transactionalId, groupId);
         GroupValidation.checkId("group_id", groupId);
@@ -173,14 +187,18 @@ public final class GroupRequests {
         if (invalid != null) {
             return CompletableFuture.completedFuture(OffsetCommitCall.failed(invalid));
         }
-        ProducerEpoch producer = ProducerEpoch.newBuilder().setProducerId(producerId).setEpoch(producerEpoch).build();
+        ProducerEpoch producer = ProducerEpoch.newBuilder()
+                .setProducerId(producerId)
+                .setEpoch(producerEpoch)
+                .build();
         String memberId = request.getMemberId();
         return transactional
                 .commit(
                         context,
                         new TransactionalCommits.Sender(transactionalId, producer, false),
                         groupId,
-                        new KafkaGroupRequest.Identity(memberId, "", memberId.isEmpty() ? -1 : Math.max(0, request.getMemberEpoch())),
+                        new KafkaGroupRequest.Identity(
+                                memberId, "", memberId.isEmpty() ? -1 : Math.max(0, request.getMemberEpoch())),
                         call.toRequest(clock.wallMs()).offsets())
                 .thenApply(outcome -> call.answer(outcome, coordinatorOf(context, groupId)));
     }

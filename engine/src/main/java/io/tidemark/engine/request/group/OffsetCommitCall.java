@@ -6,6 +6,7 @@ import io.tidemark.engine.group.GroupError;
 import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.request.PartitionRef;
+import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.TopicAccess;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -18,7 +19,6 @@ import io.tidemark.v1.PartitionCommit;
 import io.tidemark.v1.TopicState;
 import java.util.ArrayList;
 import java.util.List;
-import io.tidemark.engine.request.Refusal;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -108,7 +108,9 @@ final class OffsetCommitCall {
 
     CommitOffsetsResponse answer(TransactionalCommits.Outcome outcome, LeaderHint coordinator) {
         Refusal refusal = outcome.refusal();
-        GroupReply reply = outcome.reply() instanceof GroupReply.Done ? new GroupReply.PerPartition(new TreeMap<>()) : outcome.reply();
+        GroupReply reply = outcome.reply() instanceof GroupReply.Done
+                ? new GroupReply.PerPartition(new TreeMap<>())
+                : outcome.reply();
         return refusal == null ? answer(reply, coordinator) : failed(refusal);
     }
 
