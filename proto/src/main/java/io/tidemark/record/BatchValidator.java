@@ -144,8 +144,8 @@ public final class BatchValidator {
         if (RecordBatch.isControl(batch)) {
             return BatchFault.refused("control batches are not accepted from clients");
         }
-        if (RecordBatch.isTransactional(batch)) {
-            return BatchFault.refused("transactional batches are not supported");
+        if (RecordBatch.isTransactional(batch) && RecordBatch.producerId(batch) < 0) {
+            return BatchFault.refused("a transactional batch needs a producer id");
         }
         if (RecordBatch.isLogAppendTime(batch)) {
             return new BatchFault(

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * How a log is compacted: of records with the same key the last stays.
  *
@@ -13,6 +15,7 @@ package io.tidemark.engine.log;
  * @param minLagMs a segment is not compacted until this long after its last record arrived
  * @param maxLagMs a segment of this age is compacted whatever share of the bytes is new
  * @param retentionMs the age at which retention deletes a segment; -1 if it does not
+ * @param aborted the outcomes of transactions; if null, a pass ends before the first transactional batch
  */
 public record CompactionPolicy(
         long deleteRetentionMs,
@@ -22,9 +25,32 @@ public record CompactionPolicy(
         long keepTombstonesFrom,
         long minLagMs,
         long maxLagMs,
-        long retentionMs) {
+        long retentionMs,
+        @Nullable AbortedBatches aborted) {
     /** Merging delays the deletion of a record by at most the retention time divided by this. */
     private static final int AGE_CLASSES = 20;
+
+    /** A policy for a log without transactions. */
+    public CompactionPolicy(
+            long deleteRetentionMs,
+            double minDirtyShare,
+            int memoryBytes,
+            long bytesPerSecond,
+            long keepTombstonesFrom,
+            long minLagMs,
+            long maxLagMs,
+            long retentionMs) {
+        this(
+                deleteRetentionMs,
+                minDirtyShare,
+                memoryBytes,
+                bytesPerSecond,
+                keepTombstonesFrom,
+                minLagMs,
+                maxLagMs,
+                retentionMs,
+                null);
+    }
 
     /** A policy for a log without retention by time. */
     public CompactionPolicy(
@@ -56,7 +82,29 @@ public record CompactionPolicy(
     /** This policy, but keeping every tombstone at or above {@code offset}. */
     public CompactionPolicy keepingTombstonesFrom(long offset) {
         return new CompactionPolicy(
-                deleteRetentionMs, minDirtyShare, memoryBytes, bytesPerSecond, offset, minLagMs, maxLagMs, retentionMs);
+                deleteRetentionMs,
+                minDirtyShare,
+                memoryBytes,
+                bytesPerSecond,
+                offset,
+                minLagMs,
+                maxLagMs,
+                retentionMs,
+                aborted);
+    }
+
+    /** This policy, for one pass over a log with transactions. */
+    public CompactionPolicy dropping(AbortedBatches batches) {
+        return new CompactionPolicy(
+                deleteRetentionMs,
+                minDirtyShare,
+                memoryBytes,
+                bytesPerSecond,
+                keepTombstonesFrom,
+                minLagMs,
+                maxLagMs,
+                retentionMs,
+                batches);
     }
 
     /** Whether a pass must stop before this segment, because it has uncompacted records within the minimum lag. */

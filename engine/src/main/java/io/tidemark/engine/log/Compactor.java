@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * go by, and the leader epochs begin where they began. The batches in the producer state keep their headers, so that a copy of the log recognizes their retries.
  * Records without a key are never removed. Offsets at which tombstones have expired stay marked for followers (see
  * {@link CompactedBatches}). One thread.
+ *
+ * <p>A pass removes aborted records and clears the transactional flag of the others. No batch below its end depends on a marker
+ * afterwards, so markers expire like tombstones.
  */
 public final class Compactor {
     /** What is kept of a producer takes the memory of so many keys. */
@@ -83,10 +86,13 @@ public final class Compactor {
         if (!keys.hasRoomFor(RecordBatch.count(batch) + producerKeys)) {
             return false;
         }
+        if (RecordBatch.isTransactionalData(batch) && policy.aborted() == null) {
+            return false;
+        }
         try {
             // A flipped key would push out the record of another.
             Crc.requireMatch(batch);
-            for (RecordView record : BatchRecords.of(batch)) {
+            for (RecordView record : dataOf(batch)) {
                 ByteBuffer key = record.key();
                 if (key != null) {
                     keys.put(key, record.offset());
@@ -100,6 +106,16 @@ public final class Compactor {
         }
         mappedEndOffset = RecordBatch.endOffset(batch);
         return true;
+    }
+
+    /** The records that count: none of a marker or of an aborted batch. */
+    private Iterable<RecordView> dataOf(ByteBuffer batch) throws IOException {
+        return RecordBatch.isControl(batch) || isAborted(batch) ? List.of() : BatchRecords.of(batch);
+    }
+
+    private boolean isAborted(ByteBuffer batch) throws IOException {
+        AbortedBatches aborted = policy.aborted();
+        return aborted != null && RecordBatch.isTransactionalData(batch) && aborted.contains(batch);
     }
 
     /** End of what was looked at; batches above it are not filtered. */
@@ -125,6 +141,50 @@ public final class Compactor {
         if (RecordBatch.endOffset(batch) > mappedEndOffset) {
             return batch;
         }
+        if (RecordBatch.isControl(batch)) {
+            return filterMarker(batch);
+        }
+        ByteBuffer left = filterData(batch);
+        if (left == null || !RecordBatch.isTransactional(left)) {
+            return left;
+        }
+        ByteBuffer plain =
+                ByteBuffer.allocate(left.remaining()).put(left.duplicate()).flip();
+        RecordBatch.setTransactional(plain, false);
+        return plain;
+    }
+
+    /** A producer's last marker stays as long as its state, since the number keeps delayed grants and markers harmless. */
+    private ByteBuffer filterMarker(ByteBuffer batch) throws IOException {
+        if (isDue(batch, nowMs) && RecordBatch.endOffset(batch) <= expiryEndOffset) {
+            return expiredMarker(batch);
+        }
+        long horizonMs = BatchSubset.deleteHorizonMs(batch);
+        if (horizonMs < 0 && needsHeader(batch)) {
+            return batch;
+        }
+        if (RecordBatch.endOffset(batch) <= policy.keepTombstonesFrom()) {
+            nextHorizonMs = Math.min(nextHorizonMs, horizonAfter(horizonMs));
+        }
+        if (horizonMs >= 0) {
+            return batch;
+        }
+        try {
+            Crc.requireMatch(batch);
+            return BatchSubset.of(
+                    batch, List.of(BatchRecords.of(batch).iterator().next()), horizonAfter(horizonMs));
+        } catch (CorruptBatchException e) {
+            throw new DamagedLogException("batch at offset " + RecordBatch.baseOffset(batch) + " is corrupt", e);
+        }
+    }
+
+    /** The mark makes a follower that has the transaction's records, but not this marker, copy the log again. */
+    private static ByteBuffer expiredMarker(ByteBuffer batch) {
+        return CompactedBatches.placeholder(
+                RecordBatch.baseOffset(batch), RecordBatch.endOffset(batch), RecordBatch.leaderEpoch(batch), true);
+    }
+
+    private @Nullable ByteBuffer filterData(ByteBuffer batch) throws IOException {
         kept.clear();
         long horizonMs = BatchSubset.deleteHorizonMs(batch);
         boolean mayDelete = isDue(batch, nowMs) && RecordBatch.endOffset(batch) <= expiryEndOffset;
@@ -133,7 +193,7 @@ public final class Compactor {
         try {
             // What is left of a batch gets a checksum of its own.
             Crc.requireMatch(batch);
-            for (RecordView record : BatchRecords.of(batch)) {
+            for (RecordView record : dataOf(batch)) {
                 if (isSuperseded(record)) {
                     continue;
                 }

@@ -92,6 +92,7 @@ public final class DenseBatches {
     public void drop(ByteBuffer batch, long stamp) throws IOException {
         if (opensEpoch(batch, stamp)) {
             ByteBuffer header = BatchSubset.of(batch, List.of(), -1);
+            RecordBatch.setTransactional(header, false);
             RecordBatch.setProducer(header, RecordBatch.NO_PRODUCER_ID, (short) -1, -1);
             emit(header, stamp);
             return;

@@ -38,6 +38,11 @@ public interface LogFold {
         return null;
     }
 
+    /** The log will never again hold transactional records below the offset, even after a crash. */
+    default void forgetBelow(long offset) {
+        // The value does not grow with the log.
+    }
+
     /** The value as bytes. */
     ByteBuffer save();
 }

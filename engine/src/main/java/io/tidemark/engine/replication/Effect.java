@@ -93,6 +93,7 @@ public sealed interface Effect {
      * @param arrivalFloorMs the floor that a follower adopts; 0 for none
      * @param completeUntilMs every batch from the high watermark on has a later arrival time; 0 if unknown
      * @param sealed whether the log end is final
+     * @param lastStableOffset every transaction that begins below it has ended
      */
     record ServeFetch(
             long replyToken,
@@ -105,8 +106,37 @@ public sealed interface Effect {
             long logEndOffset,
             long arrivalFloorMs,
             long completeUntilMs,
-            boolean sealed)
+            boolean sealed,
+            long lastStableOffset)
             implements Effect {
+        /** A read of a log without open transactions. */
+        public ServeFetch(
+                long replyToken,
+                long fetchOffset,
+                int maxBytes,
+                long upperOffset,
+                int leaderEpoch,
+                long highWatermark,
+                long logStartOffset,
+                long logEndOffset,
+                long arrivalFloorMs,
+                long completeUntilMs,
+                boolean sealed) {
+            this(
+                    replyToken,
+                    fetchOffset,
+                    maxBytes,
+                    upperOffset,
+                    leaderEpoch,
+                    highWatermark,
+                    logStartOffset,
+                    logEndOffset,
+                    arrivalFloorMs,
+                    completeUntilMs,
+                    sealed,
+                    highWatermark);
+        }
+
         /** A read that promises nothing about later batches. */
         public ServeFetch(
                 long replyToken,
@@ -311,6 +341,15 @@ public sealed interface Effect {
         @Override
         public void dispatch(EffectHandler handler) {
             handler.proposeIsr(this);
+        }
+    }
+
+    /** Ask a transaction's coordinator for a grant; the host responds with {@link PartitionReplica#onGrant}. */
+    record RequestGrant(long requestId, long producerId, short producerEpoch, ProduceInput.Transaction transaction)
+            implements Effect {
+        @Override
+        public void dispatch(EffectHandler handler) {
+            handler.requestGrant(this);
         }
     }
 

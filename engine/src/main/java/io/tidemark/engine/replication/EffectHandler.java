@@ -57,6 +57,11 @@ public interface EffectHandler {
     /** Executes {@link Effect.ProposeIsr}. Every proposal must get a decision; a timeout counts as unknown. */
     void proposeIsr(Effect.ProposeIsr effect);
 
+    /** Executes {@link Effect.RequestGrant}. Without a response, the producer's batches time out. */
+    default void requestGrant(Effect.RequestGrant effect) {
+        // A host without a coordinator.
+    }
+
     /** Carries out {@link Effect.PublishHighWatermark}. */
     void publishHighWatermark(Effect.PublishHighWatermark effect);
 

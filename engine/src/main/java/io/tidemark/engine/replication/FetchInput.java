@@ -15,7 +15,7 @@ public sealed interface FetchInput {
     long deadlineMs();
 
     /**
-     * A consumer's fetch: bounded by the high watermark.
+     * A consumer's fetch.
      *
      * @param fetchOffset first offset wanted
      * @param maxBytes bound of the read
@@ -25,6 +25,7 @@ public sealed interface FetchInput {
      * @param nearReplicas brokers in the consumer's rack, from which it wants to read; empty for the leader only
      * @param wantsCompleteness whether the reader needs the time up to which the log is complete
      * @param lastFetchedEpoch leader epoch of the batch before the offset; empty means unchecked
+     * @param readsCommitted whether the last stable offset bounds it, and not the high watermark
      */
     record Consumer(
             long replyToken,
@@ -35,8 +36,33 @@ public sealed interface FetchInput {
             long deadlineMs,
             List<Integer> nearReplicas,
             boolean wantsCompleteness,
-            OptionalInt lastFetchedEpoch)
+            OptionalInt lastFetchedEpoch,
+            boolean readsCommitted)
             implements FetchInput {
+        /** A read-committed fetch. */
+        public Consumer(
+                long replyToken,
+                long fetchOffset,
+                int maxBytes,
+                int minBytes,
+                OptionalInt leaderEpoch,
+                long deadlineMs,
+                List<Integer> nearReplicas,
+                boolean wantsCompleteness,
+                OptionalInt lastFetchedEpoch) {
+            this(
+                    replyToken,
+                    fetchOffset,
+                    maxBytes,
+                    minBytes,
+                    leaderEpoch,
+                    deadlineMs,
+                    nearReplicas,
+                    wantsCompleteness,
+                    lastFetchedEpoch,
+                    true);
+        }
+
         /** The fetch of an ordinary consumer. */
         public Consumer(
                 long replyToken,

@@ -66,13 +66,13 @@ final class FollowerReads {
     }
 
     private boolean isReady(FetchInput.Consumer fetch) {
-        long readable = readableEnd() - fetch.fetchOffset();
+        long readable = readableEnd(fetch.readsCommitted()) - fetch.fetchOffset();
         return readable > 0 && (fetch.minBytes() <= 1 || log.recordSizes().mayHold(readable, fetch.minBytes()));
     }
 
     /** End of the readable records. Nothing is readable until this epoch's leader has confirmed the high watermark. */
-    private long readableEnd() {
-        return isHighWatermarkConfirmed ? log.highWatermark() : log.logStartOffset();
+    private long readableEnd(boolean readsCommitted) {
+        return isHighWatermarkConfirmed ? log.readableEnd(readsCommitted) : log.logStartOffset();
     }
 
     private void serve(FetchInput.Consumer fetch, Effects out) {
@@ -80,16 +80,21 @@ final class FollowerReads {
             reject(fetch, ReplicaError.OFFSET_NOT_AVAILABLE, out);
             return;
         }
-        boolean isEmpty = fetch.fetchOffset() >= readableEnd();
+        long endOffset = readableEnd(fetch.readsCommitted());
+        boolean isEmpty = fetch.fetchOffset() >= endOffset;
         out.emit(new Effect.ServeFetch(
                 fetch.replyToken(),
                 fetch.fetchOffset(),
                 isEmpty ? 0 : fetch.maxBytes(),
-                readableEnd(),
+                endOffset,
                 assignment.leaderEpoch(),
-                readableEnd(),
+                readableEnd(false),
                 log.logStartOffset(),
-                log.logEndOffset()));
+                log.logEndOffset(),
+                0,
+                0,
+                false,
+                readableEnd(true)));
     }
 
     private void reject(FetchInput.Consumer fetch, ReplicaError error, Effects out) {

@@ -4,7 +4,7 @@ package io.tidemark.engine.replication;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
-/** A leader's read path: followers up to the log end, consumers up to the high watermark, offsets. */
+/** A leader's read path: followers up to the log end, consumers up to the last stable offset or high watermark, offsets. */
 final class LeaderReads {
     private static final int NONE = -1;
 
@@ -179,7 +179,8 @@ final class LeaderReads {
 
     private void answerLatest(OffsetInput input, long nowMs, Effects out) {
         if (leadership.mayTellCommittedEnd(nowMs)) {
-            out.emit(new Effect.AnswerOffset(input.replyToken(), log.highWatermark(), leadership.leaderEpoch));
+            out.emit(new Effect.AnswerOffset(
+                    input.replyToken(), log.readableEnd(input.readsCommitted()), leadership.leaderEpoch));
         } else {
             leadership.reject(input.replyToken(), ReplicaError.OFFSET_NOT_AVAILABLE, false, out);
         }
@@ -200,7 +201,7 @@ final class LeaderReads {
                     ? Effect.LookUpTime.LARGEST
                     : Math.max(input.timestampMs(), Effect.LookUpTime.LARGEST + 1);
             out.emit(new Effect.LookUpTime(
-                    input.replyToken(), timestampMs, log.highWatermark(), leadership.leaderEpoch));
+                    input.replyToken(), timestampMs, log.readableEnd(input.readsCommitted()), leadership.leaderEpoch));
         } else {
             leadership.reject(input.replyToken(), ReplicaError.OFFSET_NOT_AVAILABLE, false, out);
         }
@@ -290,7 +291,7 @@ final class LeaderReads {
     }
 
     private boolean isReady(FetchInput.Consumer fetch) {
-        long readable = log.highWatermark() - fetch.fetchOffset();
+        long readable = log.readableEnd(fetch.readsCommitted()) - fetch.fetchOffset();
         return readable > 0 && (fetch.minBytes() <= 1 || log.recordSizes().mayHold(readable, fetch.minBytes()));
     }
 
@@ -315,7 +316,7 @@ final class LeaderReads {
     }
 
     private void serve(FetchInput.Consumer fetch, Effects out) {
-        serve(fetch.replyToken(), fetch.fetchOffset(), fetch.maxBytes(), log.highWatermark(), out);
+        serve(fetch.replyToken(), fetch.fetchOffset(), fetch.maxBytes(), log.readableEnd(fetch.readsCommitted()), out);
     }
 
     private void serve(FetchInput.Follower fetch, long upperOffset, Effects out) {
@@ -334,6 +335,7 @@ final class LeaderReads {
                 log.logEndOffset(),
                 log.arrivals().floorMs(),
                 completeness.untilMs(),
-                leadership.isSealed()));
+                leadership.isSealed(),
+                log.lastStableOffset()));
     }
 }

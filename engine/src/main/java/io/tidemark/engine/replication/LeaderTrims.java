@@ -36,15 +36,24 @@ final class LeaderTrims {
             leadership.reject(input.replyToken(), fenced, false, out);
             return false;
         }
-        long target = input.beforeOffset() == DeleteInput.HIGH_WATERMARK ? log.highWatermark() : input.beforeOffset();
+        long target =
+                input.beforeOffset() == DeleteInput.HIGH_WATERMARK ? log.lastStableOffset() : input.beforeOffset();
         if (target < 0 || target > log.highWatermark()) {
             leadership.reject(input.replyToken(), ReplicaError.OFFSET_OUT_OF_RANGE, false, out);
+            return false;
+        }
+        if (cutsOpenTransaction(target)) {
+            leadership.reject(input.replyToken(), ReplicaError.OFFSET_NOT_AVAILABLE, false, out);
             return false;
         }
         boolean moved = log.trim(target, out);
         waiting.add(new Waiting(input.replyToken(), target, input.deadlineMs()));
         complete(out);
         return moved;
+    }
+
+    private boolean cutsOpenTransaction(long target) {
+        return log.lastStableOffset() < target && target <= log.highWatermark();
     }
 
     /** Responds to deletions that the entire maximal ISR has applied. */

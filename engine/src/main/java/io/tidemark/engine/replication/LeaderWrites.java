@@ -5,6 +5,7 @@ import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.OptionalInt;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** A leader's write path: checks, offsets, and the answers due after the append or after replication. */
@@ -14,7 +15,11 @@ final class LeaderWrites {
     private final PendingProduces awaitingAppend = new PendingProduces();
     private final PendingProduces awaitingReplicas = new PendingProduces();
 
-    LeaderWrites(Leadership leadership) {
+    /** The last check before an append. If it fails, it has taken the request over. */
+    private final BiPredicate<ProduceInput, Effects> mayAppend;
+
+    LeaderWrites(Leadership leadership, BiPredicate<ProduceInput, Effects> mayAppend) {
+        this.mayAppend = mayAppend;
         this.leadership = leadership;
         this.log = leadership.log;
     }
@@ -42,7 +47,7 @@ final class LeaderWrites {
             await(input, sequence.baseOffset(), endOfOriginal(sequence), true, out);
         } else if (isRefusedBelowMinimum(input)) {
             leadership.reject(input.replyToken(), ReplicaError.NOT_ENOUGH_REPLICAS, false, out);
-        } else {
+        } else if (mayAppend.test(input, out)) {
             append(input, nowMs, out);
         }
     }
@@ -106,7 +111,7 @@ final class LeaderWrites {
         return leadership.isLeaseValid() || !leadership.assignment().acksNeedLease();
     }
 
-    private void append(ProduceInput input, long nowMs, Effects out) {
+    void append(ProduceInput input, long nowMs, Effects out) {
         ByteBuffer batch = input.batch();
         long baseOffset = log.nextOffset();
         RecordBatch.setBaseOffset(batch, baseOffset);
@@ -116,7 +121,7 @@ final class LeaderWrites {
         await(input, baseOffset, log.nextOffset(), false, out);
     }
 
-    private void await(ProduceInput input, long baseOffset, long endOffset, boolean duplicate, Effects out) {
+    void await(ProduceInput input, long baseOffset, long endOffset, boolean duplicate, Effects out) {
         PendingProduce produce =
                 new PendingProduce(input.replyToken(), baseOffset, endOffset, input.deadlineMs(), duplicate);
         if (input.acks() == ProduceInput.ACKS_NONE) {

@@ -66,10 +66,11 @@ final class Leadership {
         return assignment.access().mode() == WriteAccess.Mode.PRODUCE;
     }
 
-    /** Whether the log end is final: nobody may append, and no possible successor holds more or less. */
+    /** Whether the log end is final: nobody may append, no marker is due, and no possible successor holds more or less. */
     boolean isSealed() {
         return assignment.access().mode().isClosed()
                 && log.highWatermark() == log.nextOffset()
+                && !log.producers().hasOpenTransactions()
                 && isConfirmedBy(progress -> progress.endOffset() == log.nextOffset());
     }
 

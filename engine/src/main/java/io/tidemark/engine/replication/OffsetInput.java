@@ -11,13 +11,21 @@ import java.util.OptionalInt;
  * @param timestampMs for {@link Spec#TIMESTAMP}: milliseconds since 1970-01-01 UTC; for {@link Spec#EPOCH_END}: the
  *     epoch
  * @param leaderEpoch leader epoch the client knows; empty means unchecked
+ * @param readsCommitted whether the log ends at the last stable offset, and not at the high watermark
  */
-public record OffsetInput(long replyToken, Spec spec, long timestampMs, OptionalInt leaderEpoch) {
+public record OffsetInput(
+        long replyToken, Spec spec, long timestampMs, OptionalInt leaderEpoch, boolean readsCommitted) {
+
+    /** A read-committed look-up. */
+    public OffsetInput(long replyToken, Spec spec, long timestampMs, OptionalInt leaderEpoch) {
+        this(replyToken, spec, timestampMs, leaderEpoch, true);
+    }
+
     /** Which offset. */
     public enum Spec {
         /** Log start offset. */
         EARLIEST,
-        /** High watermark. */
+        /** Last stable offset or high watermark. */
         LATEST,
         /** First record at or after a time. */
         TIMESTAMP,

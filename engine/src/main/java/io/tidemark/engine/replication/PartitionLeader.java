@@ -10,6 +10,7 @@ import java.util.List;
 final class PartitionLeader {
     private final Leadership leadership;
     private final ReplicaLog log;
+    private final LeaderTransactions transactions;
     private final LeaderWrites writes;
     private final LeaderReads reads;
     private final LeaderTrims trims;
@@ -21,7 +22,8 @@ final class PartitionLeader {
     PartitionLeader(Leadership leadership, Numbering numbering) {
         this.leadership = leadership;
         this.log = leadership.log;
-        this.writes = new LeaderWrites(leadership);
+        this.transactions = new LeaderTransactions(leadership, numbering);
+        this.writes = transactions.writes();
         this.completeness = new Completeness(leadership);
         this.imports = new LeaderImports(leadership, completeness);
         this.reads = new LeaderReads(leadership, completeness);
@@ -33,8 +35,12 @@ final class PartitionLeader {
         return leadership;
     }
 
+    LeaderTransactions transactions() {
+        return transactions;
+    }
+
     int pendingProduces() {
-        return writes.pending() + trims.pending() + imports.pending();
+        return writes.pending() + transactions.pending() + trims.pending() + imports.pending();
     }
 
     int pendingFetches() {
@@ -76,7 +82,7 @@ final class PartitionLeader {
     }
 
     void onProduce(ProduceInput input, long nowMs, Effects out) {
-        writes.onProduce(input, nowMs, out);
+        transactions.onProduce(input, nowMs, out);
     }
 
     void onImport(ImportInput input, long nowMs, Effects out) {
@@ -128,9 +134,15 @@ final class PartitionLeader {
     }
 
     void onTrimRequested(long logStartOffset, Effects out) {
-        if (log.trim(logStartOffset, out)) {
+        if (log.trim(stablePartOf(logStartOffset), out)) {
             reads.onTrimmed(out);
         }
+    }
+
+    private long stablePartOf(long logStartOffset) {
+        long stable = log.lastStableOffset();
+        // The log itself stops at the high watermark.
+        return stable < log.highWatermark() ? Math.min(logStartOffset, stable) : logStartOffset;
     }
 
     void onDelete(DeleteInput input, Effects out) {
@@ -153,6 +165,7 @@ final class PartitionLeader {
 
     void onTick(long nowMs, Effects out) {
         giveUpIfFlushHangs(nowMs, out);
+        transactions.onTick(nowMs, out);
         writes.onTick(nowMs, out);
         trims.onTick(nowMs, out);
         imports.onTick(nowMs, out);
@@ -163,6 +176,7 @@ final class PartitionLeader {
 
     void resign(ReplicaError error, Effects out) {
         writes.resign(error, out);
+        transactions.resign(error, out);
         trims.resign(error, out);
         imports.resign(error, out);
         reads.resign(error, out);

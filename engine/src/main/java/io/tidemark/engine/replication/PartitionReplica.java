@@ -2,7 +2,6 @@
 package io.tidemark.engine.replication;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +61,30 @@ public final class PartitionReplica {
                 reject(input.replyToken(), out);
             }
         });
+    }
+
+    /** A coordinator asks to end a transaction. */
+    public void onMarker(MarkerInput input, long nowMs, Effects out) {
+        guarded(out, () -> {
+            if (leader != null) {
+                leader.transactions().onMarker(input, nowMs, out);
+            } else {
+                reject(input.replyToken(), out);
+            }
+        });
+    }
+
+    /** A coordinator granted the transaction's number, or refused it with a negative one. */
+    public void onGrant(Effect.RequestGrant request, long number, long nowMs, Effects out) {
+        if (leader != null) {
+            LeaderTransactions transactions = leader.transactions();
+            guarded(out, () -> transactions.onGrant(request, number, nowMs, out));
+        }
+    }
+
+    /** The transactions in the log. */
+    public ReplicaTransactions transactions() {
+        return log.transactions();
     }
 
     /** A restore or a mirror asks to import. */
@@ -280,33 +303,7 @@ public final class PartitionReplica {
 
     /** The replica as it stands. */
     public ReplicaState state() {
-        PartitionAssignment known = assignment;
-        List<Integer> committed = known == null ? List.of() : known.isr();
-        List<Integer> followers = new ArrayList<>();
-        List<Long> followerEnds = new ArrayList<>();
-        if (leader != null) {
-            for (ReplicaProgress progress : leader.leadership().followers.all()) {
-                followers.add(progress.replica);
-                followerEnds.add(progress.endOffset());
-            }
-        }
-        return new ReplicaState(
-                role(),
-                known == null ? -1 : known.leader(),
-                known == null ? -1 : known.leaderEpoch(),
-                known == null ? -1 : known.partitionEpoch(),
-                log.logStartOffset(),
-                log.logEndOffset(),
-                log.flushedEndOffset(),
-                log.highWatermark(),
-                known == null ? List.of() : known.replicas(),
-                committed,
-                leader == null ? committed : leader.leadership().isr.maximal(),
-                known == null ? 0 : known.minIsr(),
-                List.copyOf(followers),
-                List.copyOf(followerEnds),
-                leader == null ? 0 : leader.pendingProduces(),
-                pendingFetches());
+        return ReplicaState.of(role(), assignment, log, leader, pendingFetches());
     }
 
     /** The producer state, ordered by last write. Apart from expiry it is a function of the log (guard G41). */

@@ -3,6 +3,7 @@ package io.tidemark.engine.replication;
 
 import java.nio.ByteBuffer;
 import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request to write one batch. The batch was validated: CRC, count, deltas, size, timestamps.
@@ -13,15 +14,40 @@ import java.util.OptionalInt;
  * @param leaderEpoch leader epoch the client knows; empty means unchecked
  * @param deadlineMs time at which waiting for replicas ends, in the shard's clock
  * @param mayResume whether a producer without state may start at this batch's sequence, and not only at 0
+ * @param transaction null unless the batch is transactional
  */
 public record ProduceInput(
-        long replyToken, ByteBuffer batch, int acks, OptionalInt leaderEpoch, long deadlineMs, boolean mayResume) {
+        long replyToken,
+        ByteBuffer batch,
+        int acks,
+        OptionalInt leaderEpoch,
+        long deadlineMs,
+        boolean mayResume,
+        @Nullable Transaction transaction) {
     static final int ACKS_NONE = 0;
     static final int ACKS_LEADER = 1;
+    static final int ACKS_ALL = -1;
+
+    /**
+     * What the coordinator needs to grant a write.
+     *
+     * @param addsPartition whether the write adds the partition to the transaction (version 2, KIP-890)
+     */
+    public record Transaction(String transactionalId, boolean addsPartition) {}
+
+    /** A write outside any transaction. */
+    public ProduceInput(
+            long replyToken, ByteBuffer batch, int acks, OptionalInt leaderEpoch, long deadlineMs, boolean mayResume) {
+        this(replyToken, batch, acks, leaderEpoch, deadlineMs, mayResume, null);
+    }
 
     /** A write whose producer must start at sequence 0 if it has no state. */
     public ProduceInput(long replyToken, ByteBuffer batch, int acks, OptionalInt leaderEpoch, long deadlineMs) {
         this(replyToken, batch, acks, leaderEpoch, deadlineMs, false);
+    }
+
+    ProduceInput withoutResume() {
+        return new ProduceInput(replyToken, batch, acks, leaderEpoch, deadlineMs, false, transaction);
     }
 
     /** Whether every in-sync replica is to have the batch before it is acknowledged. */

@@ -1,17 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication;
 
+import io.tidemark.record.ClosedTransaction;
+import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The epoch and last five batches of each producer id (KIP-98, KIP-360). Owned by one thread. Apart from expiry it is a
- * function of the log: followers and recovery only {@link #replay}; the leader checks sequences first.
+ * The epoch, last five batches and transaction of each producer id (KIP-98, KIP-360), and the {@link MarkerIndex}. Owned by
+ * one thread. Apart from expiry it is a function of the log: followers and recovery only {@link #replay}; the leader checks sequences first.
  */
 public final class ProducerStates {
     private static final long UNKNOWN_TIME = -1;
@@ -20,6 +24,11 @@ public final class ProducerStates {
     /** In order of the last write, so that expiry looks only at the front. */
     private final Map<Long, ProducerWindow> windows = new LinkedHashMap<>();
 
+    /** The producers with an open transaction, by its first offset. */
+    private final TreeMap<Long, Long> open = new TreeMap<>();
+
+    private MarkerIndex markers = MarkerIndex.EMPTY;
+    private long position;
     private boolean hasNotTimed;
     private boolean whole = true;
 
@@ -38,12 +47,24 @@ public final class ProducerStates {
     /**
      * One producer, as stored in snapshots.
      *
-     * @param batches its last batches, 1 to 5, oldest first
+     * @param batches its last batches, up to 5, oldest first; none if a marker started its epoch
      * @param lastArrivalMs arrival time of its last batch, in epoch milliseconds; -1 if unknown
      * @param lastTimestampMs largest record timestamp of its last batch; -1 if there is none or it is unknown
      */
     public record Snapshot(
-            long producerId, short producerEpoch, List<Batch> batches, long lastArrivalMs, long lastTimestampMs) {
+            long producerId,
+            short producerEpoch,
+            List<Batch> batches,
+            long lastArrivalMs,
+            long lastTimestampMs,
+            ProducerTransaction transaction) {
+
+        /** A producer that has used no transactions. */
+        public Snapshot(
+                long producerId, short producerEpoch, List<Batch> batches, long lastArrivalMs, long lastTimestampMs) {
+            this(producerId, producerEpoch, batches, lastArrivalMs, lastTimestampMs, ProducerTransaction.NONE);
+        }
+
         /** A producer whose last timestamp is unknown. */
         public Snapshot(long producerId, short producerEpoch, List<Batch> batches, long lastArrivalMs) {
             this(producerId, producerEpoch, batches, lastArrivalMs, UNKNOWN_TIME);
@@ -88,7 +109,7 @@ public final class ProducerStates {
         return windows.values().stream().map(ProducerWindow::snapshot);
     }
 
-    /** Whether a batch of the log is one of the last five of a producer. */
+    /** Whether a batch of the log is one of the last five of a producer, or its last marker. */
     public boolean remembers(ByteBuffer batch) {
         ProducerWindow window = windows.get(RecordBatch.producerId(batch));
         return window != null && window.holds(RecordBatch.baseOffset(batch));
@@ -100,6 +121,8 @@ public final class ProducerStates {
         copy.windows.putAll(windows);
         copy.hasNotTimed = hasNotTimed;
         copy.whole = whole;
+        copy.open.putAll(open);
+        copy.restoreMarkers(markers, position);
         return copy;
     }
 
@@ -121,6 +144,47 @@ public final class ProducerStates {
     /** As {@link #replay(ByteBuffer)}, with the batch's arrival time in epoch milliseconds; negative if unknown. */
     public void replay(ByteBuffer batch, long arrivalMs) {
         append(batch, ProducerWindow.NOT_TIMED, arrivalMs);
+    }
+
+    /** Where the log's transactions end. */
+    public MarkerIndex markers() {
+        return markers;
+    }
+
+    /** The bytes of all batches so far, which space the runs of the index. */
+    public long position() {
+        return position;
+    }
+
+    /** Puts back what {@link #markers} and {@link #position} returned. */
+    public void restoreMarkers(MarkerIndex index, long bytes) {
+        markers = index;
+        position = bytes;
+    }
+
+    /** Shrinks the index, because no transactional records are stored below the offset any more. */
+    public void forgetMarkersBelow(long offset) {
+        markers = markers.from(offset);
+    }
+
+    boolean hasOpenTransactions() {
+        return !open.isEmpty();
+    }
+
+    /** Where the oldest open transaction begins; {@link Long#MAX_VALUE} if there is none. */
+    long firstOpenOffset() {
+        return open.isEmpty() ? Long.MAX_VALUE : open.firstKey();
+    }
+
+    /** The producers with an open transaction, oldest transaction first. */
+    Stream<Snapshot> inTransaction() {
+        return open.values().stream()
+                .map(id -> Objects.requireNonNull(windows.get(id)).snapshot());
+    }
+
+    ProducerTransaction transactionOf(long producerId) {
+        ProducerWindow window = windows.get(producerId);
+        return window == null ? ProducerTransaction.NONE : window.transaction;
     }
 
     /** Checks the epoch and sequence of a batch that a client wants to append (guards G11, G40). */
@@ -154,6 +218,13 @@ public final class ProducerStates {
      */
     @Nullable
     ProducerWindow append(ByteBuffer batch, long writeMs, long arrivalMs) {
+        position += batch.remaining();
+        if (!open.isEmpty() && CompactedBatches.hasExpiredTombstones(batch)) {
+            closeCompacted();
+        }
+        if (RecordBatch.isControl(batch)) {
+            return appendMarker(ClosedTransaction.of(batch), writeMs, Math.max(UNKNOWN_TIME, arrivalMs));
+        }
         if (!isSequenced(batch)) {
             return null;
         }
@@ -166,11 +237,34 @@ public final class ProducerStates {
         boolean continues = before != null && before.producerEpoch == producerEpoch;
         long timestampMs = RecordBatch.maxTimestampMs(batch);
         long knownMs = Math.max(UNKNOWN_TIME, arrivalMs);
-        put(
-                continues && before != null
-                        ? before.with(taken, writeMs, knownMs, timestampMs)
-                        : ProducerWindow.first(producerId, producerEpoch, taken, writeMs, knownMs, timestampMs));
+        ProducerWindow after = continues && before != null
+                ? before.with(taken, writeMs, knownMs, timestampMs)
+                : ProducerWindow.first(producerId, producerEpoch, taken, writeMs, knownMs, timestampMs);
+        ProducerTransaction transaction = before == null ? ProducerTransaction.NONE : before.transaction;
+        if (RecordBatch.isTransactional(batch)) {
+            markers = markers.withBatch(RecordBatch.endOffset(batch));
+            transaction = transaction.isOpen() ? transaction : transaction.openAt(taken.baseOffset());
+        }
+        put(after.in(transaction));
         return before;
+    }
+
+    private @Nullable ProducerWindow appendMarker(ClosedTransaction closed, long writeMs, long arrivalMs) {
+        ProducerWindow before = windows.get(closed.marker().producerId());
+        markers = markers.withMarker(closed, position);
+        put(ProducerWindow.afterMarker(before, closed, writeMs, arrivalMs));
+        return before;
+    }
+
+    /**
+     * Tombstones and markers expire only where compaction has left no transactional batch before them. A transaction that is
+     * open there comes from an older snapshot, and its marker may be among the expired ones.
+     */
+    private void closeCompacted() {
+        for (long producerId : open.values()) {
+            windows.computeIfPresent(producerId, (id, window) -> window.in(window.transaction.openAt(-1)));
+        }
+        open.clear();
     }
 
     /** Puts a producer back to what it was before an append that did not happen. */
@@ -178,11 +272,11 @@ public final class ProducerStates {
         if (before != null) {
             put(before);
         } else {
-            windows.remove(producerId);
+            remove(producerId);
         }
     }
 
-    /** Whether the batch has a producer id and a sequence, so that {@link #append} takes it. */
+    /** Whether the batch has a producer id and a sequence. */
     static boolean isSequenced(ByteBuffer batch) {
         return RecordBatch.producerId(batch) != RecordBatch.NO_PRODUCER_ID && RecordBatch.baseSequence(batch) >= 0;
     }
@@ -195,8 +289,13 @@ public final class ProducerStates {
             hasNotTimed = false;
         }
         var oldestFirst = windows.values().iterator();
-        while (oldestFirst.hasNext() && nowMs - oldestFirst.next().lastWriteMs >= expiryMs) {
-            oldestFirst.remove();
+        while (oldestFirst.hasNext()) {
+            ProducerWindow window = oldestFirst.next();
+            if (nowMs - window.lastWriteMs < expiryMs) {
+                return;
+            } else if (mayExpire(window)) {
+                oldestFirst.remove();
+            }
         }
     }
 
@@ -204,12 +303,18 @@ public final class ProducerStates {
     public void expireArrivedBy(long timeMs) {
         var oldestFirst = windows.values().iterator();
         while (oldestFirst.hasNext()) {
-            long arrivalMs = oldestFirst.next().arrivalMs;
-            if (arrivalMs == UNKNOWN_TIME || arrivalMs > timeMs) {
+            ProducerWindow window = oldestFirst.next();
+            if (window.arrivalMs == UNKNOWN_TIME || window.arrivalMs > timeMs) {
                 return;
+            } else if (mayExpire(window)) {
+                oldestFirst.remove();
             }
-            oldestFirst.remove();
         }
+    }
+
+    /** An open transaction keeps its producer (KIP-854). */
+    private static boolean mayExpire(ProducerWindow window) {
+        return !window.transaction.isOpen();
     }
 
     /** The sequence {@code count} after {@code sequence}; 2^31-1 is followed by 0. */
@@ -224,8 +329,18 @@ public final class ProducerStates {
 
     private void put(ProducerWindow window) {
         hasNotTimed |= window.lastWriteMs == ProducerWindow.NOT_TIMED;
-        windows.remove(window.producerId);
+        remove(window.producerId);
         windows.put(window.producerId, window);
+        if (window.transaction.isOpen()) {
+            open.put(window.transaction.openOffset(), window.producerId);
+        }
+    }
+
+    private void remove(long producerId) {
+        ProducerWindow window = windows.remove(producerId);
+        if (window != null && window.transaction.isOpen()) {
+            open.remove(window.transaction.openOffset());
+        }
     }
 
     private static SequenceCheck beginsAt0OrElse(int firstSequence, ReplicaError error) {

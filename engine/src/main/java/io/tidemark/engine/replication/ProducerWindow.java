@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication;
 
+import io.tidemark.record.ClosedTransaction;
+import io.tidemark.record.TransactionMarker;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One producer id: its epoch and its last batches, oldest first. Immutable, so that an append which is refused later is
@@ -21,6 +24,9 @@ final class ProducerWindow {
     final long lastWriteMs;
     /** Arrival time of the last batch, in epoch milliseconds; negative if unknown. */
     final long arrivalMs;
+
+    final ProducerTransaction transaction;
+
     /** Largest record timestamp of the last batch. It is only reported. */
     private final long timestampMs;
     /** Per batch two words: first and last sequence, base offset. */
@@ -34,6 +40,35 @@ final class ProducerWindow {
         this.arrivalMs = arrivalMs;
         this.timestampMs = timestampMs;
         this.batches = batches;
+        this.transaction = ProducerTransaction.NONE;
+    }
+
+    private ProducerWindow(ProducerWindow window, ProducerTransaction transaction) {
+        this.producerId = window.producerId;
+        this.producerEpoch = window.producerEpoch;
+        this.lastWriteMs = window.lastWriteMs;
+        this.arrivalMs = window.arrivalMs;
+        this.timestampMs = window.timestampMs;
+        this.batches = window.batches;
+        this.transaction = transaction;
+    }
+
+    /** The window after a marker. A later epoch starts without batches, and so at sequence 0. */
+    static ProducerWindow afterMarker(
+            @Nullable ProducerWindow before, ClosedTransaction closed, long writeMs, long arrivalMs) {
+        TransactionMarker marker = closed.marker();
+        short epoch = marker.producerEpoch();
+        long[] batches = {};
+        if (before != null && before.producerEpoch >= epoch) {
+            epoch = before.producerEpoch;
+            batches = before.batches;
+        }
+        return new ProducerWindow(marker.producerId(), epoch, writeMs, arrivalMs, marker.commitTimeMs(), batches)
+                .in(new ProducerTransaction(-1, marker.number(), closed.markerOffset()));
+    }
+
+    ProducerWindow in(ProducerTransaction next) {
+        return next.equals(transaction) ? this : new ProducerWindow(this, next);
     }
 
     static ProducerWindow of(ProducerStates.Snapshot snapshot) {
@@ -44,12 +79,13 @@ final class ProducerWindow {
             batches[at++] = batch.baseOffset();
         }
         return new ProducerWindow(
-                snapshot.producerId(),
-                snapshot.producerEpoch(),
-                NOT_TIMED,
-                snapshot.lastArrivalMs(),
-                snapshot.lastTimestampMs(),
-                batches);
+                        snapshot.producerId(),
+                        snapshot.producerEpoch(),
+                        NOT_TIMED,
+                        snapshot.lastArrivalMs(),
+                        snapshot.lastTimestampMs(),
+                        batches)
+                .in(snapshot.transaction());
     }
 
     static ProducerWindow first(
@@ -76,7 +112,13 @@ final class ProducerWindow {
 
     ProducerWindow timedAt(long nowMs, long wallMs) {
         return new ProducerWindow(
-                producerId, producerEpoch, writeTimeMs(arrivalMs, nowMs, wallMs), arrivalMs, timestampMs, batches);
+                        producerId,
+                        producerEpoch,
+                        writeTimeMs(arrivalMs, nowMs, wallMs),
+                        arrivalMs,
+                        timestampMs,
+                        batches)
+                .in(transaction);
     }
 
     /** An arrival time on the monotonic clock; now if it is unknown or in the future. */
@@ -87,10 +129,11 @@ final class ProducerWindow {
     /** Checks the sequences of a batch of the same producer epoch. */
     SequenceCheck check(int firstSequence, int lastSequence) {
         int newest = size() - 1;
-        if (firstSequence == ProducerStates.sequenceAfter(lastSequenceOf(newest), 1)) {
+        if (firstSequence == (newest < 0 ? 0 : ProducerStates.sequenceAfter(lastSequenceOf(newest), 1))) {
             return SequenceCheck.next();
         }
-        for (int i = newest; i >= 0; i--) {
+        // A batch before a marker belongs to another transaction, which may have been aborted.
+        for (int i = newest; i >= 0 && baseOffsetOf(i) > transaction.markerOffset(); i--) {
             if (firstSequenceOf(i) == firstSequence && lastSequenceOf(i) == lastSequence) {
                 return SequenceCheck.duplicate(baseOffsetOf(i), endOffsetOf(i));
             }
@@ -105,7 +148,7 @@ final class ProducerWindow {
                 return true;
             }
         }
-        return false;
+        return baseOffset == transaction.markerOffset();
     }
 
     ProducerStates.Snapshot snapshot() {
@@ -113,7 +156,8 @@ final class ProducerWindow {
         for (int i = 0; i < size(); i++) {
             all.add(new ProducerStates.Batch(firstSequenceOf(i), lastSequenceOf(i), baseOffsetOf(i)));
         }
-        return new ProducerStates.Snapshot(producerId, producerEpoch, List.copyOf(all), arrivalMs, timestampMs);
+        return new ProducerStates.Snapshot(
+                producerId, producerEpoch, List.copyOf(all), arrivalMs, timestampMs, transaction);
     }
 
     private int size() {

@@ -42,5 +42,7 @@ public enum ReplicaError {
     /** The topic's state or owner does not allow this import. */
     IMPORT_FENCED,
     /** The log does not end where the import expects. */
-    UNEXPECTED_LOG_END
+    UNEXPECTED_LOG_END,
+    /** The batch has no grant, or the batch is plain and its producer has a transaction open. */
+    INVALID_TRANSACTION_STATE
 }

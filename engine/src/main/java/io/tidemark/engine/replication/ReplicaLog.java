@@ -25,6 +25,7 @@ final class ReplicaLog {
     private final Deque<InFlightAppend> inFlight = new ArrayDeque<>();
     private final RecordSizes recordSizes = new RecordSizes();
     private final ArrivalClock arrivals = new ArrivalClock();
+    private final ReplicaTransactions transactions = new ReplicaTransactions(this);
     private ProducerStates producers;
     private long logStartOffset;
     private long logEndOffset;
@@ -66,7 +67,8 @@ final class ReplicaLog {
             long producerId,
             @Nullable ProducerWindow producerBefore,
             boolean beganEpoch,
-            long lastArrivalBeforeMs) {}
+            long lastArrivalBeforeMs,
+            MarkerIndex markersBefore) {}
 
     long logStartOffset() {
         return logStartOffset;
@@ -86,6 +88,19 @@ final class ReplicaLog {
 
     long highWatermark() {
         return highWatermark.offset();
+    }
+
+    long lastStableOffset() {
+        return transactions.lastStableOffset();
+    }
+
+    /** End of what a consumer may read. */
+    long readableEnd(boolean readsCommitted) {
+        return readsCommitted ? lastStableOffset() : highWatermark();
+    }
+
+    ReplicaTransactions transactions() {
+        return transactions;
     }
 
     int highWatermarkEpoch() {
@@ -145,13 +160,20 @@ final class ReplicaLog {
             epochs.assign(leaderEpoch, baseOffset);
         }
         // Another cluster's producer id could equal a local one, whose writes would then pass for duplicates.
-        boolean isTracked = !ArrivalStamp.isImported(stamp) && ProducerStates.isSequenced(batch);
-        long producerId = isTracked ? RecordBatch.producerId(batch) : RecordBatch.NO_PRODUCER_ID;
+        boolean isTracked = !ArrivalStamp.isImported(stamp);
+        boolean isMarker = isTracked && RecordBatch.isControl(batch);
+        boolean hasProducer = isMarker || (isTracked && ProducerStates.isSequenced(batch));
+        long producerId = hasProducer ? RecordBatch.producerId(batch) : RecordBatch.NO_PRODUCER_ID;
+        MarkerIndex markers = producers.markers();
+        if (isMarker) {
+            transactions.onMarker(producers.transactionOf(producerId), baseOffset);
+        }
         long arrivalMs = ArrivalStamp.timeMs(stamp);
         // A follower that copies old batches must not revive their producers.
         long writeMs = ProducerWindow.writeTimeMs(arrivalMs, nowMs, arrivals.wallMs());
         ProducerWindow before = isTracked ? producers.append(batch, writeMs, arrivalMs) : null;
-        inFlight.addLast(new InFlightAppend(baseOffset, endOffset, producerId, before, beginsEpoch, arrivals.lastMs()));
+        inFlight.addLast(
+                new InFlightAppend(baseOffset, endOffset, producerId, before, beginsEpoch, arrivals.lastMs(), markers));
         arrivals.setLastMs(Math.max(arrivals.lastMs(), arrivalMs));
         recordSizes.add(RecordBatch.sizeBytes(batch), endOffset - baseOffset);
         nextOffset = endOffset;
@@ -178,7 +200,9 @@ final class ReplicaLog {
             }
             nextOffset = append.baseOffset();
             arrivals.setLastMs(append.lastArrivalBeforeMs());
+            producers.restoreMarkers(append.markersBefore(), producers.position());
         }
+        transactions.onCut(nextOffset);
     }
 
     /** Notes the start of an epoch in history and log, with or without writes to come (guard G6). */
@@ -232,6 +256,7 @@ final class ReplicaLog {
                 mayLoseCommitted || newLogEnd >= highWatermark.offset(),
                 "a truncation keeps the records below the high watermark");
         producers = left;
+        transactions.onCut(restarting ? 0 : newLogEnd);
         epochs.truncateFromEnd(newLogEnd);
         logStartOffset = newLogStart;
         logEndOffset = newLogEnd;
@@ -255,6 +280,7 @@ final class ReplicaLog {
         }
         logStartOffset = bounded;
         epochs.truncateFromStart(bounded);
+        producers.forgetMarkersBelow(bounded);
         out.emit(new Effect.TrimLog(bounded));
         return true;
     }
@@ -302,6 +328,7 @@ final class ReplicaLog {
         if (!highWatermark.advanceTo(candidate, leaderEpoch)) {
             return false;
         }
+        transactions.onHighWatermark();
         out.emit(new Effect.PublishHighWatermark(highWatermark.offset()));
         return true;
     }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication;
 
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A partition replica as it stands, for metrics, dumps and tests.
@@ -29,6 +31,40 @@ public record ReplicaState(
         List<Long> followerEndOffsets,
         int pendingProduces,
         int pendingFetches) {
+    static ReplicaState of(
+            Role role,
+            @Nullable PartitionAssignment known,
+            ReplicaLog log,
+            @Nullable PartitionLeader leader,
+            int pendingFetches) {
+        List<Integer> committed = known == null ? List.of() : known.isr();
+        List<Integer> followers = new ArrayList<>();
+        List<Long> followerEnds = new ArrayList<>();
+        if (leader != null) {
+            for (ReplicaProgress progress : leader.leadership().followers.all()) {
+                followers.add(progress.replica);
+                followerEnds.add(progress.endOffset());
+            }
+        }
+        return new ReplicaState(
+                role,
+                known == null ? -1 : known.leader(),
+                known == null ? -1 : known.leaderEpoch(),
+                known == null ? -1 : known.partitionEpoch(),
+                log.logStartOffset(),
+                log.logEndOffset(),
+                log.flushedEndOffset(),
+                log.highWatermark(),
+                known == null ? List.of() : known.replicas(),
+                committed,
+                leader == null ? committed : leader.leadership().isr.maximal(),
+                known == null ? 0 : known.minIsr(),
+                List.copyOf(followers),
+                List.copyOf(followerEnds),
+                leader == null ? 0 : leader.pendingProduces(),
+                pendingFetches);
+    }
+
     /** Roles of a replica. */
     public enum Role {
         /** Orders writes. */

@@ -31,6 +31,7 @@ final class ErrorCodes {
             case TOPIC_NOT_WRITABLE -> ErrorCode.ERROR_CODE_TOPIC_NOT_WRITABLE;
             case IMPORT_FENCED -> ErrorCode.ERROR_CODE_IMPORT_FENCED;
             case UNEXPECTED_LOG_END -> ErrorCode.ERROR_CODE_UNEXPECTED_LOG_END;
+            case INVALID_TRANSACTION_STATE -> ErrorCode.ERROR_CODE_INVALID_TRANSACTION_STATE;
         };
     }
 
@@ -57,6 +58,10 @@ final class ErrorCodes {
         if (code == ErrorCode.ERROR_CODE_OUT_OF_ORDER_SEQUENCE) {
             return name + ": the batch is neither the producer's next nor a retry of one of its last five;"
                     + " continue under a new producer epoch or id";
+        }
+        if (code == ErrorCode.ERROR_CODE_INVALID_TRANSACTION_STATE) {
+            return name + ": the batch's transaction has ended, or the batch is not transactional while its producer's"
+                    + " transaction is open; abort the transaction";
         }
         if (code == ErrorCode.ERROR_CODE_IMPORT_FENCED) {
             return name + ": the topic's state or owner does not allow this import; describe the topic to see them";

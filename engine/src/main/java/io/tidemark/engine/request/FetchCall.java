@@ -5,6 +5,9 @@ import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.replication.Effect;
+import io.tidemark.engine.replication.MarkerIndex;
+import io.tidemark.engine.replication.MarkerRuns;
+import io.tidemark.engine.runtime.Outcomes;
 import io.tidemark.engine.runtime.PartitionShard;
 import io.tidemark.engine.runtime.ReadReply;
 import io.tidemark.engine.runtime.Rejection;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -90,7 +94,7 @@ final class FetchCall {
         TopicAccess topics = path.topics();
         List<Integer> near = topics.brokersIn(request.getRack());
         request.getPartitionsList()
-                .forEach(wanted -> reads.add(new PartitionRead(context, wanted, near, topics, request.getTransfer())));
+                .forEach(wanted -> reads.add(new PartitionRead(context, wanted, near, topics, request)));
     }
 
     /** The time for which the quota delayed the fetch counts towards its wait. */
@@ -213,7 +217,8 @@ final class FetchCall {
         }
     }
 
-    private synchronized void onServed(Attempt attempt, Effect.ServeFetch limits, LogSlice slice) {
+    private synchronized void onServed(
+            Attempt attempt, Effect.ServeFetch limits, LogSlice slice, @Nullable Outcomes outcomes) {
         if (!attempts.contains(attempt)) {
             return;
         }
@@ -226,6 +231,7 @@ final class FetchCall {
         read.served(
                 limits,
                 slice,
+                outcomes,
                 taken,
                 attempt.compactedEndOffset,
                 path.directory().startedMs());
@@ -401,7 +407,19 @@ final class FetchCall {
         @Override
         public void served(Effect.ServeFetch limits, LogSlice slice) {
             try (slice) {
-                onServed(this, limits, slice);
+                onServed(this, limits, slice, null);
+            }
+        }
+
+        @Override
+        public @Nullable MarkerRuns neededMarkers(MarkerIndex index) {
+            return read.neededMarkers(index);
+        }
+
+        @Override
+        public void served(Effect.ServeFetch limits, LogSlice slice, Outcomes outcomes) {
+            try (slice) {
+                onServed(this, limits, slice, outcomes);
             }
         }
 

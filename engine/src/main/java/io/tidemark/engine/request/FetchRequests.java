@@ -5,6 +5,7 @@ import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
+import io.tidemark.v1.Isolation;
 import org.jspecify.annotations.Nullable;
 
 /** Consumer fetches. A fetch that waits for records, memory or its quota holds no thread and no records. Thread-safe. */
@@ -37,13 +38,32 @@ public final class FetchRequests {
      * @return null if the partition cannot be watched now
      */
     public @Nullable Fetch watch(RequestContext context, FetchPartition wanted, String rack, Runnable ended) {
+        return watch(context, wanted, rack, Isolation.ISOLATION_READ_COMMITTED, ended);
+    }
+
+    /** As {@link #watch(RequestContext, FetchPartition, String, Runnable)}, which is read committed, with any isolation. */
+    public @Nullable Fetch watch(
+            RequestContext context, FetchPartition wanted, String rack, Isolation isolation, Runnable ended) {
+        FetchRequest options = FetchRequest.newBuilder().setIsolation(isolation).build();
         TopicAccess topics = path.topics();
-        PartitionRead read = new PartitionRead(context, wanted, topics.brokersIn(rack), topics, false);
+        PartitionRead read = new PartitionRead(context, wanted, topics.brokersIn(rack), topics, options);
         if (read.isFinal()) {
             return null;
         }
         PartitionWatch watch = new PartitionWatch(path.directory().shardFor(read.key()), read.key(), ended);
         return watch.start(read) ? watch : null;
+    }
+
+    private static @Nullable String isolationFault(FetchRequest request) {
+        if (request.getIsolation() == Isolation.UNRECOGNIZED) {
+            return "isolation must be READ_COMMITTED or READ_UNCOMMITTED";
+        }
+        if (request.getTransfer() && request.getIsolation() == Isolation.ISOLATION_READ_UNCOMMITTED) {
+            return "transfer cannot be combined with READ_UNCOMMITTED";
+        }
+        return request.getRawBatches() && (request.getDecodeRecords() || request.getTransfer())
+                ? "raw_batches cannot be combined with decode_records or transfer"
+                : null;
     }
 
     /** Starts a fetch; {@code out} may be called before this returns. */
@@ -59,6 +79,11 @@ public final class FetchRequests {
         if (request.getTransfer()
                 && (request.getDecodeRecords() || !request.getRack().isEmpty())) {
             out.fail("INVALID_TRANSFER", Refusal.invalid("transfer cannot be combined with decode_records or rack"));
+            return REFUSED;
+        }
+        String fault = isolationFault(request);
+        if (fault != null) {
+            out.fail("INVALID_ISOLATION", Refusal.invalid(fault));
             return REFUSED;
         }
         MemoryPool.Lease state = path.lease(path.memory().open(), context);

@@ -9,5 +9,13 @@ import java.util.OptionalInt;
  *
  * @param argument the time or leader epoch, for the specs that take one
  * @param leaderEpoch the current leader epoch as the client knows it; empty means unchecked
+ * @param readsCommitted whether the log ends at the last stable offset, and not at the high watermark
  */
-public record OffsetQuery(PartitionRef partition, OffsetInput.Spec spec, long argument, OptionalInt leaderEpoch) {}
+public record OffsetQuery(
+        PartitionRef partition, OffsetInput.Spec spec, long argument, OptionalInt leaderEpoch, boolean readsCommitted) {
+
+    /** A read-committed look-up. */
+    public OffsetQuery(PartitionRef partition, OffsetInput.Spec spec, long argument, OptionalInt leaderEpoch) {
+        this(partition, spec, argument, leaderEpoch, true);
+    }
+}

@@ -16,6 +16,7 @@ import io.tidemark.v1.DeleteRecordsRequest;
 import io.tidemark.v1.DeleteRecordsResponse;
 import io.tidemark.v1.DeletedRecords;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.Isolation;
 import io.tidemark.v1.LeaderHint;
 import io.tidemark.v1.ListOffsetsPartition;
 import io.tidemark.v1.ListOffsetsRequest;
@@ -80,7 +81,8 @@ public final class OffsetRequests {
                 new PartitionRef(wanted.getTopic(), wanted.getTopicId(), wanted.getPartition()),
                 spec,
                 wanted.getTimestampMs(),
-                leaderEpoch);
+                leaderEpoch,
+                wanted.getIsolation() != Isolation.ISOLATION_READ_UNCOMMITTED);
     }
 
     /** Raises the log start offsets. */
@@ -197,7 +199,8 @@ public final class OffsetRequests {
             epochs = wantsRecordEpoch ? host.replica().epochs() : null;
             host.offsets(
                     this,
-                    token -> new OffsetInput(token, wanted.spec(), wanted.argument(), wanted.leaderEpoch()),
+                    token -> new OffsetInput(
+                            token, wanted.spec(), wanted.argument(), wanted.leaderEpoch(), wanted.readsCommitted()),
                     nowMs);
         }
 

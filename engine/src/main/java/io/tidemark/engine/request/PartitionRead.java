@@ -5,13 +5,19 @@ import com.google.protobuf.ByteString;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchInput;
+import io.tidemark.engine.replication.MarkerIndex;
+import io.tidemark.engine.replication.MarkerRuns;
+import io.tidemark.engine.runtime.Outcomes;
 import io.tidemark.engine.runtime.Rejection;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.record.ClosedTransaction;
 import io.tidemark.v1.DivergingEpoch;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchPartition;
+import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchedPartition;
+import io.tidemark.v1.Isolation;
 import io.tidemark.v1.PartitionTruncation;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TransferInfo;
@@ -30,6 +36,9 @@ final class PartitionRead {
     private final @Nullable PartitionKey key;
     private final String topicName;
     private final boolean transfer;
+    private final boolean readsCommitted;
+    private final boolean isRaw;
+    private Outcomes outcomes = Outcomes.NONE;
     private TransferInfo.@Nullable Builder transferInfo;
     private @Nullable DivergingEpoch diverging;
     private ByteString batches = ByteString.EMPTY;
@@ -37,6 +46,7 @@ final class PartitionRead {
     private long endOffset;
     private boolean hasMore;
     private long highWatermark = -1;
+    private long lastStableOffset = -1;
     private long logStartOffset = -1;
     private int preferredReplica = -1;
 
@@ -45,8 +55,10 @@ final class PartitionRead {
             FetchPartition wanted,
             List<Integer> nearReplicas,
             TopicAccess topics,
-            boolean transfer) {
-        this.transfer = transfer;
+            FetchRequest options) {
+        this.transfer = options.getTransfer();
+        this.readsCommitted = options.getIsolation() != Isolation.ISOLATION_READ_UNCOMMITTED;
+        this.isRaw = options.getRawBatches();
         this.wanted = wanted;
         this.nearReplicas = nearReplicas;
         this.topics = topics.seenBy(context);
@@ -100,7 +112,7 @@ final class PartitionRead {
         return refusal != null || diverging != null || preferredReplica >= 0;
     }
 
-    /** Whether the last read stopped at its size limit, before the high watermark. */
+    /** Whether the last read stopped at its size limit, before the end of the readable records. */
     boolean hasMore() {
         return hasMore;
     }
@@ -127,6 +139,16 @@ final class PartitionRead {
             transferInfo = null;
         }
         batches = ByteString.EMPTY;
+        outcomes = Outcomes.NONE;
+    }
+
+    /** A transfer needs commit times too. */
+    @Nullable
+    MarkerRuns neededMarkers(MarkerIndex index) {
+        if (!readsCommitted) {
+            return null;
+        }
+        return transfer ? index.all() : index.aborts();
     }
 
     FetchInput toInput(long token, long offset, int boundBytes, int minBytes, long deadlineMs) {
@@ -136,16 +158,36 @@ final class PartitionRead {
                 ? OptionalInt.of(wanted.getLastFetchedEpoch())
                 : OptionalInt.empty();
         return new FetchInput.Consumer(
-                token, offset, boundBytes, minBytes, leaderEpoch, deadlineMs, nearReplicas, transfer, lastEpoch);
+                token,
+                offset,
+                boundBytes,
+                minBytes,
+                leaderEpoch,
+                deadlineMs,
+                nearReplicas,
+                transfer,
+                lastEpoch,
+                readsCommitted);
     }
 
+    /** @param found null if the slice has no transactional batch and no marker */
     void served(
-            Effect.ServeFetch limits, LogSlice slice, boolean keepBatches, long compactedEndOffset, long startedMs) {
+            Effect.ServeFetch limits,
+            LogSlice slice,
+            @Nullable Outcomes found,
+            boolean keepBatches,
+            long compactedEndOffset,
+            long startedMs) {
         if (transfer) {
             transferInfo = keepBatches ? TransferInfos.of(slice, limits) : TransferInfos.at(fetchOffset(), limits);
             transferInfo.setCompactedEndOffset(compactedEndOffset).setBrokerStartedMs(startedMs);
         }
-        batches = keepBatches ? SliceBytes.of(slice) : ByteString.EMPTY;
+        batches = ByteString.EMPTY;
+        if (keepBatches) {
+            batches = found == null || isRaw ? SliceBytes.of(slice) : CommittedView.of(slice, found);
+        }
+        outcomes = found != null && isRaw && keepBatches ? found : Outcomes.NONE;
+        lastStableOffset = limits.lastStableOffset();
         endOffset = slice.endOffset();
         hasMore = slice.sizeBytes() > 0 && endOffset < limits.upperOffset();
         highWatermark = limits.highWatermark();
@@ -176,6 +218,7 @@ final class PartitionRead {
             fail(Authorizer.denial(context, Permission.TOPIC_READ, topicName));
             dropBatches();
             highWatermark = -1;
+            lastStableOffset = -1;
             logStartOffset = -1;
         }
     }
@@ -192,6 +235,15 @@ final class PartitionRead {
                 .setPartition(wanted.getPartition())
                 .setHighWatermark(highWatermark)
                 .setLogStartOffset(logStartOffset);
+        if (lastStableOffset >= 0) {
+            partition.setLastStableOffset(lastStableOffset);
+        }
+        for (ClosedTransaction aborted : outcomes.aborted()) {
+            partition
+                    .addAbortedTransactionsBuilder()
+                    .setProducerId(aborted.marker().producerId())
+                    .setFirstOffset(aborted.firstOffset());
+        }
         if (refusal != null) {
             partition.setError(refusal.error()).setErrorMessage(refusal.message());
         } else if (diverging != null) {

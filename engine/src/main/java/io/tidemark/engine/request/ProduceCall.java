@@ -6,6 +6,7 @@ import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.runtime.ProduceReply;
 import io.tidemark.engine.runtime.Rejection;
+import io.tidemark.engine.runtime.TransactionGrants;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.ErrorCode;
@@ -82,6 +83,11 @@ final class ProduceCall implements ProduceReply {
                 .setAppended(rejection.appended())
                 .setCurrentLeader(topics.leaderOf(key))
                 .build());
+    }
+
+    @Override
+    public void notGranted(TransactionGrants.Answer refusal, Rejection rejection) {
+        finish(refused(refusal.error(), refusal.message()));
     }
 
     void tooManyProducers(String cause) {

@@ -27,6 +27,7 @@ import java.util.SortedMap;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** Writes: validates a batch on the caller's thread, charges it to the produce budget and hands it to its shard. Thread-safe. */
 public final class ProduceRequests {
@@ -196,8 +197,15 @@ public final class ProduceRequests {
             answer.accept(ProduceCall.refused(decoded.error(), decoded.message()));
             return;
         }
+        Refusal misused = transactionFault(request, batch);
+        if (misused != null) {
+            answer.accept(ProduceCall.refused(misused.error(), misused.message()));
+            return;
+        }
         MemoryPool.Lease lease = path.lease(path.memory().produce(), context);
-        if (!lease.tryHold(retainedBytes(batch) + WRITE_OVERHEAD_BYTES)) {
+        if (!lease.tryHold(retainedBytes(batch)
+                + WRITE_OVERHEAD_BYTES
+                + 2L * request.getTransactionalId().length())) {
             Refusal refusal = path.overloaded(
                     lease,
                     DataPath.PRODUCE_MEMORY,
@@ -212,6 +220,20 @@ public final class ProduceRequests {
             lease.release();
             overloaded(charged, DataPath.SHARD_FULL);
         }
+    }
+
+    private @Nullable Refusal transactionFault(ProduceRequest request, ByteBuffer batch) {
+        boolean hasId = !request.getTransactionalId().isEmpty();
+        if (hasId != RecordBatch.isTransactional(batch)) {
+            return Refusal.invalid(
+                    hasId
+                            ? "a write with a transactional id needs a batch with the transactional flag"
+                            : "a transactional batch needs a transactional id");
+        }
+        if (hasId && acksOf(request.getAcks()) >= 0) {
+            return Refusal.invalid("a transactional batch needs acks=all");
+        }
+        return null;
     }
 
     /**
@@ -265,6 +287,9 @@ public final class ProduceRequests {
         OptionalInt leaderEpoch =
                 request.hasLeaderEpoch() ? OptionalInt.of(request.getLeaderEpoch()) : OptionalInt.empty();
         PartitionShard shard = path.directory().shardFor(key);
+        ProduceInput.Transaction transaction = request.getTransactionalId().isEmpty()
+                ? null
+                : new ProduceInput.Transaction(request.getTransactionalId(), !request.getPartitionAdded());
         boolean stamps = settings.usesLogAppendTime(topic);
         String user = path.authorizer().shareOf(context);
         HostInput input = (host, nowMs) -> {
@@ -276,7 +301,8 @@ public final class ProduceRequests {
                         && mayResume.test(host.replica().leaderEpoch());
                 host.produce(
                         call,
-                        token -> new ProduceInput(token, batch, acks, leaderEpoch, nowMs + timeoutMs, resumes),
+                        token -> new ProduceInput(
+                                token, batch, acks, leaderEpoch, nowMs + timeoutMs, resumes, transaction),
                         nowMs);
             } else if (user.equals(FairShare.EXEMPT)) {
                 call.tooManyProducers("the memory for producer ids is used up");

@@ -31,8 +31,15 @@ public final class ProducerRequests {
      * A producer that has not expired.
      *
      * @param lastTimestampMs largest record timestamp of its last batch; -1 if there is none or it is unknown
+     * @param transactionStartOffset first offset of its open transaction; -1 if it has none
      */
-    public record ActiveProducer(long producerId, short producerEpoch, int lastSequence, long lastTimestampMs) {}
+    public record ActiveProducer(
+            long producerId, short producerEpoch, int lastSequence, long lastTimestampMs, long transactionStartOffset) {
+        /** A producer without an open transaction. */
+        public ActiveProducer(long producerId, short producerEpoch, int lastSequence, long lastTimestampMs) {
+            this(producerId, producerEpoch, lastSequence, lastTimestampMs, -1);
+        }
+    }
 
     /** The producers of one partition, in order of their last writes; none if there is a refusal. */
     public record Listing(@Nullable Refusal refusal, List<ActiveProducer> producers) {}
@@ -81,9 +88,14 @@ public final class ProducerRequests {
     }
 
     private static ActiveProducer active(Snapshot producer) {
-        int lastSequence = producer.batches().get(producer.batches().size() - 1).lastSequence();
+        int count = producer.batches().size();
+        int lastSequence = count == 0 ? -1 : producer.batches().get(count - 1).lastSequence();
         return new ActiveProducer(
-                producer.producerId(), producer.producerEpoch(), lastSequence, producer.lastTimestampMs());
+                producer.producerId(),
+                producer.producerEpoch(),
+                lastSequence,
+                producer.lastTimestampMs(),
+                producer.transaction().openOffset());
     }
 
     private final class Part implements Reply, HostInput {

@@ -5,6 +5,7 @@ import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchInput;
 import io.tidemark.engine.replication.FetchReply;
 import io.tidemark.engine.replication.ProducerStates;
+import io.tidemark.engine.replication.ProducerTransaction;
 import io.tidemark.engine.replication.ReplicaLife;
 import io.tidemark.engine.runtime.PartitionFetch;
 import io.tidemark.metadata.image.PartitionKey;
@@ -109,6 +110,13 @@ public final class ReplicaWire {
         if (producer.lastTimestampMs() >= 0) {
             known.setLastTimestampMs(producer.lastTimestampMs());
         }
+        ProducerTransaction transaction = producer.transaction();
+        if (transaction.isOpen()) {
+            known.setOpenOffset(transaction.openOffset());
+        }
+        if (transaction.markerNumber() >= 0) {
+            known.setMarkerNumber(transaction.markerNumber()).setMarkerOffset(transaction.markerOffset());
+        }
         return known.build();
     }
 
@@ -124,7 +132,11 @@ public final class ReplicaWire {
                     (short) producer.getProducerEpoch(),
                     batches,
                     producer.hasLastArrivalMs() ? producer.getLastArrivalMs() : -1,
-                    producer.hasLastTimestampMs() ? producer.getLastTimestampMs() : -1));
+                    producer.hasLastTimestampMs() ? producer.getLastTimestampMs() : -1,
+                    new ProducerTransaction(
+                            producer.hasOpenOffset() ? producer.getOpenOffset() : -1,
+                            producer.hasMarkerNumber() ? producer.getMarkerNumber() : -1,
+                            producer.hasMarkerNumber() ? producer.getMarkerOffset() : -1)));
         }
         return List.copyOf(snapshots);
     }

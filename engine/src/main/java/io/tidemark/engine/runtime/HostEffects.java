@@ -5,6 +5,7 @@ import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.EffectHandler;
 import io.tidemark.engine.replication.PartitionReplica;
+import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,8 @@ abstract sealed class HostEffects implements EffectHandler permits PartitionHost
     final PartitionShard shard;
     final ReplyTable replies = new ReplyTable();
     final ArrayDeque<ReplicaInput> inputs = new ArrayDeque<>();
+    /** The coordinator's refusal that the replica is handling; null at other times. */
+    private TransactionGrants.@Nullable Answer refusedGrant;
 
     HostEffects(PartitionKey key, PartitionReplica replica, PartitionLog log, HostPorts ports, PartitionShard shard) {
         this.key = key;
@@ -83,7 +86,7 @@ abstract sealed class HostEffects implements EffectHandler permits PartitionHost
     public void serveFetch(Effect.ServeFetch effect) {
         ReadReply reply = replies.take(effect.replyToken(), ReadReply.class);
         if (reply != null) {
-            log.reads().serve(effect, reply);
+            log.reads().serve(effect, reply, replica.transactions().markers());
         }
     }
 
@@ -138,7 +141,11 @@ abstract sealed class HostEffects implements EffectHandler permits PartitionHost
     @Override
     public void rejectRequest(Effect.RejectRequest effect) {
         Reply reply = replies.take(effect.replyToken(), Reply.class);
-        if (reply != null) {
+        if (effect.error() == ReplicaError.INVALID_TRANSACTION_STATE
+                && refusedGrant != null
+                && reply instanceof ProduceReply write) {
+            write.notGranted(refusedGrant, Rejection.of(effect));
+        } else if (reply != null) {
             reply.rejected(Rejection.of(effect));
         }
     }
@@ -160,6 +167,24 @@ abstract sealed class HostEffects implements EffectHandler permits PartitionHost
     public void proposeIsr(Effect.ProposeIsr effect) {
         ports.isrProposer().propose(key, effect);
         shard.atRoundEnd(ports.isrProposer());
+    }
+
+    @Override
+    public void requestGrant(Effect.RequestGrant effect) {
+        TransactionGrants.Request request = new TransactionGrants.Request(
+                key,
+                effect.transaction().transactionalId(),
+                effect.producerId(),
+                effect.producerEpoch(),
+                effect.transaction().addsPartition());
+        shard.grants()
+                .request(
+                        request,
+                        answer -> log.deliver((host, nowMs) -> {
+                            refusedGrant = answer.number() < 0 ? answer : null;
+                            host.accept((r, now, out) -> r.onGrant(effect, answer.number(), now, out), nowMs);
+                            refusedGrant = null;
+                        }));
     }
 
     @Override

@@ -79,6 +79,11 @@ final class HostLog {
         return duplicates;
     }
 
+    /** Hands an input to the host from any thread, unless the log has been closed since. */
+    void deliver(HostInput input) {
+        faults.deliver(input);
+    }
+
     PartitionLog port() {
         return log;
     }

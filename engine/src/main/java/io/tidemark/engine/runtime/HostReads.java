@@ -7,6 +7,8 @@ import io.tidemark.engine.log.OffsetOutOfRangeException;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.TimestampedOffset;
 import io.tidemark.engine.replication.Effect;
+import io.tidemark.engine.replication.MarkerIndex;
+import io.tidemark.engine.replication.MarkerRuns;
 import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ReplicaError;
 import java.io.IOException;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves reads of a partition's log. Recent data is read on the shard thread, which owns this object. Data that may
@@ -80,14 +83,48 @@ final class HostReads {
         nextHotFromOffset = offset;
     }
 
-    /** Reads the log and responds to the fetch. */
+    /** Reads a log without transactions and responds to the fetch. */
     void serve(Effect.ServeFetch effect, ReadReply reply) {
+        serve(effect, reply, MarkerIndex.EMPTY);
+    }
+
+    /** Reads the log and responds to the fetch. */
+    void serve(Effect.ServeFetch effect, ReadReply reply, MarkerIndex index) {
         reply.beforeRead(log);
         if (isCold(effect)) {
             int cutsBefore = cuts.count();
-            coldReads.execute(() -> readCold(effect, reply, cutsBefore));
+            coldReads.execute(() -> readCold(effect, reply, index, cutsBefore));
         } else {
-            serveHere(effect, reply);
+            serveHere(effect, reply, index);
+        }
+    }
+
+    /** @param outcomes null if the slice has no transactional batch and no marker */
+    private record Read(LogSlice slice, @Nullable Outcomes outcomes) {}
+
+    private Read read(Effect.ServeFetch effect, ReadReply reply, MarkerIndex index, Outcomes.Reader reader)
+            throws IOException {
+        boolean isPlain = index.endOffset() <= effect.fetchOffset();
+        MarkerRuns needed = isPlain ? null : reply.neededMarkers(index);
+        while (true) {
+            long compactedBefore = needed == null ? 0 : log.compactedEndOffset();
+            LogSlice slice = reader.read(effect.fetchOffset(), effect.maxBytes(), effect.upperOffset());
+            if (needed == null) {
+                return new Read(slice, isPlain ? null : Outcomes.NONE);
+            }
+            boolean isTaken = false;
+            try {
+                Outcomes outcomes = Outcomes.of(slice, needed, reader);
+                // Once compaction has passed the batches, their markers may expire before they are looked up.
+                isTaken = log.compactedEndOffset() == compactedBefore;
+                if (isTaken) {
+                    return new Read(slice, outcomes);
+                }
+            } finally {
+                if (!isTaken) {
+                    slice.close();
+                }
+            }
         }
     }
 
@@ -97,32 +134,32 @@ final class HostReads {
                 && effect.fetchOffset() < effect.upperOffset();
     }
 
-    private void serveHere(Effect.ServeFetch effect, ReadReply reply) {
-        LogSlice slice;
+    private void serveHere(Effect.ServeFetch effect, ReadReply reply, MarkerIndex index) {
+        Read read;
         try {
-            slice = effect.maxBytes() <= 0 ? EmptySlice.at(effect.fetchOffset()) : readHot(effect);
+            read = effect.maxBytes() <= 0
+                    ? new Read(EmptySlice.at(effect.fetchOffset()), null)
+                    : read(effect, reply, index, this::readHot);
         } catch (OffsetOutOfRangeException outside) {
             answerOutOfRange(outOfRange(effect), reply);
             return;
-        } catch (IOException | InternalError unreadable) {
+        } catch (IOException | UncheckedIOException | InternalError unreadable) {
             faults.refuse(unreadable, reply, effect.leaderEpoch());
             return;
         }
-        answer(effect, reply, slice);
+        answer(effect, reply, read);
     }
 
-    private LogSlice readHot(Effect.ServeFetch effect) throws IOException {
-        LogSlice slice = effect.fetchOffset() < log.logStartOffset()
-                ? null
-                : recent.read(effect.fetchOffset(), effect.maxBytes(), effect.upperOffset());
-        return slice == null ? log.read(effect.fetchOffset(), effect.maxBytes(), effect.upperOffset()) : slice;
+    private LogSlice readHot(long offset, int maxBytes, long upperOffset) throws IOException {
+        LogSlice slice = offset < log.logStartOffset() ? null : recent.read(offset, maxBytes, upperOffset);
+        return slice == null ? log.read(offset, maxBytes, upperOffset) : slice;
     }
 
     /** Runs on a log thread. */
-    private void readCold(Effect.ServeFetch effect, ReadReply reply, int cutsBefore) {
-        LogSlice slice;
+    private void readCold(Effect.ServeFetch effect, ReadReply reply, MarkerIndex index, int cutsBefore) {
+        Read read;
         try {
-            slice = log.readVerified(effect.fetchOffset(), effect.maxBytes(), effect.upperOffset());
+            read = read(effect, reply, index, log::readVerified);
         } catch (OffsetOutOfRangeException outside) {
             foldForRestart(outOfRange(effect), reply, cutsBefore);
             return;
@@ -130,23 +167,27 @@ final class HostReads {
             faults.refuse(fault, reply, effect.leaderEpoch());
             return;
         }
-        shard.handBack(() -> answerCold(effect, reply, slice, cutsBefore));
+        shard.handBack(() -> answerCold(effect, reply, read, cutsBefore));
     }
 
-    private void answerCold(Effect.ServeFetch effect, ReadReply reply, LogSlice slice, int cutsBefore) {
+    private void answerCold(Effect.ServeFetch effect, ReadReply reply, Read read, int cutsBefore) {
         if (cuts.noneSince(cutsBefore)) {
-            answer(effect, reply, slice);
+            answer(effect, reply, read);
         } else {
             // The records that were read may have been truncated meanwhile.
-            slice.close();
+            read.slice.close();
             reply.rejected(faults.rejection(ReplicaError.NOT_LEADER_OR_FOLLOWER, effect.leaderEpoch()));
         }
     }
 
     /** Copying from the mapped files can fail. No response has been sent then, so the read is rejected. */
-    private void answer(Effect.ServeFetch effect, ReadReply reply, LogSlice slice) {
+    private void answer(Effect.ServeFetch effect, ReadReply reply, Read read) {
         try {
-            reply.served(effect, slice);
+            if (read.outcomes == null) {
+                reply.served(effect, read.slice);
+            } else {
+                reply.served(effect, read.slice, read.outcomes);
+            }
         } catch (UncheckedIOException unreadable) {
             faults.refuse(Objects.requireNonNull(unreadable.getCause()), reply, effect.leaderEpoch());
         }

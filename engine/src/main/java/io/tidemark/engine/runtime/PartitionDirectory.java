@@ -81,6 +81,23 @@ public final class PartitionDirectory {
         return shards.shardFor(key);
     }
 
+    /** Sets where leaders ask for grants. Until then they refuse transactional writes. */
+    public void useGrants(TransactionGrants grants) {
+        shards.all().forEach(shard -> shard.useGrants(grants));
+    }
+
+    /** Runs an input on each open partition, on its shard, and completes after the last. */
+    public CompletableFuture<Void> visitAll(HostInput input) {
+        List<CompletableFuture<Void>> parts = new ArrayList<>();
+        for (PartitionShard shard : shards.all()) {
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            parts.add(done);
+            shard.deliverToAll(input);
+            shard.handBack(() -> done.complete(null));
+        }
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new));
+    }
+
     List<PartitionShard> shards() {
         return shards.all();
     }

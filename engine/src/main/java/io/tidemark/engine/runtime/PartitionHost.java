@@ -10,12 +10,14 @@ import io.tidemark.engine.replication.DeleteInput;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchInput;
 import io.tidemark.engine.replication.ImportInput;
+import io.tidemark.engine.replication.MarkerInput;
 import io.tidemark.engine.replication.OffsetInput;
 import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.engine.replication.ProduceInput;
 import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicaState;
+import io.tidemark.engine.replication.ReplicaTransactions;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,6 +89,14 @@ public final class PartitionHost extends HostEffects {
                 weakWriteMs = nowMs;
             }
             accept((r, now, out) -> r.onProduce(produce, now, out), nowMs);
+        }
+    }
+
+    /** A coordinator asks to end a transaction. */
+    public void writeMarker(ProduceReply reply, LongFunction<MarkerInput> input, long nowMs) {
+        if (isTaken(reply)) {
+            MarkerInput marker = input.apply(replies.open(reply));
+            accept((r, now, out) -> r.onMarker(marker, now, out), nowMs);
         }
     }
 
@@ -219,10 +229,16 @@ public final class PartitionHost extends HostEffects {
         acceptIfAny(log.retain(policy, wallMs, state()), nowMs);
     }
 
-    /** Compacts the log on another thread; each replica does so for itself, and only what is committed. */
+    /** Compacts the log on another thread; each replica does so for itself, and only below the last stable offset. */
     void compact(CompactionPolicy policy, long wallMs, Executor thread) {
         if (offlineReason == null) {
-            log.compact(policy, wallMs, state().highWatermark(), thread);
+            ReplicaTransactions transactions = replica.transactions();
+            transactions.onCompacted(log().compactedEndOffset());
+            log.compact(
+                    policy.dropping(new AbortedLookup(log(), transactions.markers())),
+                    wallMs,
+                    transactions.lastStableOffset(),
+                    thread);
         }
     }
 

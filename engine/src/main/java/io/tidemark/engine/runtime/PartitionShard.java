@@ -55,6 +55,7 @@ public final class PartitionShard implements Rounds {
     private final StepCounter progress = new StepCounter(this::isIdle);
     private long nextTickMs;
     private volatile @Nullable RoundThread thread;
+    private volatile TransactionGrants grants = TransactionGrants.NONE;
 
     /** A shard without partitions. */
     public PartitionShard(String name, Clock clock, int requestCapacity, FatalListener fatal) {
@@ -108,6 +109,14 @@ public final class PartitionShard implements Rounds {
     /** Runs the action once when the current round ends, however often it is asked for. Owner only. */
     public void atRoundEnd(Runnable action) {
         roundEnd.add(action);
+    }
+
+    TransactionGrants grants() {
+        return grants;
+    }
+
+    void useGrants(TransactionGrants source) {
+        grants = source;
     }
 
     long wallMs() {

@@ -17,6 +17,11 @@ public interface ProduceReply extends Reply {
         return null;
     }
 
+    /** Replaces {@link #rejected} for a transactional batch that its coordinator refused. */
+    default void notGranted(TransactionGrants.Answer refusal, Rejection rejection) {
+        rejected(rejection);
+    }
+
     /** Precedes {@link #completed} for a duplicate whose original has a log append time. */
     default void appendedEarlier(long logAppendTimeMs) {}
 }

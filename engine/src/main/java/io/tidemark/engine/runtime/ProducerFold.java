@@ -5,10 +5,12 @@ import io.tidemark.engine.log.LogFold;
 import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ProducerStates.Batch;
 import io.tidemark.engine.replication.ProducerStates.Snapshot;
+import io.tidemark.engine.replication.ProducerTransaction;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,14 +20,18 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A snapshot lists the producers, then their arrival times, and then their last timestamps. Releases before 0.3.0
  * neither write nor read the times, so either version opens the other's snapshots.
+ *
+ * <p>Version 2 is written only for a log that has had transactions. It appends each producer's {@link ProducerTransaction}
+ * and the {@link MarkerIndex}.
  */
 public final class ProducerFold implements LogFold {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerFold.class);
 
-    /** At up to 160 bytes each, so many fit the largest message that a follower accepts. */
+    /** At up to 160 bytes each, or 190 with transactions, so many fit the largest message that a follower accepts. */
     private static final int TRANSFERRED_MAX = 400_000;
 
     private static final byte VERSION = 1;
+    private static final byte TRANSACTIONS_VERSION = 2;
     private static final int HEAD_BYTES = 1 + Integer.BYTES;
     private static final int PRODUCER_BYTES = Long.BYTES + Short.BYTES + 1;
     private static final int BATCH_BYTES = 2 * Integer.BYTES + Long.BYTES;
@@ -64,7 +70,8 @@ public final class ProducerFold implements LogFold {
         return states;
     }
 
-    /** The producers for a follower that resets its log, in order of their last writes: the last 400,000 at most. */
+    /** The producers for a follower that resets its log, in order of their last writes: the last 400,000 at most, and
+     * all with an open transaction. */
     public List<Snapshot> newest() {
         int surplus = Math.max(0, states().size() - TRANSFERRED_MAX);
         if (surplus > 0) {
@@ -73,7 +80,11 @@ public final class ProducerFold implements LogFold {
                             + " again; reuse producers or lower producer.id.expiration.ms",
                     surplus);
         }
-        return states.stream().skip(surplus).toList();
+        return Stream.concat(
+                        states.stream().limit(surplus).filter(producer -> producer.transaction()
+                                .isOpen()),
+                        states.stream().skip(surplus))
+                .toList();
     }
 
     @Override
@@ -103,17 +114,23 @@ public final class ProducerFold implements LogFold {
     }
 
     @Override
+    public void forgetBelow(long offset) {
+        states.forgetMarkersBelow(offset);
+    }
+
+    @Override
     public ByteBuffer save() {
         int count = states().size();
+        int transactionBytes = SavedTransactions.sizeBytes(states);
         int timesAt = HEAD_BYTES
                 + states.stream()
                         .mapToInt(
                                 producer -> PRODUCER_BYTES + producer.batches().size() * BATCH_BYTES)
                         .sum();
-        ByteBuffer out = ByteBuffer.allocate(timesAt + 2 * count * Long.BYTES);
+        ByteBuffer out = ByteBuffer.allocate(timesAt + 2 * count * Long.BYTES + transactionBytes);
         ByteBuffer times = out.duplicate().position(timesAt);
         ByteBuffer timestamps = out.duplicate().position(timesAt + count * Long.BYTES);
-        out.put(VERSION).putInt(count);
+        out.put(transactionBytes == 0 ? VERSION : TRANSACTIONS_VERSION).putInt(count);
         states.stream().forEachOrdered(producer -> {
             out.putLong(producer.producerId()).putShort(producer.producerEpoch());
             out.put((byte) producer.batches().size());
@@ -123,6 +140,9 @@ public final class ProducerFold implements LogFold {
             times.putLong(producer.lastArrivalMs());
             timestamps.putLong(producer.lastTimestampMs());
         });
+        if (transactionBytes > 0) {
+            SavedTransactions.write(states, timestamps);
+        }
         return out.rewind();
     }
 
@@ -136,7 +156,7 @@ public final class ProducerFold implements LogFold {
     public void restore(ByteBuffer saved, long arrivedByMs) {
         ByteBuffer in = saved.duplicate();
         byte version = in.get();
-        if (version != VERSION) {
+        if (version != VERSION && version != TRANSACTIONS_VERSION) {
             throw new IllegalArgumentException("unsupported producer state snapshot version " + version);
         }
         int count = in.getInt();
@@ -147,21 +167,29 @@ public final class ProducerFold implements LogFold {
         }
         ByteBuffer timestamps =
                 times.duplicate().position(Math.min(times.limit(), times.position() + count * Long.BYTES));
+        ByteBuffer transactions =
+                version == VERSION ? null : times.duplicate().position(times.position() + 2 * count * Long.BYTES);
         clear();
         for (int i = 0; i < count; i++) {
             long arrivalMs = times.hasRemaining() ? times.getLong() : UNKNOWN_TIME;
             long timestampMs = timestamps.hasRemaining() ? timestamps.getLong() : UNKNOWN_TIME;
-            states.add(producer(in, arrivalMs < 0 ? Math.max(UNKNOWN_TIME, arrivedByMs) : arrivalMs, timestampMs));
+            ProducerTransaction transaction =
+                    transactions == null ? ProducerTransaction.NONE : SavedTransactions.readProducer(transactions);
+            states.add(producer(
+                    in, arrivalMs < 0 ? Math.max(UNKNOWN_TIME, arrivedByMs) : arrivalMs, timestampMs, transaction));
+        }
+        if (transactions != null) {
+            SavedTransactions.readIndex(transactions, states);
         }
     }
 
-    private static Snapshot producer(ByteBuffer in, long arrivalMs, long timestampMs) {
+    private static Snapshot producer(ByteBuffer in, long arrivalMs, long timestampMs, ProducerTransaction transaction) {
         long producerId = in.getLong();
         short producerEpoch = in.getShort();
         List<Batch> batches = new ArrayList<>();
         for (int left = in.get(); left > 0; left--) {
             batches.add(new Batch(in.getInt(), in.getInt(), in.getLong()));
         }
-        return new Snapshot(producerId, producerEpoch, batches, arrivalMs, timestampMs);
+        return new Snapshot(producerId, producerEpoch, batches, arrivalMs, timestampMs, transaction);
     }
 }

@@ -4,9 +4,12 @@ package io.tidemark.engine.runtime;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.replication.Effect;
+import io.tidemark.engine.replication.MarkerIndex;
+import io.tidemark.engine.replication.MarkerRuns;
 import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ReplicaError;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Takes the outcome of a consumer's or a follower's fetch. */
 public interface ReadReply extends Reply {
@@ -17,6 +20,16 @@ public interface ReadReply extends Reply {
      * @param slice the batches; the receiver closes it
      */
     void served(Effect.ServeFetch limits, LogSlice slice);
+
+    /** Which markers the reader needs for the transactional batches that it gets; null for none. */
+    default @Nullable MarkerRuns neededMarkers(MarkerIndex index) {
+        return null;
+    }
+
+    /** Replaces {@link #served(Effect.ServeFetch, LogSlice)} if the slice may hold transactional batches or markers. */
+    default void served(Effect.ServeFetch limits, LogSlice slice, Outcomes outcomes) {
+        served(limits, slice);
+    }
 
     /** Called on the shard just before the log is read, for a reply that reports its state. */
     default void beforeRead(PartitionLog log) {}

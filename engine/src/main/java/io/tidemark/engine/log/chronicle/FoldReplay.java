@@ -70,10 +70,15 @@ final class FoldReplay {
         return fold;
     }
 
-    /** Returns the state below an offset as a snapshot. */
-    SavedFold value(LogView view, long upperOffset, Supplier<LogFold> maker) throws IOException {
+    /**
+     * Returns the state below an offset as a snapshot.
+     *
+     * @param forgottenOffset see {@link LogFold#forgetBelow}
+     */
+    SavedFold value(LogView view, long upperOffset, Supplier<LogFold> maker, long forgottenOffset) throws IOException {
         LogFold fold = maker.get();
         boolean whole = replay(view, upperOffset, fold);
+        fold.forgetBelow(forgottenOffset);
         return new SavedFold(fold.save(), whole);
     }
 
@@ -88,7 +93,7 @@ final class FoldReplay {
             return null;
         }
         try {
-            return value(view, offset, maker);
+            return value(view, offset, maker, offset);
         } catch (IOException | RuntimeException unreadable) {
             LOGGER.warn("{}: failed to snapshot the producer state below offset {}", place.name(), offset, unreadable);
             return null;

@@ -36,6 +36,9 @@ final class Housekeeping {
     private NavigableMap<Integer, Manifest.Entry> listed;
     private long listedCleanedEndOffset;
     private long listedBaseOffset;
+    /** According to the manifest on disk, everything below it is deleted or compacted. */
+    private long rewrittenEndOffset;
+
     private boolean closed;
     private volatile boolean listingStale;
     private volatile boolean basesStale = true;
@@ -154,7 +157,9 @@ final class Housekeeping {
     private void deleteTrimmed() throws IOException {
         dropTrimmed();
         int deletable = toDelete.size();
+
         saveManifest();
+        rewrittenEndOffset = Math.max(listedBaseOffset, listedCleanedEndOffset);
         for (; deletable > 0; deletable--) {
             deleteNext();
         }
@@ -187,7 +192,9 @@ final class Housekeeping {
         }
         if (view.spans().get(at).isWhole()) {
             try {
-                folds.save(segment, snapshot, replay.value(view, snapshot.endOffset(), maker));
+                // A truncation lowers these offsets before the manifest does.
+                long forgotten = Math.min(rewrittenEndOffset, Math.max(view.baseOffset(), state.cleanedEndOffset()));
+                folds.save(segment, snapshot, replay.value(view, snapshot.endOffset(), maker, forgotten));
             } catch (DamagedLogException found) {
                 // The snapshot is only an optimization, and deletions must not wait for the log's repair.
                 LOGGER.warn(

@@ -306,6 +306,7 @@ public final class MemoryLog implements PartitionLog {
         }
         LogFold fold = folds.get();
         boolean whole = fold(fold, offset);
+        fold.forgetBelow(offset);
         beginAt(offset, fold.save(), whole);
     }
 

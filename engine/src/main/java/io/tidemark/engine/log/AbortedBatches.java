@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.log;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/** Tells compaction which transactional batches were aborted. Used by one thread. */
+@FunctionalInterface
+public interface AbortedBatches {
+    /**
+     * Whether a stored transactional batch was aborted, and not committed.
+     *
+     * @throws IOException if its outcome cannot be established
+     */
+    boolean contains(ByteBuffer batch) throws IOException;
+}

@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.replication;
+
+import io.tidemark.record.RecordBatch;
+import io.tidemark.record.TransactionMarker;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a transaction from hanging in a leader's log. A producer's batches wait, in order, until its coordinator has granted
+ * the transaction's number in this leader epoch. A grant or marker whose number is not above the producer's last marker has no
+ * effect. So whatever opens has a marker coming, and a delayed message cannot touch the next transaction.
+ */
+final class LeaderTransactions {
+    private final Leadership leadership;
+    private final ReplicaLog log;
+    private final Numbering numbering;
+    private final LeaderWrites writes;
+    private final Map<Long, Claim> grants = new HashMap<>();
+    private final Map<Long, Parked> parked = new LinkedHashMap<>();
+
+    /** What a grant is valid for, besides the producer id. */
+    private record Claim(short producerEpoch, ProduceInput.@Nullable Transaction transaction) {
+        static Claim of(ProduceInput input) {
+            return new Claim(RecordBatch.producerEpoch(input.batch()), input.transaction());
+        }
+
+        /** In version 2 a marker has the epoch of the next transaction, whose batches may be waiting already. */
+        boolean isEndedBy(TransactionMarker marker) {
+            boolean raisesEpoch = transaction != null && transaction.addsPartition();
+            return producerEpoch < marker.producerEpoch() + (raisesEpoch ? 0 : 1);
+        }
+    }
+
+    /** One producer's batches, the first of which asked for a grant. The produce budget bounds them. */
+    private record Parked(long requestId, Claim claim, List<ProduceInput> inputs) {}
+
+    LeaderTransactions(Leadership leadership, Numbering numbering) {
+        this.leadership = leadership;
+        this.log = leadership.log;
+        this.numbering = numbering;
+        this.writes = new LeaderWrites(leadership, this::mayAppend);
+    }
+
+    LeaderWrites writes() {
+        return writes;
+    }
+
+    int pending() {
+        return parked.values().stream()
+                .mapToInt(waiting -> waiting.inputs.size())
+                .sum();
+    }
+
+    void onProduce(ProduceInput input, long nowMs, Effects out) {
+        Parked waiting = parked.isEmpty() ? null : parked.get(RecordBatch.producerId(input.batch()));
+        if (waiting == null) {
+            writes.onProduce(input, nowMs, out);
+        } else {
+            // The batches before it may still be refused, and it must not be written in their place.
+            waiting.inputs.add(input.withoutResume());
+        }
+    }
+
+    /** Whether a batch that passed all other checks is appended now. If not, it was parked or refused. */
+    private boolean mayAppend(ProduceInput input, Effects out) {
+        ProduceInput.Transaction transaction = input.transaction();
+        long producerId = RecordBatch.producerId(input.batch());
+        if (transaction == null) {
+            boolean isInTransaction = RecordBatch.isTransactional(input.batch())
+                    || (log.producers().hasOpenTransactions()
+                            && log.producers().transactionOf(producerId).isOpen());
+            if (isInTransaction) {
+                leadership.reject(input.replyToken(), ReplicaError.INVALID_TRANSACTION_STATE, false, out);
+            }
+            return !isInTransaction;
+        }
+        Claim claim = Claim.of(input);
+        if (hasGrant(producerId, claim)) {
+            return true;
+        }
+        long requestId = numbering.next();
+        parked.put(producerId, new Parked(requestId, claim, new ArrayList<>(List.of(input))));
+        out.emit(new Effect.RequestGrant(requestId, producerId, claim.producerEpoch, transaction));
+        return false;
+    }
+
+    private boolean hasGrant(long producerId, Claim claim) {
+        return claim.equals(grants.get(producerId));
+    }
+
+    /** @param number the granted number; negative for a refusal */
+    void onGrant(Effect.RequestGrant request, long number, long nowMs, Effects out) {
+        long producerId = request.producerId();
+        Parked waiting = parked.get(producerId);
+        if (waiting == null || waiting.requestId != request.requestId()) {
+            return;
+        }
+        if (number >= 0 && isAboveLastMarker(producerId, number)) {
+            grants.put(producerId, waiting.claim);
+            parked.remove(producerId);
+            waiting.inputs.forEach(input -> onProduce(input, nowMs, out));
+            if (!log.producers().transactionOf(producerId).isOpen()) {
+                grants.remove(producerId);
+            }
+        } else {
+            refuse(producerId, waiting.claim::equals, ReplicaError.INVALID_TRANSACTION_STATE, nowMs, out);
+        }
+    }
+
+    private boolean isAboveLastMarker(long producerId, long number) {
+        return number > log.producers().transactionOf(producerId).markerNumber();
+    }
+
+    /** Refuses some of a producer's parked batches. The others start again. */
+    private void refuse(long producerId, Predicate<Claim> refused, ReplicaError error, long nowMs, Effects out) {
+        for (ProduceInput input : Objects.requireNonNull(parked.remove(producerId)).inputs) {
+            if (refused.test(Claim.of(input))) {
+                leadership.reject(input.replyToken(), error, false, out);
+            } else {
+                onProduce(input, nowMs, out);
+            }
+        }
+    }
+
+    void onMarker(MarkerInput input, long nowMs, Effects out) {
+        TransactionMarker marker = input.marker();
+        ProducerTransaction known = log.producers().transactionOf(marker.producerId());
+        ProduceInput write = new ProduceInput(
+                input.replyToken(),
+                marker.toBatch(known.openOffset()),
+                ProduceInput.ACKS_ALL,
+                OptionalInt.empty(),
+                input.deadlineMs());
+        if (!isAboveLastMarker(marker.producerId(), marker.number())) {
+            // As for any duplicate, the original may not be committed yet (guard G11).
+            writes.await(write, known.markerOffset(), known.markerOffset() + 1, true, out);
+        } else if (!leadership.isWritable() && !known.isOpen()) {
+            skip(input, out);
+        } else if (leadership.isBelowMinimum()) {
+            leadership.reject(input.replyToken(), ReplicaError.NOT_ENOUGH_REPLICAS, false, out);
+        } else {
+            grants.remove(marker.producerId());
+            writes.append(write, nowMs, out);
+            refuseOvertaken(marker, nowMs, out);
+        }
+    }
+
+    /** Acknowledges a marker without writing it. Only the lease shows that no successor has taken records that need it. */
+    private void skip(MarkerInput input, Effects out) {
+        if (leadership.isLeaseValid()) {
+            out.emit(new Effect.CompleteProduce(input.replyToken(), -1, log.logStartOffset(), 0, false, false));
+        } else {
+            leadership.reject(input.replyToken(), ReplicaError.NOT_LEADER_OR_FOLLOWER, false, out);
+        }
+    }
+
+    /** Without this, a late grant could put the batches of the ended transaction into the next one. */
+    private void refuseOvertaken(TransactionMarker marker, long nowMs, Effects out) {
+        Parked waiting = parked.get(marker.producerId());
+        if (waiting != null && waiting.claim.isEndedBy(marker)) {
+            ReplicaError error = waiting.claim.producerEpoch < marker.producerEpoch()
+                    ? ReplicaError.INVALID_PRODUCER_EPOCH
+                    : ReplicaError.INVALID_TRANSACTION_STATE;
+            refuse(marker.producerId(), claim -> claim.isEndedBy(marker), error, nowMs, out);
+        }
+    }
+
+    void onTick(long nowMs, Effects out) {
+        if (!parked.isEmpty()) {
+            fail(input -> input.deadlineMs() <= nowMs, ReplicaError.REQUEST_TIMED_OUT, out);
+        }
+    }
+
+    void resign(ReplicaError error, Effects out) {
+        fail(input -> true, error, out);
+    }
+
+    /** A producer's batches fail together, so that none is written without those before it. */
+    private void fail(Predicate<ProduceInput> condition, ReplicaError error, Effects out) {
+        for (Iterator<Parked> all = parked.values().iterator(); all.hasNext(); ) {
+            List<ProduceInput> inputs = all.next().inputs;
+            if (inputs.stream().anyMatch(condition)) {
+                all.remove();
+                inputs.forEach(input -> leadership.reject(input.replyToken(), error, false, out));
+            }
+        }
+    }
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.replication;
+
+import io.tidemark.record.ClosedTransaction;
+
+/**
+ * Where a log's transactions end. It is a function of the log and is saved with the producer state, so whatever rebuilds that
+ * after a truncation, a crash or the loss of a file also rebuilds the index. Immutable.
+ *
+ * @param endOffset end of the last transactional batch or marker; 0 if the log never had one
+ * @param all the markers of transactions that have records
+ * @param aborts those of them that abort
+ */
+public record MarkerIndex(long endOffset, MarkerRuns all, MarkerRuns aborts) {
+    /** For a log without transactions. */
+    public static final MarkerIndex EMPTY = new MarkerIndex(0, MarkerRuns.NONE, MarkerRuns.NONE);
+
+    MarkerIndex withBatch(long batchEndOffset) {
+        return new MarkerIndex(batchEndOffset, all, aborts);
+    }
+
+    MarkerIndex withMarker(ClosedTransaction closed, long position) {
+        long offset = closed.markerOffset();
+        if (!closed.hasRecords()) {
+            return withBatch(offset + 1);
+        }
+        return new MarkerIndex(
+                offset + 1,
+                all.with(closed.firstOffset(), offset, position),
+                closed.marker().isCommit() ? aborts : aborts.with(closed.firstOffset(), offset, position));
+    }
+
+    MarkerIndex from(long offset) {
+        return endOffset == 0 ? this : new MarkerIndex(endOffset, all.from(offset), aborts.from(offset));
+    }
+}

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.request;
+
+import io.tidemark.engine.replication.Effect;
+import io.tidemark.engine.replication.MarkerInput;
+import io.tidemark.engine.replication.OpenTransaction;
+import io.tidemark.engine.replication.ReplicaState;
+import io.tidemark.engine.runtime.HostInput;
+import io.tidemark.engine.runtime.PartitionDirectory;
+import io.tidemark.engine.runtime.ProduceReply;
+import io.tidemark.engine.runtime.Rejection;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.record.TransactionMarker;
+import io.tidemark.v1.ErrorCode;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * What transaction coordinators ask of this broker's partitions. The caller authorizes. Nothing is refused for memory or a full
+ * queue, so that a transaction can always end. Thread-safe.
+ */
+public final class PartitionTransactions {
+    private final PartitionDirectory directory;
+
+    /** Holds no state of its own. */
+    public PartitionTransactions(PartitionDirectory directory) {
+        this.directory = directory;
+    }
+
+    /**
+     * Writes a marker, unless the producer has one with the same or a higher number.
+     *
+     * @param answer called once on the partition's shard: with {@code ERROR_CODE_UNSPECIFIED} when the marker is committed, or
+     *     with an error after which the marker has to be sent again, to the current leader
+     */
+    public void writeMarker(PartitionKey key, TransactionMarker marker, int timeoutMs, Consumer<ErrorCode> answer) {
+        ProduceReply reply = new ProduceReply() {
+            @Override
+            public void completed(Effect.CompleteProduce result) {
+                answer.accept(ErrorCode.ERROR_CODE_UNSPECIFIED);
+            }
+
+            @Override
+            public void rejected(Rejection rejection) {
+                answer.accept(ErrorCodes.of(rejection.error()));
+            }
+        };
+        HostInput input = (host, nowMs) ->
+                host.writeMarker(reply, token -> new MarkerInput(token, marker, nowMs + timeoutMs), nowMs);
+        directory.shardFor(key).deliver(key, reply, input);
+    }
+
+    /** The open transactions, oldest first, of the partitions that this broker leads and that have any. */
+    public CompletableFuture<Map<PartitionKey, List<OpenTransaction>>> open() {
+        Map<PartitionKey, List<OpenTransaction>> found = Collections.synchronizedMap(new TreeMap<>());
+        return directory
+                .visitAll((host, nowMs) -> {
+                    List<OpenTransaction> open = host.replica().transactions().open();
+                    if (!open.isEmpty() && host.state().role() == ReplicaState.Role.LEADER) {
+                        found.put(host.key(), open);
+                    }
+                })
+                .thenApply(done -> found);
+    }
+}
