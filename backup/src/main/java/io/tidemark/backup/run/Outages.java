@@ -6,6 +6,7 @@ import io.tidemark.backup.store.StoreException;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.MonotonicClock;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class Outages {
     private static final long PAUSE_MAX_MS = 10_000;
     private static final long PAUSE_FIRST_MS = 100;
+
+    /** Credentials are renewed, policies corrected and quotas raised while the backup waits. */
+    private static final Set<StoreException.Kind> STORE_OUTAGES =
+            Set.of(StoreException.Kind.UNAVAILABLE, StoreException.Kind.DENIED, StoreException.Kind.FULL);
 
     private final Thread owner = Thread.currentThread();
     private final AtomicReference<@Nullable String> pending = new AtomicReference<>();
@@ -32,6 +37,15 @@ final class Outages {
 
     /** Makes a call that is safe to repeat. */
     <T> T outlast(Supplier<T> call) {
+        return outlast(call, STORE_OUTAGES);
+    }
+
+    /** Append-only credentials may never delete, so a denial is final. */
+    <T> T outlastDeletion(Supplier<T> call) {
+        return outlast(call, Set.of(StoreException.Kind.UNAVAILABLE));
+    }
+
+    private <T> T outlast(Supplier<T> call, Set<StoreException.Kind> storeOutages) {
         long warningMs = MonotonicClock.nowMs();
         for (long pauseMs = Math.min(PAUSE_FIRST_MS, options.intervalMs);
                 ;
@@ -39,7 +53,7 @@ final class Outages {
             try {
                 return call.get();
             } catch (StoreException | TidemarkException e) {
-                if (!continuously || !isOutage(e) || stop.isRaised()) {
+                if (!continuously || !isOutage(e, storeOutages) || stop.isRaised()) {
                     throw e;
                 }
                 if (MonotonicClock.nowMs() >= warningMs) {
@@ -76,9 +90,9 @@ final class Outages {
         deliver();
     }
 
-    private static boolean isOutage(RuntimeException failure) {
+    private static boolean isOutage(RuntimeException failure, Set<StoreException.Kind> storeOutages) {
         return failure instanceof TidemarkException cluster
                 ? !CallFault.isAccessFailure(cluster.code())
-                : failure instanceof StoreException store && store.kind() == StoreException.Kind.UNAVAILABLE;
+                : failure instanceof StoreException store && storeOutages.contains(store.kind());
     }
 }

@@ -5,6 +5,7 @@ import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.store.CreateProbe;
 import io.tidemark.backup.store.ObjectStore;
+import io.tidemark.backup.store.ObjectStore.Page;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +51,7 @@ record RetryingStore(ObjectStore store, Outages outages) implements ObjectStore 
 
     @Override
     public void delete(String key) {
-        outages.outlast(() -> {
+        outages.outlastDeletion(() -> {
             store.delete(key);
             return key;
         });

@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A continuous backup outlasts outages, and warns meanwhile. */
@@ -34,6 +35,7 @@ class BackupOutagesTest {
     private final List<String> warnings = new ArrayList<>();
     private final AtomicBoolean down = new AtomicBoolean();
     private final Thread runner = Thread.currentThread();
+    private StoreException.Kind failure = StoreException.Kind.UNAVAILABLE;
 
     @ParameterizedTest
     @ValueSource(strings = {"get config", "create commits", "create packs", "list packs", "list commits", "done"})
@@ -44,6 +46,37 @@ class BackupOutagesTest {
         follow(failingAt(failing), backup -> down.set(warnings.size() < 2));
 
         assertThat(warnings).hasSizeGreaterThanOrEqualTo(2).allMatch(text -> text.contains("503"));
+        Stored.assertEquals(store, source);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DENIED,get config",
+        "DENIED,create commits",
+        "DENIED,create packs",
+        "DENIED,list commits",
+        "FULL,create packs"
+    })
+    void aStoreThatDeniesAccessOrIsFullIsAnOutageToo(StoreException.Kind kind, String failing) {
+        orders.fill(5);
+        failure = kind;
+        down.set(true);
+
+        follow(failingAt(failing), backup -> down.set(warnings.size() < 2));
+
+        assertThat(warnings).hasSizeGreaterThanOrEqualTo(2).allMatch(text -> text.contains("refused"));
+        Stored.assertEquals(store, source);
+    }
+
+    @Test
+    void credentialsThatMayNotDeleteAreNoOutage() {
+        orders.fill(5);
+        failure = StoreException.Kind.DENIED;
+        down.set(true);
+
+        follow(failingAt("delete"), Backup::stop);
+
+        assertThat(warnings).isEmpty();
         Stored.assertEquals(store, source);
     }
 
@@ -92,7 +125,7 @@ class BackupOutagesTest {
     private ObjectStore failingAt(String prefix) {
         return new HookedStore(store, call -> {
             if (down.get() && call.startsWith(prefix)) {
-                throw new StoreException(StoreException.Kind.UNAVAILABLE, "503");
+                throw new StoreException(failure, failure == StoreException.Kind.UNAVAILABLE ? "503" : "refused");
             }
         });
     }
