@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 /**
  * The index entries that a restore of some timelines needs. It reads the indexes from the newest to the oldest, skipping
  * those without the timelines, those after the restored time, and those before the records that the cluster then held
- * or that a snapshot covers.
+ * or that a snapshot covers. Of the later entries it adds each timeline's first.
  * Up to 32 MiB of entries are kept, compressed; the indexes of the others are read again by each pass over the packs.
  */
 public final class Selection {
@@ -43,6 +43,12 @@ public final class Selection {
     /** The timelines that have reached an index with entries up to {@code untilMs}. */
     private final BitSet begun = new BitSet();
 
+    /** The timelines with entries in an index that was skipped as too late. */
+    private final BitSet skipped = new BitSet();
+
+    /** The timelines that have a chunk from after {@code untilMs} in an index that was read. */
+    private final BitSet passed = new BitSet();
+
     private final BitSet startFound = new BitSet();
     private final Map<Integer, Long> starts = new TreeMap<>();
     private final Map<Integer, Long> lowestOffsets = new HashMap<>();
@@ -50,6 +56,7 @@ public final class Selection {
     private final Set<String> directories = new TreeSet<>();
     private final Deque<Supplier<Index>> parts = new ArrayDeque<>();
     private long keptBytes;
+    private String oldestSkipped = "";
 
     Selection(Repository repository, Set<Integer> timelines, long startMs, long untilMs, GroupSnapshot groups) {
         this.repository = repository;
@@ -134,12 +141,28 @@ public final class Selection {
             }
         }));
         note(tail);
-        parts.addFirst(() -> tail);
-        List<String> newestFirst = new ArrayList<>(repository.state().indexes());
+        List<String> indexes = repository.state().indexes();
+        Summaries summaries = new Summaries(storage);
+        scanIndexes(indexes, summaries);
+        skipped.andNot(passed);
+        if (!skipped.isEmpty()) {
+            Index next = NextChunks.find(
+                    repository,
+                    summaries,
+                    indexes.subList(indexes.indexOf(oldestSkipped), indexes.size()),
+                    skipped,
+                    untilMs);
+            parts.addLast(() -> next);
+        }
+        parts.addLast(() -> tail);
+    }
+
+    private void scanIndexes(List<String> indexes, Summaries summaries) {
+        List<String> newestFirst = new ArrayList<>(indexes);
         Collections.reverse(newestFirst);
         try (Prefetch reads = new Prefetch()) {
-            new Summaries(storage).forEach(newestFirst, (key, summary) -> {
-                BitSet needed = neededIn(summary);
+            summaries.forEach(newestFirst, (key, summary) -> {
+                BitSet needed = neededIn(key, summary);
                 Optional<Index> known = summary.flatMap(found -> found.entriesOf(needed));
                 if (!needed.isEmpty()) {
                     long entries = known.map(Index::entries)
@@ -156,17 +179,26 @@ public final class Selection {
     }
 
     /** Once a timeline has begun, none of its indexes is skipped, even if a clock made its entries look late. */
-    private BitSet neededIn(Optional<IndexSummary> summary) {
+    private BitSet neededIn(String key, Optional<IndexSummary> summary) {
         begun.or(summary.map(known -> known.timelinesBy(untilMs)).orElse(wanted));
         BitSet needed =
                 summary.map(known -> known.timelinesBy(Long.MAX_VALUE)).orElseGet(() -> (BitSet) wanted.clone());
-        needed.and(begun);
         needed.and(open);
+        BitSet late = (BitSet) needed.clone();
+        late.andNot(begun);
+        if (!late.isEmpty()) {
+            skipped.or(late);
+            oldestSkipped = key;
+        }
+        needed.and(begun);
         return needed;
     }
 
     private void keep(String key, Index index) {
         note(index);
+        index.packs().forEach(pack -> pack.chunks().stream()
+                .filter(chunk -> chunk.arrival().lastMs() > untilMs)
+                .forEach(chunk -> passed.set(chunk.timelineId())));
         if (index.packs().isEmpty()) {
             return;
         }

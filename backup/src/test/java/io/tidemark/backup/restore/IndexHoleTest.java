@@ -20,10 +20,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A restore does not trust that the indexes list every offset once. Each backup run here writes one index. */
 class IndexHoleTest {
     private final SourceModel source = new SourceModel(1);
+    private final SourceModel.Topic topic = source.create("orders", 1);
     private final List<Long> timesMs = new ArrayList<>();
 
     IndexHoleTest() {
-        SourceModel.Topic topic = source.create("orders", 1);
+
         for (int run = 0; run < 3; run++) {
             topic.write(0, 1, 2);
             timesMs.add(source.backUp());
@@ -45,12 +46,29 @@ class IndexHoleTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aHoleJustBeforeTheTimeIsFoundHoweverMuchFollows(int index) {
+        topic.write(0, 1, 2);
+        source.backUp();
+        changeIndexes(indexes -> indexes.remove(index));
+
+        assertThat(plan(RestoreOptions.defaults().withTime(timesMs.get(index))).problems())
+                .singleElement()
+                .asString()
+                .contains("Offsets " + 2 * index + " to " + (2 * index + 1) + " of orders-0 are lost");
+    }
+
     @Test
-    void anEarlierTimeIsUnaffected() {
+    void aHoleAtTheEndIsALossUnlessAListedRecordArrivedBetweenTheTimeAndTheHole() {
         changeIndexes(indexes -> indexes.remove(2));
 
-        assertThat(plan(RestoreOptions.defaults().withTime(timesMs.get(1))).problems())
+        assertThat(plan(RestoreOptions.defaults().withTime(timesMs.get(0))).problems())
                 .isEmpty();
+        assertThat(plan(RestoreOptions.defaults().withTime(timesMs.get(1))).problems())
+                .singleElement()
+                .asString()
+                .contains("Offsets 4 to 5");
     }
 
     @Test

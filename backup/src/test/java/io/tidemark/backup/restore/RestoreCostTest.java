@@ -58,7 +58,9 @@ class RestoreCostTest {
         source.backUp();
 
         restore(SMALL.withTime(timesMs.get(0)).withRename("small", "first"));
-        assertThat(indexReads).isEmpty();
+        assertThat(indexReads)
+                .as("only the next index, which shows that none is missing")
+                .containsExactly("get " + source.repository().state().indexes().get(1));
         restore(SMALL.withTime(timesMs.get(2)));
 
         assertThat(target.views()).isEqualTo(Map.of("first", views.get(0), "small", views.get(2)));
@@ -66,14 +68,14 @@ class RestoreCostTest {
     }
 
     @Test
-    void anEarlyTimeNeedsNoLaterIndex() {
+    void anEarlyTimeNeedsOnlyTheNextOfTheLaterIndexes() {
         long timeMs = backUp(3);
         SourceModel.View expected = busy.view();
         backUp(10);
 
         restore(BUSY.withTime(timeMs));
 
-        assertThat(indexReads).hasSize(3).doesNotHaveDuplicates();
+        assertThat(indexReads).hasSize(3 + 1).doesNotHaveDuplicates();
         assertThat(target.views()).isEqualTo(Map.of("busy", expected));
     }
 

@@ -26,7 +26,7 @@ public interface BackupContents {
 
     /**
      * Contents that may have only what a restore of these timelines needs: the log starts at {@code startMs}, and the chunks
-     * from there to the last record that arrived by {@code untilMs}.
+     * from there to the first that ends after {@code untilMs}.
      */
     default BackupContents select(Set<Integer> timelineIds, long startMs, long untilMs) {
         return this;

@@ -8,7 +8,6 @@ import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.client.TopicPartition;
-import io.tidemark.client.transfer.BatchMark;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.text.Times;
 import java.util.ArrayList;
@@ -100,10 +99,8 @@ final class RangeScan {
                         + Times.format(chunk.arrival().lastMs())
                         + ". To include them, pass a later --to-time with --allow-gaps.");
             }
-            // Indexes after the chosen time are skipped, so a later chunk may follow a hole.
-            if (options.timeMs().isEmpty() || chunk.arrival().firstMs() <= untilMs) {
-                checkContinues(chunk);
-            }
+            // A hole before the first later chunk may hold records from before the chosen time.
+            checkContinues(chunk);
             ended = chunk.arrival().lastMs() > untilMs || chunk.endOffset() >= limitOffset;
             if (chunk.arrival().firstMs() > untilMs) {
                 return false;
@@ -154,12 +151,6 @@ final class RangeScan {
             }
         }
 
-        /** Whether every index of the timeline from the range's start on was read. */
-        private boolean reachesTimelineEnd() {
-            BatchMark last = timeline.resume().lastBatch();
-            return options.timeMs().isEmpty() || (last != null && last.arrivalMs() >= 0 && last.arrivalMs() <= untilMs);
-        }
-
         void addBoundary(List<ArrivedBatch> batches) {
             for (ArrivedBatch next : batches) {
                 if (next.arrivalMs() > untilMs || endOffset >= limitOffset) {
@@ -172,7 +163,7 @@ final class RangeScan {
         }
 
         LogRange finish() {
-            if (!ended && reachesTimelineEnd()) {
+            if (!ended) {
                 checkIndexedUpTo(timeline.endOffset());
             }
             boolean filtered = options.byRecordTime() && options.selects(partition.topic());
