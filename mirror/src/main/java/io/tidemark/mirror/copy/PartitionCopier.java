@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.copy;
 
-import com.google.protobuf.UnsafeByteOperations;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
+
 import io.tidemark.client.transfer.HistoryCheck;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.mirror.source.SourceFetch;
@@ -20,11 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The state machine that copies one partition during one local leader epoch. It never truncates the local log. */
 final class PartitionCopier {
-    private static final long SILENT_MS = 5_000;
-    /** A restarting source node briefly knows no topics. */
-    private static final long GONE_MS = 5_000;
-
-    private static final int CHUNK_BATCHES_MAX = 2_048;
 
     private final CopyLimits limits;
     private final Clock clock;
@@ -33,6 +30,7 @@ final class PartitionCopier {
     private final RecoveryPoint recoveryPoint;
     private final HistoryCheck continuity = new HistoryCheck();
     private final LocalEnd localEnd;
+    private final Standstill standstill = new Standstill();
     private final EarlierRecords earlier = new EarlierRecords();
     private final Retry source = new Retry(CopyState.STARTING);
     private final Retry target = new Retry(CopyState.COPYING);
@@ -133,6 +131,7 @@ final class PartitionCopier {
     void pause() {
         paused = true;
         flight = null;
+        standstill.reset();
         source.doubt();
     }
 
@@ -163,6 +162,7 @@ final class PartitionCopier {
         }
         flight = null;
         behind = true;
+        standstill.onRead(read, queue.endOffset(), clock.monotonicMs());
         if (read instanceof SourceRead.Failed failed) {
             onFailed(failed);
         } else if (continuity.isProbing()) {
@@ -292,7 +292,10 @@ final class PartitionCopier {
         if (checkpoint.row().getSequence() != sequence) {
             requiredSequence = checkpoint.row().getSequence();
         }
-        enqueue(records, batches.subList(0, accepted), answered.buffer());
+        for (ImportRequest.Builder chunk :
+                ImportChunks.of(records, batches.subList(0, accepted), limits.chunkBytes(), suspectEndOffset)) {
+            queue.add(chunk, requiredSequence, answered.buffer());
+        }
         Marks.last(batches.subList(0, accepted), history).ifPresent(continuity::onCopied);
         if (history == null) {
             recoveryPoint.mark(highestSourceEndOffset, answered.sentWallMs());
@@ -351,31 +354,6 @@ final class PartitionCopier {
         return sparse && clock.wallMs() - safeSinceMs > task.tombstoneRetentionMs();
     }
 
-    private void enqueue(SourceRead.Records records, List<ByteBuffer> batches, Buffers.Buffer buffer) {
-        ByteBuffer all = records.batches();
-        SourceRead.History history = records.history();
-        int at = all.arrayOffset() + all.position();
-        int next = 0;
-        while (next < batches.size()) {
-            int first = next;
-            int maxBytes = queue.endOffset() < suspectEndOffset ? 0 : limits.chunkBytes();
-            int bytes = batches.get(next++).remaining();
-            while (next < Math.min(batches.size(), first + CHUNK_BATCHES_MAX)
-                    && bytes + batches.get(next).remaining() <= maxBytes) {
-                bytes += batches.get(next++).remaining();
-            }
-            ImportRequest.Builder request = ImportRequest.newBuilder()
-                    .setBatches(UnsafeByteOperations.unsafeWrap(all.array(), at, bytes))
-                    .setEndOffset(RecordBatch.endOffset(batches.get(next - 1)));
-            if (history != null && history.arrivalTimesMs().size() >= next) {
-                request.addAllArrivalTimesMs(history.arrivalTimesMs().subList(first, next))
-                        .setApproximateEndOffset(history.approximateEndOffset());
-            }
-            queue.add(request, requiredSequence, buffer);
-            at += bytes;
-        }
-    }
-
     /** The import to send now, if any. */
     @Nullable
     ImportRequest pollImport(long nowMs) {
@@ -389,9 +367,11 @@ final class PartitionCopier {
 
     /** A copy that does not grow is complete at any time, so that backups of this cluster do not wait for it. */
     private boolean isFinal(long nowMs) {
-        boolean gone = source.state() == CopyState.SOURCE_DELETED || source.state() == CopyState.SOURCE_RECREATED;
+
         return queue.committedOffset() == queue.endOffset()
-                && (isStopped() ? !checkpoint.isPending() : paused || (gone && nowMs - source.sinceMs() >= GONE_MS));
+                && (isStopped()
+                        ? !checkpoint.isPending()
+                        : paused || standstill.isLong(nowMs) || (flight != null && flight.isSilent(nowMs)));
     }
 
     void onImported(ImportRequest request, ImportResponse response) {
@@ -463,7 +443,7 @@ final class PartitionCopier {
             return status(link, StopReasons.stateOf(reason), reason);
         } else if (paused) {
             return status(link, CopyState.PAUSED, "");
-        } else if (source.message().isEmpty() && flight != null && clock.monotonicMs() - flight.sentMs() > SILENT_MS) {
+        } else if (source.message().isEmpty() && flight != null && flight.isSilent(clock.monotonicMs())) {
             return status(link, CopyState.SOURCE_UNAVAILABLE, "source broker " + flight.leader() + " does not respond");
         } else if (earlier.exist() && source.message().isEmpty()) {
             return status(link, CopyState.SOURCE_STARTS_EARLIER, earlier.describe(task));

@@ -10,7 +10,7 @@ final class Retry {
     private CopyState state;
     private String message = "";
     private long delayMs;
-    private long sinceMs;
+
     private long dueMs = Long.MIN_VALUE;
 
     Retry(CopyState state) {
@@ -25,17 +25,12 @@ final class Retry {
         return message;
     }
 
-    /** When the current cause of failure first occurred. */
-    long sinceMs() {
-        return sinceMs;
-    }
-
     boolean isDue(long nowMs) {
         return nowMs >= dueMs;
     }
 
     void fail(CopyState cause, String description, long nowMs) {
-        sinceMs = cause == state ? sinceMs : nowMs;
+
         state = cause;
         message = description;
         delayMs = cause == CopyState.BATCH_REJECTED ? REJECTED_MS : Math.min(MAX_MS, Math.max(FIRST_MS, 2 * delayMs));

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CopyLoopTest {
@@ -80,8 +80,8 @@ class CopyLoopTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"DELETED,true", "RECREATED,true", "UNAVAILABLE,false"})
-    void aCopyWhoseSourceIsGoneCountsAsCompleteButItsRecoveryPointAges(SourceRead.Cause cause, boolean complete) {
+    @EnumSource(names = {"DELETED", "RECREATED", "UNAVAILABLE", "UNREADABLE", "RESOLVING"})
+    void aCopyWhoseSourceIsGoneCountsAsCompleteButItsRecoveryPointAges(SourceRead.Cause cause) {
         copy(10);
         rig.sourceFailure = cause;
         long goneMs = rig.wallMs();
@@ -89,8 +89,18 @@ class CopyLoopTest {
         assertThat(target.completeUntilMs).isLessThanOrEqualTo(goneMs);
         rig.run(10_000);
 
-        assertThat(target.completeUntilMs > goneMs + 10_000).isEqualTo(complete);
+        assertThat(target.completeUntilMs).isGreaterThan(goneMs + 10_000);
         assertThat(rig.recoveryPointMs()).isGreaterThanOrEqualTo(12_000);
+    }
+
+    @Test
+    void aCopyWhoseSourceIsFrozenCountsAsComplete() {
+        copy(10);
+        rig.frozenBroker = rig.sourceLeader;
+        long frozenMs = rig.wallMs();
+        rig.run(12_000);
+
+        assertThat(target.completeUntilMs).isGreaterThan(frozenMs + 10_000);
     }
 
     @Test
@@ -115,7 +125,7 @@ class CopyLoopTest {
         rig.sourceFailure = SourceRead.Cause.UNAVAILABLE;
         rig.configure(false, 0);
         long resumedMs = rig.wallMs();
-        rig.run(5_000);
+        rig.run(4_000);
         assertThat(target.completeUntilMs).isLessThanOrEqualTo(resumedMs);
     }
 

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.copy;
+
+import io.tidemark.mirror.source.SourceRead;
+
+/** Tracks for how long a source has delivered neither records nor a later completeness time. */
+final class Standstill {
+    /** Longer than an election, or the moment in which a restarting source node knows no topics. */
+    static final long LIMIT_MS = 5_000;
+
+    private long sinceMs = Long.MAX_VALUE;
+    private long completeUntilMs;
+
+    /** Takes the response to a fetch at {@code offset}. Records that the source withholds are still to come. */
+    void onRead(SourceRead read, long offset, long nowMs) {
+        boolean moved = false;
+        if (read instanceof SourceRead.Records records) {
+            SourceRead.History history = records.history();
+            moved = history == null || records.highWatermark() > offset || history.completeUntilMs() > completeUntilMs;
+            completeUntilMs = history == null ? 0 : history.completeUntilMs();
+        }
+        sinceMs = moved ? Long.MAX_VALUE : Math.min(sinceMs, nowMs);
+    }
+
+    void reset() {
+        sinceMs = Long.MAX_VALUE;
+    }
+
+    boolean isLong(long nowMs) {
+        return sinceMs <= nowMs - LIMIT_MS;
+    }
+}
