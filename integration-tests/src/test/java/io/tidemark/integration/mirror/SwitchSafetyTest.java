@@ -88,6 +88,18 @@ class SwitchSafetyTest {
     }
 
     @Test
+    void aGroupThatWasRewoundStaysRewoundAfterTheSwitchBack() {
+        mirror("rates");
+        east.commit("rates", "rates", 1);
+        west.mirrors.switchover("rates");
+        west.commit("rates", "rates", 0);
+
+        east.mirrors.switchover("rates");
+
+        assertThat(east.committed("rates", "rates")).isZero();
+    }
+
+    @Test
     void aSwitchoverRefusesWhileASelectedTopicIsNotMirrored() {
         mirror("stock");
         west.create("stock-own", "w");

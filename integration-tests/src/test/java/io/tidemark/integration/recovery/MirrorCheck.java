@@ -73,16 +73,22 @@ final class MirrorCheck {
         for (int partition = 0; partition < source.logs().size(); partition++) {
             Log wanted = source.log(partition);
             Log found = copy.log(partition);
-            // A link does not lower a commit that a client made in this cluster.
-            boolean keepsOwnCommit = found.ownCommit() && found.committed() > wanted.committed();
+
             if (partition >= copy.logs().size()
                     || found.end() != wanted.end()
                     || found.lacks(wanted).findAny().isPresent()
-                    || (wanted.committed() >= 0 && found.committed() != wanted.committed() && !keepsOwnCommit)) {
+                    || (wanted.committed() >= 0
+                            && found.committed() != wanted.committed()
+                            && !keepsOwnCommit(wanted, found))) {
                 return Optional.of(copy + " differs from its source " + source);
             }
         }
         return Optional.empty();
+    }
+
+    /** A commit that a client made in this cluster yields to any client's commit in the source, but not to an older copy. */
+    private static boolean keepsOwnCommit(Log wanted, Log found) {
+        return found.ownCommit() && !wanted.ownCommit() && found.committed() > wanted.committed();
     }
 
     /** A switchover has moved every selected topic with all its records and offsets, except one that appeared too late. */
@@ -101,7 +107,7 @@ final class MirrorCheck {
                     assertThat(found.lacks(wanted))
                             .as("offsets that %s has lost of %s", moved, old)
                             .isEmpty();
-                    if (wanted.committed() >= 0 && !(found.ownCommit() && found.committed() > wanted.committed())) {
+                    if (wanted.committed() >= 0 && !keepsOwnCommit(wanted, found)) {
                         assertThat(found.committed())
                                 .as("the group in %s, moved from %s", moved, old)
                                 .isEqualTo(wanted.committed());

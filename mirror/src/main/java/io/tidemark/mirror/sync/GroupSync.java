@@ -94,14 +94,14 @@ public final class GroupSync {
             long fork = topic.forkOffset(source.partition());
             if (present != null && !present.getMirrored() && present.getOffset() > fork) {
                 usedLocally = true;
-            } else if (end != null && isOutdated(present, clamp(source.offset(), end), source.metadata())) {
+            } else if (end != null && isOutdated(present, clamp(source.offset(), end), source)) {
                 long offset = clamp(source.offset(), end);
                 commits.add(OffsetToCommit.newBuilder()
                         .setTopicId(Uuids.toBytes(topic.topicId()))
                         .setPartition(source.partition())
                         .setOffset(offset)
                         .setMetadata(source.metadata())
-                        .setMirrorReplacesUpTo(Math.min(fork, offset))
+                        .setMirrorReplacesUpTo(source.mirrored() ? Math.min(fork, offset) : fork)
                         .build());
             } else if (present != null && present.getMirrored() && present.getCommitTimestampMs() < refreshBeforeMs) {
                 // The partition is not copying, but a failover still needs the last mirrored offset.
@@ -117,17 +117,16 @@ public final class GroupSync {
         return new Commits(commits, usedLocally);
     }
 
-    private boolean isOutdated(@Nullable CommittedOffset present, long offset, String metadata) {
+    private boolean isOutdated(@Nullable CommittedOffset present, long offset, SourceOffset source) {
         if (present == null) {
             return true;
         }
         if (!present.getMirrored()) {
-            // Committed while this cluster was the source. The mirror takes over once the group has got as far
-            // elsewhere.
-            return offset >= present.getOffset();
+            // Committed while this cluster was the source, so it is newer only than a copy that no client has moved.
+            return !source.mirrored() || offset >= present.getOffset();
         }
         return offset != present.getOffset()
-                || !metadata.equals(present.getMetadata())
+                || !source.metadata().equals(present.getMetadata())
                 || present.getCommitTimestampMs() < refreshBeforeMs;
     }
 }

@@ -141,7 +141,11 @@ final class TidemarkSource implements MirrorSource {
             return groups.describeGroup(groupId).getOffsetsList().stream()
                     .filter(offset -> !offset.getTopic().isEmpty() && offset.getOffset() >= 0)
                     .map(offset -> new SourceOffset(
-                            offset.getTopic(), offset.getPartition(), offset.getOffset(), offset.getMetadata()))
+                            offset.getTopic(),
+                            offset.getPartition(),
+                            offset.getOffset(),
+                            offset.getMetadata(),
+                            offset.getMirrored()))
                     .toList();
         } catch (TidemarkException failure) {
             if (failure.code() == ErrorCode.ERROR_CODE_GROUP_NOT_FOUND) {
