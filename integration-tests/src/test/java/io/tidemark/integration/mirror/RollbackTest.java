@@ -3,6 +3,7 @@ package io.tidemark.integration.mirror;
 
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING;
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_STOPPED;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.backup.repository.Repository;
@@ -217,6 +218,43 @@ class RollbackTest {
                     .matches(partition -> partition.getState() == MIRROR_PARTITION_STATE_STOPPED)
                     .matches(partition -> partition.getMessage().contains("has offsets 0 to 1")));
         }
+    }
+
+    @Test
+    void aSourceThatHasForgottenItsFenceIsFencedAgain(@TempDir Path directory) throws IOException {
+        List<String> links = List.of("one", "two", "three");
+        try (LinkSite source = new LinkSite(1);
+                LinkSite target = new LinkSite(1)) {
+            links.forEach(name -> source.create(name, "a"));
+            DiskCopy disk = copyDisk(source, directory);
+            for (String name : links) {
+                target.mirrors.create(source.spec(name).build());
+                target.awaitRecords(name, "a");
+            }
+            target.mirrors.failover("one");
+            target.mirrors.switchover("two");
+            target.mirrors.failover("three");
+            target.mirrors.failback("three");
+            awaitFenced(source, target, "one");
+            links.forEach(name -> target.write(name, "b"));
+
+            putBack(source, disk);
+
+            for (String name : links) {
+                awaitFenced(source, target, name);
+                source.assertRefusesWrites(name);
+                target.mirrors.failback(name);
+                source.awaitRecords(name, "a", "b");
+            }
+        }
+    }
+
+    private static void awaitFenced(LinkSite source, LinkSite target, String name) {
+        LinkSite.eventually(() -> {
+            assertThat(source.topic(name).getStatus().getState()).isEqualTo(TOPIC_STATE_READ_ONLY);
+            assertThat(target.mirrors.describe(name).getLink().getSourceFenced())
+                    .isTrue();
+        });
     }
 
     private void writeOtherHistory(LinkSite source) {

@@ -2,7 +2,6 @@
 package io.tidemark.mirror.control;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_UPDATE_VERSION;
-import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
 
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorLinks;
@@ -14,6 +13,7 @@ import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorReport;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +25,7 @@ final class LinkCoordinator implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(LinkCoordinator.class);
     private static final int SWITCH_POLL_MS = 20;
     private static final int RETRY_MS = 500;
+    private static final Set<LinkStep> SETTLED = Set.of(LinkStep.FOLLOW, LinkStep.WATCH, LinkStep.IDLE);
     static final int PROBLEMS_MAX = 100;
     private static final int MESSAGE_MAX_CHARS = 600;
 
@@ -64,10 +65,7 @@ final class LinkCoordinator implements Runnable {
                 changed.drainPermits();
                 ClusterImage image = target.image();
                 MirrorLink link = image.rows(MirrorLinks.TABLE).get(name);
-                boolean settled = link != null
-                        && step(image, link)
-                        && link.getPhase() == MIRROR_PHASE_MIRRORING
-                        && !link.getSourceFenced();
+                boolean settled = link != null && step(image, link) && SETTLED.contains(LinkStep.of(image, link));
                 int pauseMs = link != null && settled ? Links.syncIntervalMs(link.getSpec()) : pollMs;
                 pollMs = changed.tryAcquire(pauseMs, TimeUnit.MILLISECONDS)
                         ? SWITCH_POLL_MS

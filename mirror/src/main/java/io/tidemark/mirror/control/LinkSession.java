@@ -2,11 +2,13 @@
 package io.tidemark.mirror.control;
 
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILED_BACK;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILED_OVER;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_BACK;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHED_OVER;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHING_OVER;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_UNSPECIFIED;
 
+import io.tidemark.client.TidemarkException;
 import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.metadata.image.ClusterImage;
@@ -14,6 +16,7 @@ import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.sync.Drain;
 import io.tidemark.mirror.sync.Fencing;
+import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.LinkStep;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.Receipts;
@@ -35,9 +38,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Carries out a link's steps over one set of connections. Every step can be repeated. One thread at a time. */
 final class LinkSession implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LinkSession.class);
     private static final int PARALLEL_CALLS = 4;
 
     /** Reading a group takes two round trips, and every group that is consuming waits for all others. */
@@ -90,6 +96,7 @@ final class LinkSession implements AutoCloseable {
             case DRAIN -> report.setWaitingFor(drain(link, report));
             case FENCE -> fence(link);
             case UNFENCE -> unfence(link);
+            case WATCH -> watch(link);
             case REVERSE -> report.setWaitingFor(reverse(link));
             case FINISH -> target.submit(Links.replace(link, link.toBuilder().setPhase(MIRROR_PHASE_SWITCHED_OVER)));
             case IDLE, AWAIT_PROMOTION -> {}
@@ -161,6 +168,7 @@ final class LinkSession implements AutoCloseable {
                 link.toBuilder()
                         .setPhase(MIRROR_PHASE_SWITCHING_OVER)
                         .setSourceFenced(controlled)
+                        .setFenceVersion(controlled ? fenceVersion(link, switched) : 0)
                         .clearReadOnlyTopics());
         List<String> orphans = sync.orphans();
         Links.topicsOf(target.image(), link).stream()
@@ -210,8 +218,53 @@ final class LinkSession implements AutoCloseable {
                                 .map(SwitchedTopics.Match::source)
                                 .toList());
         if (control().fence(target, link, switched.uncopied()) && copiedFenced) {
-            target.submit(Links.replace(link, link.toBuilder().setSourceFenced(true)));
+            target.submit(Links.replace(
+                    link, link.toBuilder().setSourceFenced(true).setFenceVersion(fenceVersion(link, switched))));
         }
+    }
+
+    private long fenceVersion(MirrorLink link, SwitchedTopics switched) {
+        return control()
+                .fencing(target, link)
+                .versionFor(switched.copied().stream()
+                        .map(SwitchedTopics.Match::source)
+                        .toList());
+    }
+
+    /** A source that takes writes again is treated as after a failover: it is fenced, and a failback keeps its records. */
+    private void watch(MirrorLink link) {
+        try {
+            // The first listing is cheap, but may come from a node that is still loading its metadata.
+            if (!hasSecondWriter(link, control().admin().describeTopics(List.of()))
+                    || !hasSecondWriter(link, control().topics(target.image(), link))) {
+                return;
+            }
+        } catch (TidemarkException | LinkException unavailable) {
+            LOG.debug(
+                    "Failed to check the fence of mirror {}; its source may be gone",
+                    link.getSpec().getName(),
+                    unavailable);
+            return;
+        }
+        LOG.warn(
+                "The old source of mirror {} has started from older data and accepts writes. Making it read-only again; run a failback afterwards",
+                link.getSpec().getName());
+        target.submit(Links.replace(
+                link,
+                link.toBuilder()
+                        .setPhase(MIRROR_PHASE_FAILED_OVER)
+                        .setSourceFenced(false)
+                        .clearFenceVersion()
+                        .clearOptions()
+                        .clearTails()
+                        .clearFullCopies()));
+    }
+
+    private boolean hasSecondWriter(MirrorLink link, List<TopicDescription> all) {
+        ClusterImage image = target.image();
+        return SwitchedTopics.of(image, link, all, List::of).copied().stream()
+                .anyMatch(match -> match.local().status().getState() == TOPIC_STATE_UNSPECIFIED
+                        && Fencing.isForgotten(image.clusterId(), link, match.source()));
     }
 
     private void unfence(MirrorLink link) {
@@ -229,17 +282,19 @@ final class LinkSession implements AutoCloseable {
                 .counterpart(link)
                 .filter(other -> Reversal.isReverseOf(other, link, image.clusterId()))
                 .orElse(null);
+        long fenceVersion = link.getFenceVersion();
         if (reversed == null) {
             switched.requireOriginals();
             if (!control().fence(target, link, switched.affected())) {
                 return "the source's topics to become read-only";
             }
+            fenceVersion = fenceVersion(link, switched);
             Map<String, List<Long>> ends = control().sealedEnds(switched.affected());
             String unsealed = Drain.unsealed(ends);
             if (!unsealed.isEmpty()) {
                 return unsealed;
             }
-            ReverseMirrorRequest request = IncrementalFailback.reversal(target, control(), link, switched, ends, false);
+            ReverseMirrorRequest request = Failback.reversal(target, control(), link, switched, ends, false);
             target.submit(Links.change(link));
             reversed = control().reverse(request);
         }
@@ -250,6 +305,7 @@ final class LinkSession implements AutoCloseable {
                 link.toBuilder()
                         .setPhase(done)
                         .setSourceFenced(true)
+                        .setFenceVersion(fenceVersion)
                         .addAllTails(reversed.getTailsList())
                         .addAllFullCopies(reversed.getFullCopiesList())));
         return "";

@@ -109,8 +109,8 @@ final class SourceCheck {
             plan.addWarnings(
                     "the reversed link copies only if the source's brokers have a file for this cluster in mirror.credentials.dir");
         }
-        ReverseMirrorRequest preview = IncrementalFailback.reversal(
-                target, control, link, topics, control.highWatermarks(topics.affected()), true);
+        ReverseMirrorRequest preview =
+                Failback.reversal(target, control, link, topics, control.highWatermarks(topics.affected()), true);
         Links.require(
                 Reversal.sizeBoundBytes(image, link, preview) < CommandParts.ENTRY_MAX_BYTES,
                 "the mirror has too many topics to reverse in one metadata entry; use several mirrors with fewer topics each");

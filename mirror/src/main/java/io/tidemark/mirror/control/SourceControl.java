@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.control;
 
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_NOT_AUTHORIZED;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_PROMOTING;
 
 import io.tidemark.client.TidemarkException;
@@ -151,7 +153,7 @@ final class SourceControl implements AutoCloseable {
         return openings.isEmpty();
     }
 
-    private Fencing fencing(TargetCluster target, MirrorLink link) {
+    Fencing fencing(TargetCluster target, MirrorLink link) {
         return new Fencing(target.image().clusterId(), link, featureLevel());
     }
 

@@ -90,6 +90,21 @@ public final class Fencing {
         return alterations;
     }
 
+    /** The link's {@code fence_version} once these topics are fenced; 0 if one of them cannot record the fence. */
+    public long versionFor(List<TopicDescription> topics) {
+        return recorded && topics.stream().noneMatch(topic -> lacksRecord(topic.getStatus(), true))
+                ? link.getVersion()
+                : 0;
+    }
+
+    /** Whether a source topic is writable and has never had the link's final fence. One that an operator reopened remembers it. */
+    public static boolean isForgotten(String clusterId, MirrorLink link, TopicDescription topic) {
+        return topic.getStatus().getState() == TOPIC_STATE_UNSPECIFIED
+                && topic.getStatus().getFencesList().stream()
+                        .noneMatch(fence -> fence.getHolder().equals(holder(clusterId, link))
+                                && fence.getVersion() >= link.getFenceVersion());
+    }
+
     private boolean lacksRecord(TopicStatus status, boolean active) {
         return recorded
                 && status.getFencesList().stream()

@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.sync;
 
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_DRAINING;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILED_BACK;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILED_OVER;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_BACK;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_OVER;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHED_OVER;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHING_OVER;
+
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.v1.MirrorLink;
 
@@ -21,7 +30,9 @@ public enum LinkStep {
     /** Complete a switchover that does not reverse the link. */
     FINISH,
     /** Make the source writable again after an aborted switchover. */
-    UNFENCE;
+    UNFENCE,
+    /** Check that a fenced source has not lost its fence by starting from older data. */
+    WATCH;
 
     /** The next step of a link. */
     public static LinkStep of(ClusterImage image, MirrorLink link) {
@@ -31,7 +42,8 @@ public enum LinkStep {
             case MIRROR_PHASE_SWITCHING_OVER ->
                 Links.isPromoting(image, link) ? AWAIT_PROMOTION : afterSwitchover(link);
             case MIRROR_PHASE_FAILING_OVER -> needsFence(link) ? FENCE : AWAIT_PROMOTION;
-            case MIRROR_PHASE_FAILED_OVER -> needsFence(link) ? FENCE : IDLE;
+            case MIRROR_PHASE_FAILED_OVER -> needsFence(link) ? FENCE : afterFence(link);
+            case MIRROR_PHASE_SWITCHED_OVER, MIRROR_PHASE_FAILED_BACK -> afterFence(link);
             case MIRROR_PHASE_FAILING_BACK -> REVERSE;
             default -> IDLE;
         };
@@ -39,6 +51,10 @@ public enum LinkStep {
 
     private static LinkStep afterSwitchover(MirrorLink link) {
         return Links.controlsSource(link) && !link.getOptions().getNoReverse() ? REVERSE : FINISH;
+    }
+
+    private static LinkStep afterFence(MirrorLink link) {
+        return link.getFenceVersion() > 0 ? WATCH : IDLE;
     }
 
     private static boolean needsFence(MirrorLink link) {

@@ -24,10 +24,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.stream.IntStream;
 
 /**
- * Builds a reversal that truncates the old source's topics at the fork. A topic for which that is not verified to be safe is
- * renamed and copied in full instead. Nothing is removed before the reversal, so every step can be repeated. Calls block.
+ * Decides what a failback does with each topic of the old source: rename it and copy it again, or, if the failback is
+ * incremental and that is verified to be safe, truncate it at the fork.
+ * Nothing is removed before the reversal, so every step can be repeated. Calls block.
  */
-final class IncrementalFailback implements AutoCloseable {
+final class Failback implements AutoCloseable {
     private static final int PARALLEL_CALLS = 4;
 
     /** Each partition takes a round trip, and a client waits 20 seconds for the whole plan. */
@@ -43,7 +44,7 @@ final class IncrementalFailback implements AutoCloseable {
     private final long deadlineMs;
     private volatile boolean late;
 
-    private IncrementalFailback(
+    private Failback(
             TargetCluster target,
             SourceControl control,
             MirrorLink link,
@@ -60,7 +61,7 @@ final class IncrementalFailback implements AutoCloseable {
     }
 
     /**
-     * The request for the old source, which is incremental if the link's options say so.
+     * The request for the old source. That of a switchover needs no decisions.
      *
      * @param ends the log ends of the affected topics, which were read after {@code topics}
      * @param preview false to copy the tails first, as a request that will be sent requires
@@ -75,7 +76,7 @@ final class IncrementalFailback implements AutoCloseable {
         if (link.getPhase() != MIRROR_PHASE_FAILING_BACK) {
             return topics.reversal(target.image(), link, ends);
         }
-        try (IncrementalFailback failback = new IncrementalFailback(target, control, link, topics, ends, preview)) {
+        try (Failback failback = new Failback(target, control, link, topics, ends, preview)) {
             ReverseMirrorRequest.Builder request = (link.getOptions().getIncremental()
                             ? failback.reversal(preview)
                             : topics.reversal(target.image(), link, ends, failback::rename))
