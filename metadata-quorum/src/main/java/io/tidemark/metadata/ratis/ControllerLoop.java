@@ -131,6 +131,10 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         handover.enable(storage);
     }
 
+    void enableVoterReplacement() {
+        every(LOOK_MS, () -> withDuties(active -> membership.replaceNewDisk()));
+    }
+
     boolean isActive() {
         return activeTerm != NONE;
     }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +26,14 @@ import org.slf4j.LoggerFactory;
 final class QuorumMembership implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumMembership.class);
     private static final long DESCRIBE_MS = 3000;
+    private static final long REPLACE_MS = 30_000;
 
     private final QuorumDivision division;
     private final Supplier<QuorumView> view;
     private final QuorumPeers peers;
     private final VoterDiscovery discovery;
     private final ReplicationCheck replication;
+    private final AtomicBoolean replacing = new AtomicBoolean();
 
     QuorumMembership(
             int nodeId,
@@ -44,6 +47,24 @@ final class QuorumMembership implements AutoCloseable {
         this.division = division;
         this.view = view;
         this.peers = new QuorumPeers("quorum-membership-" + nodeId, dialer);
+    }
+
+    /** Adds one voter that has returned with a new disk. Like any change of voters, it needs a majority of the old ones. */
+    void replaceNewDisk() {
+        QuorumMember voter = view.get().voters().stream()
+                .filter(discovery::hasNewDisk)
+                .findFirst()
+                .orElse(null);
+        if (voter == null || !replacing.compareAndSet(false, true)) {
+            return;
+        }
+        LOG.warn("Voter {} has returned with a new disk, which replaces its old one", voter.nodeId());
+        add(voter.address().grpc(), REPLACE_MS).whenComplete((answer, failure) -> {
+            replacing.set(false);
+            if (answer != null && !answer.isOk()) {
+                LOG.warn("Failed to replace the disk of voter {}; retrying: {}", voter.nodeId(), answer.message());
+            }
+        });
     }
 
     CompletionStage<CommandAnswer> add(Endpoint grpc, long timeoutMs) {

@@ -269,6 +269,11 @@ public final class QuorumNode implements AutoCloseable {
         controller.enableHandover(storage);
     }
 
+    /** While this node is the active controller, it adds voters that return with a new disk, one at a time. Call once. */
+    public void enableVoterReplacement() {
+        controller.enableVoterReplacement();
+    }
+
     /** Whether this node is the active controller. */
     public boolean isController() {
         return controller.isActive();

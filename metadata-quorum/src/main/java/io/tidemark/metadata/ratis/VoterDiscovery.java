@@ -84,6 +84,15 @@ final class VoterDiscovery implements AutoCloseable {
         return response != null && !QuorumMembers.read(response.getSelf()).isSameVoter(voter);
     }
 
+    /** Whether the voter's own node responds at its address with another data directory, and waits to be added. */
+    boolean hasNewDisk(QuorumMember voter) {
+        DescribeQuorumResponse response = latest.responses().get(voter.address().grpc());
+        return response != null
+                && response.getFounded()
+                && response.getNodeId() == voter.nodeId()
+                && !QuorumMembers.read(response.getSelf()).isSameVoter(voter);
+    }
+
     void onAnnounced(QuorumMember sender) {
         QuorumMember known = view.get().voter(sender.nodeId());
         if (known != null && !known.equals(sender)) {

@@ -47,6 +47,7 @@ class QuorumMembershipTest {
                             && !quorum.node(2).view().founded());
 
             quorum.start(3);
+            quorum.runningIds().forEach(id -> quorum.node(id).enableVoterReplacement());
             Await.until(
                     "the fresh disks learn of the quorum",
                     () -> quorum.node(1).view().founded()
