@@ -250,6 +250,17 @@ final class ConfigKey {
             "10000",
             millis(0, 600_000),
             "How long a graceful shutdown waits for other brokers to take over leadership.");
+    static final Setting<Long> CONTROLLED_SHUTDOWN_SAFE_WAIT_MS = ALL.define(
+            "controlled.shutdown.safe.wait.ms",
+            "0",
+            millis(0, 86_400_000),
+            "How long a node that is asked to stop keeps serving while its stop would take a partition below its"
+                    + " minimum ISR or cost the quorum its majority. 0 stops without asking the controller.");
+    static final Setting<Boolean> QUORUM_AUTO_REPLACE = ALL.define(
+            "quorum.auto.replace",
+            "false",
+            ValueType.BOOLEAN,
+            "Whether the controller runs 'tidemark quorum add' for a voter that returns with a new disk. Read by voters.");
 
     static final Setting<Long> ELECTION_LOG_COMPARISON_WAIT_MS = ALL.define(
             "election.log.comparison.wait.ms",

@@ -196,6 +196,9 @@ public final class Node {
         try {
             QuorumNode started = QuorumNode.start(listen == null ? settings : settings.withRaftListen(listen));
             closing.add("quorum", started);
+            if (config.get(ConfigKey.QUORUM_AUTO_REPLACE)) {
+                started.enableVoterReplacement();
+            }
             return started;
         } catch (QuorumStartException refused) {
             throw new StartupException(String.valueOf(refused.getMessage()), refused);
@@ -309,9 +312,17 @@ public final class Node {
     }
 
     /**
-     * Stops in good order: leadership moves first, then everything is closed. Takes as long as a controlled shutdown may.
+     * Stops gracefully: waits up to {@code controlled.shutdown.safe.wait.ms} for permission, moves leadership, then closes
+     * everything.
      */
     public void stop() {
+        try {
+            if (stopped.getCount() > 0) {
+                new StopPermission(config, metadata, () -> broker == null ? -1 : broker.brokerEpoch()).await(stopped);
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
         stop(true);
     }
 
@@ -324,6 +335,7 @@ public final class Node {
         if (stopped.getCount() == 0) {
             return;
         }
+        pages.onShutdown();
         LOG.info("Node {} is shutting down", config.nodeId());
         try {
             server.setServing(false);

@@ -111,12 +111,28 @@ record NodeMonitor(
 
     /** Why a rolling restart must still wait for this node; empty if it need not. */
     String notInSync() {
+        return notCaughtUp(true);
+    }
+
+    /** As {@link #notInSync}, but leaderless partitions do not count, and a voter's disk must have its vote. */
+    String notJoined() {
+        String problem = notCaughtUp(false);
+        if (!problem.isEmpty() || quorum == null) {
+            return problem;
+        }
+        QuorumView view = quorum.view();
+        return view.voters().stream().anyMatch(view.self()::isSameVoter)
+                ? ""
+                : "this node has no vote yet; run 'tidemark quorum add' or set quorum.auto.replace";
+    }
+
+    private String notCaughtUp(boolean countsLeaderless) {
         String problem = notReady.get();
         if (problem.isEmpty() && metadata.controllerId() < 0) {
             problem = "no active controller is known";
         }
         if (problem.isEmpty() && broker != null) {
-            problem = InSyncProbe.problem(metadata.image(), config.nodeId(), broker.brokerEpoch());
+            problem = InSyncProbe.problem(metadata.image(), config.nodeId(), broker.brokerEpoch(), countsLeaderless);
         }
         return problem.isEmpty() && quorum != null ? voterProblem(quorum) : problem;
     }

@@ -32,6 +32,8 @@ final class NodePages implements AutoCloseable {
     private final EngineMetrics metrics = new EngineMetrics(registry);
     private @Nullable Scraper scraper;
     private @Nullable JvmGcMetrics gcMetrics;
+    private volatile boolean joined;
+    private volatile boolean shuttingDown;
 
     EngineMetrics metrics() {
         return metrics;
@@ -46,12 +48,29 @@ final class NodePages implements AutoCloseable {
                 "/metrics", () -> scrape(node, sources),
                 "/ready", () -> HttpPage.probe("ready", node.notReady().get()),
                 "/in-sync", () -> HttpPage.probe("in sync", node.notInSync()),
+                "/joined", () -> HttpPage.probe("joined", notJoined(node)),
                 "/state",
                         () -> HttpPage.text(
                                 200,
                                 HttpPage.JSON,
                                 dump(clusterId, node.config().nodeId(), node.metadata(), node.broker())
                                         .toJson()));
+    }
+
+    void onShutdown() {
+        shuttingDown = true;
+    }
+
+    /** A node stays joined, so that the failure of other nodes does not take it out of service too. */
+    private String notJoined(NodeMonitor node) {
+        if (shuttingDown) {
+            return "the node is shutting down";
+        }
+        String problem = joined ? "" : node.notJoined();
+        if (problem.isEmpty()) {
+            joined = true;
+        }
+        return problem;
     }
 
     private HttpPage scrape(NodeMonitor node, Scraper sources) {

@@ -13,6 +13,11 @@ public final class InSyncProbe {
      * a reassignment is adding do not count: no redundancy depends on them yet, and a throttled copy can take hours.
      */
     public static String problem(ClusterImage image, int brokerId, long brokerEpoch) {
+        return problem(image, brokerId, brokerEpoch, true);
+    }
+
+    /** The same, optionally without leaderless partitions, with which no replica can catch up. */
+    public static String problem(ClusterImage image, int brokerId, long brokerEpoch, boolean countsLeaderless) {
         BrokerImage broker = image.brokers().get(brokerId);
         if (broker == null || broker.brokerEpoch() != brokerEpoch || !broker.isEligible()) {
             return "broker " + brokerId + " is not registered, is fenced or is shutting down";
@@ -20,7 +25,7 @@ public final class InSyncProbe {
         long behind = ClusterSamples.livePartitions(image)
                 .filter(partition -> partition.replicas().contains(brokerId)
                         && !partition.adding().contains(brokerId))
-                .filter(partition -> !partition.hasLeader() || !partition.isr().contains(brokerId))
+                .filter(partition -> partition.hasLeader() ? !partition.isr().contains(brokerId) : countsLeaderless)
                 .count();
         return behind == 0
                 ? ""

@@ -13,6 +13,7 @@ final class MetadataSchema {
             BackupCommands.FAMILY,
             DemotionCommands.FAMILY,
             DrillCommands.FAMILY,
+            RequestStop.FAMILY,
             ListenerCommands.FAMILY,
             SecurityCommands.FAMILY,
             TopicCommands.FAMILY,

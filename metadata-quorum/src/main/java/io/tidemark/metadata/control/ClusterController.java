@@ -29,6 +29,7 @@ import io.tidemark.metadata.command.ClusterCommand.UnregisterBroker;
 import io.tidemark.metadata.command.ClusterCommand.UpgradeFeatures;
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.DrillCommands.ChangeDrill;
+import io.tidemark.metadata.command.RequestStop;
 import io.tidemark.metadata.command.SecurityCommands;
 import io.tidemark.metadata.command.SetDemotion;
 import io.tidemark.metadata.command.SetListeners;
@@ -54,6 +55,7 @@ public final class ClusterController {
             on(FenceBrokers.class, Fencing::fence),
             on(UnfenceBroker.class, Fencing::unfence),
             on(BeginShutdown.class, ControlledShutdown::decide),
+            on(RequestStop.class, SafeStops::decide),
             on(CreateTopic.class, TopicCreation::decide),
             on(TopicStateCommands.Create.class, TopicCreation::decideInState),
             on(TopicStateCommands.Alter.class, TopicAlterations::decide),

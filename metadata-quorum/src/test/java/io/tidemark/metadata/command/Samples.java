@@ -59,6 +59,7 @@ final class Samples {
         commands.put("fence-brokers", new ClusterCommand.FenceBrokers(List.of(LIFE, new BrokerLife(4, 42))));
         commands.put("unfence-broker", new ClusterCommand.UnfenceBroker(LIFE));
         commands.put("begin-shutdown", new ClusterCommand.BeginShutdown(LIFE));
+        commands.put("request-stop", new RequestStop(3, 41, 5, List.of(1, 3, 4), 25_000));
         commands.put(
                 "create-topic",
                 new ClusterCommand.CreateTopic(

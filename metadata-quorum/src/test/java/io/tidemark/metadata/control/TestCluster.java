@@ -63,6 +63,12 @@ final class TestCluster {
         return cluster;
     }
 
+    /** This cluster at the latest feature level. */
+    TestCluster upgraded() {
+        ok(new ClusterCommand.UpgradeFeatures(FeatureLevel.LATEST));
+        return this;
+    }
+
     CommandAnswer submit(ClusterCommand command) {
         CommandContext context = nextContext();
         index++;

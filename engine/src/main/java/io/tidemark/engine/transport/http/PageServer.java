@@ -98,7 +98,7 @@ public final class PageServer implements AutoCloseable {
 
     /** Whether this is the path of a probe, whose page must be small and complete in memory. */
     public static boolean isProbe(String path) {
-        return path.equals("/ready") || path.equals("/in-sync");
+        return path.equals("/ready") || path.equals("/in-sync") || path.equals("/joined");
     }
 
     private PageServer listen(InetSocketAddress wanted, Entrance entrance) throws IOException {
