@@ -60,7 +60,10 @@ class WireContractTest {
             io.tidemark.v1.Node.getDescriptor(),
             Transfer.getDescriptor(),
             Security.getDescriptor(),
-            Replica.getDescriptor());
+            Replica.getDescriptor(),
+            io.tidemark.v1.Transaction.getDescriptor(),
+            io.tidemark.v1.TransactionPeer.getDescriptor(),
+            io.tidemark.v1.TransactionRecordOuterClass.getDescriptor());
 
     @Test
     void contractIsTheGoldenOne() {

@@ -32,7 +32,6 @@ import io.tidemark.engine.runtime.RegisteredBoot;
 import io.tidemark.engine.runtime.StartingBrokers;
 import io.tidemark.engine.runtime.StopReport;
 import io.tidemark.engine.runtime.TopicSettings;
-import io.tidemark.engine.runtime.TransactionHost;
 import io.tidemark.engine.runtime.UntoldReport;
 import io.tidemark.engine.runtime.VolumeStamp;
 import io.tidemark.engine.transport.AdminService;
@@ -94,7 +93,7 @@ final class BrokerRole {
     private final boolean sameBoot;
     private final VolumeStamp volumeStamp;
     private final GroupHost groups;
-    private final TransactionHost transactions = new TransactionHost();
+    private final BrokerTransactions transactions;
     private final BrokerHealth health;
     private final BrokerOutage outage;
     private final ImageProgress progress = new ImageProgress();
@@ -168,6 +167,7 @@ final class BrokerRole {
                 engine.directory(),
                 Executors.newSingleThreadScheduledExecutor(new NamedThreads("tidemark-groups")),
                 parts.clock());
+        transactions = new BrokerTransactions(config, parts, engine.directory(), groups, producerIds);
     }
 
     /** Damage was found in a log that is open: the replica makes room for a whole one. */
@@ -187,6 +187,7 @@ final class BrokerRole {
                                 new FetchService(shared),
                                 new TransferService(shared),
                                 samples().service(),
+                                transactions.service(),
                                 new GroupService(context.groups()),
                                 new ReplicaFetchService(shared)),
                         List.of(
@@ -238,12 +239,12 @@ final class BrokerRole {
                         parts.metadata()::image,
                         parts.clock(),
                         admin.authorizer(),
-                        transactions.calls()::grant),
+                        transactions.host().calls()::grant),
                 admin,
                 parts.loops(),
                 parts.metrics(),
                 parts.clock(),
-                new TransactionRequests(transactions, parts.metadata()::image, parts.clock(), authorizer));
+                new TransactionRequests(transactions.host(), parts.metadata()::image, parts.clock(), authorizer));
     }
 
     /** Warms up the storage. Log recovery and registration follow in the background, once the image is known. */
@@ -293,6 +294,7 @@ final class BrokerRole {
         life = started;
         started.start(health.checks(), outage);
         groups.start();
+        transactions.host().start();
     }
 
     /** The order matters: while the boot id is the old one, a lost report is no loss. */
@@ -367,6 +369,10 @@ final class BrokerRole {
         return Objects.requireNonNull(samples);
     }
 
+    BrokerTransactions transactions() {
+        return transactions;
+    }
+
     HealthGrade storageGrade() {
         return health.storage();
     }
@@ -429,6 +435,7 @@ final class BrokerRole {
         }
         health.stop();
         samples().close();
+        transactions.stop();
         groups.stop();
         fetchClient.close();
         decoding.shutdownNow();

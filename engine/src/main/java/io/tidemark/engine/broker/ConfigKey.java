@@ -269,6 +269,7 @@ final class ConfigKey {
             "After unclean shutdowns, how long the controller waits for all eligible leader replicas to"
                     + " report their logs before it elects the most complete one. Read by voters.");
 
+    static final TransactionKeys TRANSACTIONS = new TransactionKeys(ALL);
     static final TlsKeys TLS = new TlsKeys(ALL);
     static final LoginKeys LOGIN = new LoginKeys(ALL);
     static final AccessKeys ACCESS = new AccessKeys(ALL);

@@ -97,7 +97,16 @@ final class KafkaProperties {
         settings.hint(
                 "use message.max.bytes", "socket.request.max.bytes", "replica.fetch.max.bytes", "max.message.bytes");
         settings.hint("socket options are not configurable; remove it", "socket.");
-        settings.hint("transactions are not supported; remove it", "transaction.");
+        settings.hint(
+                "the transaction state topic follows min.insync.replicas, up to 2; remove it",
+                "transaction.state.log.min.isr");
+        settings.hint(
+                "transaction coordinators need no such tuning; remove it",
+                "transaction.abort.",
+                "transaction.remove.",
+                "transaction.partition.",
+                "transaction.state.log.load.",
+                "transaction.state.log.segment.");
         settings.hint("share groups are not supported; remove it", "share.");
         settings.hint(
                 "set ssl.certificate.location and ssl.ca.location to PEM files or stores, with ssl.key.password.file and"

@@ -50,6 +50,7 @@ record NodeMonitor(
             sources.put(
                     "groups",
                     () -> role.isLeaseValid() ? Optional.of(role.samples().groups()) : Optional.empty());
+            sources.put("transactions", () -> Optional.of(role.transactions().samples()));
         }
         return sources;
     }

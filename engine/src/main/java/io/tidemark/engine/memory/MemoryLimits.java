@@ -66,6 +66,11 @@ public record MemoryLimits(long heapBytes, long directBytes) {
         return heapBytes / 16;
     }
 
+    /** Transactional ids. The participants of their open transactions get half as much again. */
+    public long transactionBytes() {
+        return heapBytes / 16;
+    }
+
     /** The objects that one request may be parsed into, or one response built from. Capped, since a larger heap has more threads that parse. */
     public long messageObjectBytes() {
         return Math.min(64L << 20, heapBytes / 16);

@@ -90,7 +90,7 @@ public enum Metric {
     SCRAPE_SOURCE_UP(
             Section.NODE,
             "tidemark_scrape_source_up",
-            "0 if a source (cluster, quorum, disk, replicas, groups) failed or timed out, so its metrics are absent",
+            "0 if a source (cluster, quorum, disk, replicas, groups, transactions) failed or timed out, so its metrics are absent",
             "source"),
     SCRAPE_OMITTED(
             Section.NODE,
@@ -165,6 +165,31 @@ public enum Metric {
             "group",
             "topic"),
     GROUP_MEMBERS(Section.GROUP, "tidemark_group_members", "Members of a group that has a lag series", "group"),
+
+    TRANSACTIONS(
+            Section.TRANSACTION,
+            "tidemark_transactions_total",
+            "Outcomes that this broker decided: committed, aborted, or forced by a timeout, an operator or a restarted producer",
+            "outcome"),
+    TRANSACTIONS_UNFINISHED(
+            Section.TRANSACTION,
+            "tidemark_transactions_unfinished",
+            "Transactions that are open, or ending: decided, with markers still to write",
+            "state"),
+    TRANSACTION_OLDEST_OPEN_SECONDS(
+            Section.TRANSACTION,
+            "tidemark_transaction_oldest_open_seconds",
+            "Age of the oldest transaction that is open or ending; 0 without one"),
+    TRANSACTION_ORPHANS(
+            Section.TRANSACTION,
+            "tidemark_transaction_orphans_total",
+            "Transactions aborted in this broker's partitions and groups because no coordinator knew them"),
+    TRANSACTIONAL_IDS(
+            Section.TRANSACTION, "tidemark_transactional_ids", "Transactional ids that this broker coordinates"),
+    TRANSACTION_MEMORY_USED_RATIO(
+            Section.TRANSACTION,
+            "tidemark_transaction_memory_used_ratio",
+            "Used part of the memory for transactional ids; new ids are refused at 1, or at a user's share"),
 
     PRODUCE_BYTES(Section.REQUEST, "tidemark_produce_bytes_total", "Batch bytes from producers"),
     FETCH_BYTES(Section.REQUEST, "tidemark_fetch_bytes_total", "Batch bytes to consumers"),
@@ -291,6 +316,7 @@ public enum Metric {
         BROKER,
         REPLICA,
         GROUP,
+        TRANSACTION,
         REQUEST,
         SECURITY,
         MIRROR

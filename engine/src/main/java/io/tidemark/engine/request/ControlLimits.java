@@ -12,6 +12,9 @@ public final class ControlLimits {
     /** Most characters of a group, member or instance id, or of a topic name in a request. */
     public static final int NAME_MAX_CHARS = 255;
 
+    /** Most characters of a transactional id. Those of Flink and Streams are longer than the names that they contain. */
+    public static final int TRANSACTIONAL_ID_MAX_CHARS = 1_024;
+
     private ControlLimits() {}
 
     /** Throws {@link RejectedRequestException} if the count exceeds the limit. */

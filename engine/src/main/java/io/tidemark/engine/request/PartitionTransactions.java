@@ -6,6 +6,7 @@ import io.tidemark.engine.replication.MarkerInput;
 import io.tidemark.engine.replication.OpenTransaction;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.runtime.HostInput;
+import io.tidemark.engine.runtime.LedPartitions;
 import io.tidemark.engine.runtime.PartitionDirectory;
 import io.tidemark.engine.runtime.ProduceReply;
 import io.tidemark.engine.runtime.Rejection;
@@ -23,7 +24,7 @@ import java.util.function.Consumer;
  * What transaction coordinators ask of this broker's partitions. The caller authorizes. Nothing is refused for memory or a full
  * queue, so that a transaction can always end. Thread-safe.
  */
-public final class PartitionTransactions {
+public final class PartitionTransactions implements LedPartitions {
     private final PartitionDirectory directory;
 
     /** Holds no state of its own. */
@@ -37,6 +38,7 @@ public final class PartitionTransactions {
      * @param answer called once on the partition's shard: with {@code ERROR_CODE_UNSPECIFIED} when the marker is committed, or
      *     with an error after which the marker has to be sent again, to the current leader
      */
+    @Override
     public void writeMarker(PartitionKey key, TransactionMarker marker, int timeoutMs, Consumer<ErrorCode> answer) {
         ProduceReply reply = new ProduceReply() {
             @Override
@@ -55,6 +57,7 @@ public final class PartitionTransactions {
     }
 
     /** The open transactions, oldest first, of the partitions that this broker leads and that have any. */
+    @Override
     public CompletableFuture<Map<PartitionKey, List<OpenTransaction>>> open() {
         Map<PartitionKey, List<OpenTransaction>> found = Collections.synchronizedMap(new TreeMap<>());
         return directory

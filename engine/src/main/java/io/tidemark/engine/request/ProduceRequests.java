@@ -164,6 +164,13 @@ public final class ProduceRequests {
     }
 
     private TopicAccess.Resolved resolve(RequestContext context, ProduceRequest request) {
+        String transactionalId = request.getTransactionalId();
+        Refusal denied = transactionalId.isEmpty()
+                ? null
+                : path.authorizer().check(context, Permission.TRANSACTIONAL_ID_WRITE, transactionalId);
+        if (denied != null) {
+            return new TopicAccess.Resolved(null, null, denied.error(), denied.message());
+        }
         return topics.resolve(
                 context,
                 Permission.TOPIC_WRITE,
@@ -229,6 +236,10 @@ public final class ProduceRequests {
                     hasId
                             ? "a write with a transactional id needs a batch with the transactional flag"
                             : "a transactional batch needs a transactional id");
+        }
+        if (request.getTransactionalId().length() > ControlLimits.TRANSACTIONAL_ID_MAX_CHARS) {
+            return Refusal.invalid(
+                    "transactional_id can have " + ControlLimits.TRANSACTIONAL_ID_MAX_CHARS + " characters");
         }
         if (hasId && acksOf(request.getAcks()) >= 0) {
             return Refusal.invalid("a transactional batch needs acks=all");

@@ -15,7 +15,6 @@ import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
-import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.SecurityTables;
 import io.tidemark.metadata.image.TopicImage;
@@ -25,14 +24,9 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a broker's group coordinators on one thread. It loads a coordinator when the broker becomes the leader of its
@@ -43,20 +37,14 @@ public final class GroupHost implements ImageListener {
     public static final GroupReply TOO_MANY_PENDING =
             new GroupReply.Failed(GroupError.COORDINATOR_NOT_AVAILABLE, "too many group requests are pending");
 
-    private static final Logger LOG = LoggerFactory.getLogger(GroupHost.class);
-    private static final int TICK_MS = 50;
-    private static final long CREATE_TIMEOUT_MS = 10_000;
-
     private final Settings settings;
     private final MetadataClient metadata;
-    private final HostedGroups.Parts parts;
-    private final OffsetsTopicGrowth growth;
-    private final ScheduledExecutorService thread;
+    private final CoordinatorThread parts;
+    private final CoordinatorTopic topic;
     private final SortedMap<PartitionKey, HostedGroups> hosted = new TreeMap<>();
     private final long limitBytes = MemoryLimits.ofJvm().groupBytes();
-    private final PendingGroupRequests pending = new PendingGroupRequests(limitBytes);
+    private final PendingRequests pending = new PendingRequests(limitBytes);
     private final GroupBudget budget;
-    private final AtomicBoolean isCreating = new AtomicBoolean();
     private GroupTopics topics = OffsetsTopic.readable(ClusterImage.EMPTY);
     private boolean hasNewImage;
     /** Regex subscriptions match only the topics that their member may describe, so they must be matched again. */
@@ -88,9 +76,8 @@ public final class GroupHost implements ImageListener {
         this.settings = settings;
         this.budget = new GroupBudget(limitBytes, settings.partitionCount(), FairShare::allows);
         this.metadata = metadata;
-        this.thread = thread;
-        this.growth = new OffsetsTopicGrowth(metadata, brokerId, settings.replicationFactor());
-        this.parts = new HostedGroups.Parts(brokerId, directory, thread, clock);
+        this.topic = new CoordinatorTopic(OffsetsTopic.NAME, metadata, brokerId, settings.replicationFactor());
+        this.parts = new CoordinatorThread(brokerId, directory, thread, clock);
     }
 
     /** The memory of all coordinators on this broker. */
@@ -101,25 +88,21 @@ public final class GroupHost implements ImageListener {
     /** Follows the image from here on. */
     public void start() {
         metadata.addListener(this);
-        var unused = thread.scheduleWithFixedDelay(() -> guarded(this::tick), TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
+        parts.start(this::tick);
     }
 
     /** Answers everything that waits and ends the thread. */
     public void stop() throws InterruptedException {
-        execute(() -> {
+        parts.stop(() -> {
             hosted.values().forEach(HostedGroups::resign);
             hosted.clear();
         });
-        thread.shutdown();
-        if (!thread.awaitTermination(5, TimeUnit.SECONDS)) {
-            LOG.warn("Timed out stopping the group thread");
-        }
     }
 
     @Override
     public void onImage(ClusterImage before, ClusterImage after, ClusterDelta delta) {
         boolean aclsChanged = !delta.tables().of(SecurityTables.ACLS).isEmpty();
-        execute(() -> {
+        parts.execute(() -> {
             hasNewAcls |= aclsChanged;
             follow(after);
         });
@@ -130,42 +113,18 @@ public final class GroupHost implements ImageListener {
         if (image.featureLevel() >= FeatureLevel.STORED_SHARES) {
             budget.storeUsers();
         }
-        TopicImage offsets = image.topic(OffsetsTopic.NAME);
-        SortedMap<PartitionKey, Integer> led = new TreeMap<>();
-        if (offsets != null) {
-            for (int number = 0; number < offsets.partitions().size(); number++) {
-                PartitionImage partition = offsets.partitions().get(number);
-                if (partition.leader() == parts.brokerId()) {
-                    led.put(new PartitionKey(offsets.topicId(), number), partition.leaderEpoch());
-                }
-            }
-        }
-        for (PartitionKey key : List.copyOf(hosted.keySet())) {
-            HostedGroups groups = hosted.get(key);
-            Integer leaderEpoch = led.get(key);
-            if (groups != null && (leaderEpoch == null || !groups.continueIn(leaderEpoch))) {
-                groups.resign();
-                hosted.remove(key);
-            }
-        }
-        led.forEach((key, leaderEpoch) -> {
-            if (!hosted.containsKey(key)) {
-                takeUp(key, leaderEpoch);
-            }
-        });
-    }
-
-    private void takeUp(PartitionKey key, int leaderEpoch) {
-        HostedGroups groups = new HostedGroups(
-                parts, key, leaderEpoch, new GroupCoordinator(leaderEpoch, settings.groups(), topics, budget));
-        hosted.put(key, groups);
-        groups.load();
+        HostedCoordinator.follow(
+                hosted,
+                image.topic(OffsetsTopic.NAME),
+                parts.brokerId(),
+                (key, leaderEpoch) -> new HostedGroups(
+                        parts, key, leaderEpoch, new GroupCoordinator(leaderEpoch, settings.groups(), topics, budget)));
     }
 
     private void tick() {
         refreshTopics();
         hosted.values().forEach(HostedGroups::tick);
-        growth.tick(parts.clock().monotonicMs());
+        topic.tick(parts.clock().monotonicMs());
     }
 
     private void refreshTopics() {
@@ -217,7 +176,7 @@ public final class GroupHost implements ImageListener {
 
     /** Describes all groups that are coordinated here: one answer for each coordinator, all at once. */
     public void describeAll(Consumer<List<GroupReply>> reply) {
-        boolean isTaken = execute(() -> {
+        boolean isTaken = parts.execute(() -> {
             List<HostedGroups> all = List.copyOf(hosted.values());
             List<GroupReply> answers = new ArrayList<>();
             if (all.isEmpty()) {
@@ -238,12 +197,12 @@ public final class GroupHost implements ImageListener {
     /** The committed groups of each coordinator here. It copies nothing, and does not confirm the leadership. */
     public CompletableFuture<List<Groups>> committed() {
         return CompletableFuture.supplyAsync(
-                () -> hosted.values().stream().map(HostedGroups::committed).toList(), thread);
+                () -> hosted.values().stream().map(HostedGroups::committed).toList(), parts.thread());
     }
 
     private void submit(
             String user, GroupRequest request, Consumer<GroupReply> reply, Consumer<Consumer<GroupReply>> work) {
-        PendingGroupRequests.Charge charge = pending.admit(user, request);
+        PendingRequests.Charge charge = pending.admit(user, request);
         if (charge == null) {
             reply.accept(TOO_MANY_PENDING);
             return;
@@ -252,7 +211,7 @@ public final class GroupHost implements ImageListener {
             charge.onAnswered();
             reply.accept(answer);
         };
-        boolean isQueued = execute(() -> {
+        boolean isQueued = parts.execute(() -> {
             work.accept(counted);
             charge.onHandled();
         });
@@ -274,47 +233,7 @@ public final class GroupHost implements ImageListener {
 
     /** Asks the controller to create the offsets topic. The client that needs it retries. */
     public void createTopic() {
-        ClusterImage image = metadata.image();
-        // A starting node has no metadata yet, and would size the topic for a single broker.
-        if (!image.brokers().containsKey(parts.brokerId())) {
-            return;
-        }
-        if (image.topic(OffsetsTopic.NAME) != null || !isCreating.compareAndSet(false, true)) {
-            return;
-        }
-        var creation = OffsetsTopic.creation(
-                image, settings.partitionCount(), settings.replicationFactor(), settings.minInsyncReplicas());
-        LOG.info(
-                "Creating topic {} with {} partitions of {} replicas",
-                OffsetsTopic.NAME,
-                creation.partitionCount(),
-                creation.replicationFactor());
-        metadata.submit(creation, CREATE_TIMEOUT_MS).whenComplete((answer, failure) -> {
-            isCreating.set(false);
-            if (answer == null || !answer.isOk()) {
-                LOG.info(
-                        "Failed to create topic {}: {}",
-                        OffsetsTopic.NAME,
-                        answer == null ? failure : answer.message());
-            }
-        });
-    }
-
-    private boolean execute(Runnable action) {
-        try {
-            thread.execute(() -> guarded(action));
-            return true;
-        } catch (RejectedExecutionException stopped) {
-            return false;
-        }
-    }
-
-    private static void guarded(Runnable action) {
-        try {
-            action.run();
-        } catch (RuntimeException failed) {
-            // The thread must go on: it serves the other groups and the next tick.
-            LOG.error("A request to a group coordinator failed", failed);
-        }
+        topic.create(image -> OffsetsTopic.creation(
+                image, settings.partitionCount(), settings.replicationFactor(), settings.minInsyncReplicas()));
     }
 }

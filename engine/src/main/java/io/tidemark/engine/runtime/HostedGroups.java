@@ -4,142 +4,92 @@ package io.tidemark.engine.runtime;
 import io.tidemark.engine.group.GroupCoordinator;
 import io.tidemark.engine.group.GroupEffect;
 import io.tidemark.engine.group.GroupError;
+import io.tidemark.engine.group.GroupRecord;
+import io.tidemark.engine.group.GroupRecordCodec;
 import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupTime;
 import io.tidemark.engine.group.GroupTopics;
 import io.tidemark.engine.group.Groups;
-import io.tidemark.engine.replication.OffsetInput;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Executes the effects of the coordinator of one partition of the offsets topic. Group thread only. */
-final class HostedGroups {
-    private static final Logger LOG = LoggerFactory.getLogger(HostedGroups.class);
-    private static final int APPEND_TIMEOUT_MS = 30_000;
-    private static final int PAUSE_MS = 200;
+final class HostedGroups extends HostedCoordinator<GroupRecord, Groups> {
+    static final CoordinatorFormat<GroupRecord, Groups> FORMAT = new Format();
 
-    private final Parts parts;
-    private final PartitionKey key;
+    private static final Logger LOG = LoggerFactory.getLogger(HostedGroups.class);
+
     private final GroupCoordinator coordinator;
     private final Map<Long, Consumer<GroupReply>> replies = new HashMap<>();
     private final List<GroupEffect> effects = new ArrayList<>();
     private long nextToken;
-    private boolean isOver;
-    private GroupLog log;
-    /** Where the coordinator's committed state ends in the log, if it has one. */
-    private long committedEndOffset;
 
-    /**
-     * What it works with.
-     *
-     * @param brokerId this broker
-     * @param directory where the partition is
-     * @param thread the group thread
-     * @param clock the time
-     */
-    record Parts(int brokerId, PartitionDirectory directory, ScheduledExecutorService thread, Clock clock)
-            implements Executor {
-        /** Runs it on the group thread; not at all once that has ended. */
+    private static final class Format implements CoordinatorFormat<GroupRecord, Groups> {
         @Override
-        public void execute(Runnable action) {
-            try {
-                thread.execute(action);
-            } catch (RejectedExecutionException stopped) {
-                LOG.debug("Dropped a response after the group thread stopped");
-            }
+        public Groups empty() {
+            return Groups.NONE;
+        }
+
+        @Override
+        public byte[] key(GroupRecord record) {
+            return GroupRecordCodec.key(record);
+        }
+
+        @Override
+        public byte @Nullable [] value(GroupRecord record) {
+            return GroupRecordCodec.value(record);
+        }
+
+        @Override
+        public Groups with(Groups groups, byte[] key, byte @Nullable [] value) {
+            GroupRecord record = GroupRecordCodec.decode(key, value);
+            return record == null ? groups : groups.with(record);
+        }
+
+        @Override
+        public GroupRecord mark(int brokerId, int leaderEpoch) {
+            return new GroupRecord.Began(brokerId, leaderEpoch);
         }
     }
 
-    HostedGroups(Parts parts, PartitionKey key, int leaderEpoch, GroupCoordinator coordinator) {
-        this.parts = parts;
-        this.key = key;
-        this.log = new GroupLog(parts, key, leaderEpoch);
+    HostedGroups(CoordinatorThread thread, PartitionKey key, int leaderEpoch, GroupCoordinator coordinator) {
+        super(thread, key, leaderEpoch, FORMAT);
         this.coordinator = coordinator;
     }
 
     /** Empty while the coordinator is loading. */
     Groups committed() {
-        return Objects.requireNonNullElse(coordinator.committed(), Groups.NONE);
+        return Objects.requireNonNullElse(known(), Groups.NONE);
     }
 
-    /** Follows the leader epoch of this broker. Returns false if another broker may have led in between. */
-    boolean continueIn(int leaderEpoch) {
-        if (leaderEpoch == log.leaderEpoch() + 1) {
-            log.nextLeaderEpoch();
-            coordinator.onLeaderEpoch(leaderEpoch);
-        }
-        return leaderEpoch == log.leaderEpoch();
+    @Override
+    @Nullable
+    Groups known() {
+        return coordinator.committed();
     }
 
-    /**
-     * Commits a record, which commits everything before it and excludes later writes of a predecessor. Then reads the
-     * records up to it that the coordinator lacks.
-     */
-    void load() {
-        log.mark(
-                APPEND_TIMEOUT_MS,
-                marker -> read(
-                        marker.logStartOffset(),
-                        marker.baseOffset() + 1,
-                        groups -> coordinator.onLoaded(groups, now(), effects::add)),
-                failure -> {
-                    if (coordinator.committed() == null) {
-                        loadReadOnly();
-                    } else {
-                        loadLater(failure.reason());
-                    }
-                });
+    @Override
+    void onLeaderEpoch(int leaderEpoch) {
+        coordinator.onLeaderEpoch(leaderEpoch);
     }
 
-    /** A leader that reports its latest offset knows that no acknowledged record lies above it (R44). */
-    private void loadReadOnly() {
-        log.offset(
-                OffsetInput.Spec.LATEST,
-                end -> log.offset(
-                        OffsetInput.Spec.EARLIEST,
-                        start -> read(start, end, groups -> {
-                            coordinator.onReadable(groups);
-                            loadLater("the partition accepts no writes");
-                        }),
-                        failure -> loadLater(failure.reason())),
-                failure -> loadLater(failure.reason()));
+    @Override
+    void onLoaded(Groups groups) {
+        coordinator.onLoaded(groups, now(), effects::add);
     }
 
-    private void read(long logStartOffset, long endOffset, Consumer<Groups> done) {
-        Groups known = coordinator.committed();
-        GroupLoad load = new GroupLoad(parts.directory, key, log.leaderEpoch(), endOffset, log, new GroupLoad.Result() {
-            @Override
-            public void loaded(Groups groups) {
-                committedEndOffset = endOffset;
-                guarded(() -> done.accept(groups));
-            }
-
-            @Override
-            public void failed(String reason) {
-                loadLater(reason);
-            }
-        });
-        if (known != null && logStartOffset <= committedEndOffset && committedEndOffset < endOffset) {
-            load.readFrom(committedEndOffset, known);
-        } else {
-            load.readFrom(logStartOffset);
-        }
-    }
-
-    private void loadLater(String reason) {
-        LOG.debug("Failed to load the groups of {}; retrying: {}", key, reason);
-        log.later(PAUSE_MS, this::load);
+    @Override
+    void onReadable(Groups groups) {
+        coordinator.onReadable(groups);
     }
 
     void onRequest(GroupRequest request, Consumer<GroupReply> reply) {
@@ -160,68 +110,51 @@ final class HostedGroups {
         guarded(() -> coordinator.onTick(now(), effects::add));
     }
 
-    /** The broker is no longer the leader, or another has led in between. */
-    void resign() {
-        guarded(() -> coordinator.onResigned(effects::add));
-        isOver = true;
-        log.close();
+    @Override
+    void onResigned() {
+        coordinator.onResigned(effects::add);
     }
 
     private GroupTime now() {
-        return new GroupTime(parts.clock.monotonicMs(), parts.clock.wallMs());
+        return new GroupTime(thread.clock().monotonicMs(), thread.clock().wallMs());
     }
 
-    /** Gives the coordinator an input and does what follows; a fault of its own must not end the other coordinators. */
-    private void guarded(Runnable input) {
-        if (isOver) {
-            return;
-        }
-        try {
-            input.run();
-            List<GroupEffect> wanted = List.copyOf(effects);
-            effects.clear();
-            wanted.forEach(this::carryOut);
-        } catch (RuntimeException broken) {
-            LOG.error("Internal error in the coordinator of {}; reloading its state", key, broken);
-            effects.clear();
-            coordinator.onResigned(effect -> {
-                if (effect instanceof GroupEffect.Answer answer) {
-                    answer(answer);
-                }
-            });
-            // The failed input and the discarded effects leave requests that the coordinator no longer knows.
-            List.copyOf(replies.keySet()).forEach(token -> answer(new GroupEffect.Answer(token, notCoordinator())));
-            log.close();
-            log = new GroupLog(parts, key, log.leaderEpoch());
-            log.later(PAUSE_MS, this::load);
-        }
+    @Override
+    void carryOutEffects() {
+        List<GroupEffect> wanted = List.copyOf(effects);
+        effects.clear();
+        wanted.forEach(this::carryOut);
+    }
+
+    @Override
+    void reset() {
+        effects.clear();
+        coordinator.onResigned(effect -> {
+            if (effect instanceof GroupEffect.Answer answer) {
+                answer(answer);
+            }
+        });
+        // The failed input and the discarded effects leave requests that the coordinator no longer knows.
+        List.copyOf(replies.keySet()).forEach(token -> answer(new GroupEffect.Answer(token, notCoordinator())));
     }
 
     private void carryOut(GroupEffect effect) {
         if (effect instanceof GroupEffect.Answer answer) {
             answer(answer);
         } else if (effect instanceof GroupEffect.Append append) {
-            log.append(
-                    append.records(),
-                    APPEND_TIMEOUT_MS,
-                    done -> {
-                        committedEndOffset =
-                                done.baseOffset() + append.records().size();
-                        guarded(() -> coordinator.onAppended(effects::add));
-                    },
-                    failure -> guarded(() -> {
-                        if (failure.appended()) {
-                            coordinator.onAppendFailed(failure.reason(), effects::add);
-                        } else {
-                            coordinator.onAppendRefused(failure.reason(), effects::add);
-                        }
-                    }));
+            append(append.records(), () -> coordinator.onAppended(effects::add), failure -> {
+                if (failure.appended()) {
+                    coordinator.onAppendFailed(failure.reason(), effects::add);
+                } else {
+                    coordinator.onAppendRefused(failure.reason(), effects::add);
+                }
+            });
         } else if (effect instanceof GroupEffect.Confirm confirm) {
-            log.confirm(isLeader -> guarded(() -> coordinator.onConfirmed(confirm.token(), isLeader, effects::add)));
+            log().confirm(isLeader -> guarded(() -> coordinator.onConfirmed(confirm.token(), isLeader, effects::add)));
         } else if (effect instanceof GroupEffect.Load) {
-            log.later(PAUSE_MS, this::load);
+            loadLater("a write failed");
         } else if (effect instanceof GroupEffect.Announce announce) {
-            LOG.info("Groups of {} in leader epoch {}: {}", key, log.leaderEpoch(), announce.line());
+            LOG.info("Groups of {} in leader epoch {}: {}", key, log().leaderEpoch(), announce.line());
         }
     }
 

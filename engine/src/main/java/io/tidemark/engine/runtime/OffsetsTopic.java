@@ -47,7 +47,7 @@ public final class OffsetsTopic {
     }
 
     /**
-     * The command that creates it. With too few brokers it gets fewer replicas: see {@link OffsetsTopicGrowth}.
+     * The command that creates it. With too few brokers it gets fewer replicas: see {@link CoordinatorTopic}.
      *
      * @param nodeMinimum this node's min.insync.replicas; it or the cluster's default can lower the topic's minimum
      */

@@ -48,6 +48,16 @@ public final class ProducerIds {
         return future;
     }
 
+    /** The next id, or -1 until a block has arrived. */
+    long poll() {
+        long id;
+        synchronized (this) {
+            id = blockStarts.isEmpty() ? -1 : take().firstProducerId();
+        }
+        prefetch();
+        return id;
+    }
+
     /** Requests a block if few ids are left. After a failure, the next id or call requests it again. */
     public void prefetch() {
         synchronized (this) {

@@ -15,7 +15,7 @@
  *   <li>Failures: {@code LogFaults}, {@code FailureReports}, {@code DamagedReplicas} and {@code LogEndReports}.
  *   <li>Crash detection: {@link StopReport}, {@link CleanShutdownFile}, {@link RegisteredBoot}, {@link VolumeStamp} and
  *       {@link UntoldReport}.
- *   <li>Consumer groups: {@code HostedGroups}, {@code GroupLog} and {@code GroupLoad}.
+ *   <li>Consumer groups: {@code HostedGroups}, {@code CoordinatorLog} and {@code CoordinatorLoad}.
  * </ul>
  *
  * <p>A shard runs on one thread at a time: its {@code tidemark-shard} thread or, while that is parked, a network

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.transaction;
 
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_COORDINATOR_LOADING;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_NOT_COORDINATOR;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
 
 import io.tidemark.v1.ErrorCode;
@@ -11,6 +13,14 @@ import io.tidemark.v1.TransactionResult;
 public final class Results {
     /** A success without a value. */
     public static final TransactionResult DONE = TransactionResult.getDefaultInstance();
+
+    /** The broker does not coordinate the transactional id. */
+    public static final TransactionResult NOT_COORDINATOR =
+            failed(ERROR_CODE_NOT_COORDINATOR, "this broker does not coordinate the transactional id");
+
+    /** The coordinator has not read its state yet. */
+    public static final TransactionResult LOADING =
+            failed(ERROR_CODE_COORDINATOR_LOADING, "the transaction coordinator is loading its state; retry");
 
     private Results() {}
 

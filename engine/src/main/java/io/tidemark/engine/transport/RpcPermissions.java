@@ -15,6 +15,7 @@ import io.tidemark.v1.ProduceServiceGrpc;
 import io.tidemark.v1.ReplicaServiceGrpc;
 import io.tidemark.v1.SecurityServiceGrpc;
 import io.tidemark.v1.TopicStateServiceGrpc;
+import io.tidemark.v1.TransactionPeerServiceGrpc;
 import io.tidemark.v1.TransferServiceGrpc;
 import java.util.HashMap;
 import java.util.Map;
@@ -41,6 +42,7 @@ final class RpcPermissions {
         declare(FetchServiceGrpc.SERVICE_NAME, Permission.TOPIC_DESCRIBE, "ListOffsets");
         declare(TransferServiceGrpc.SERVICE_NAME, Permission.TOPIC_IMPORT, "Import");
         declare(LagServiceGrpc.SERVICE_NAME, Permission.CLUSTER_ACTION, "ReadLag");
+        declare(TransactionPeerServiceGrpc.SERVICE_NAME, Permission.CLUSTER_ACTION, "Exchange");
         declare(ReplicaServiceGrpc.SERVICE_NAME, Permission.CLUSTER_ACTION, "ReplicaFetch");
 
         declare(NodeServiceGrpc.SERVICE_NAME, Permission.CLUSTER_DESCRIBE, "DescribeNodeSecurity");

@@ -60,6 +60,7 @@ class MetricsPageTest {
                 "Per replica\nAt most `metrics.replica.limit` replicas are listed. The leader reports the lag of the follower in the `replica` label.";
             case GROUP ->
                 "Consumer groups\nA group's coordinator reports these for the partitions with a committed offset, for gRPC and Kafka consumers alike.";
+            case TRANSACTION -> "Transactions\nEach broker reports the transactional ids that it coordinates.";
             case REQUEST ->
                 "Requests\nThe `code` label is an [error code](errors.md), a gRPC status or a Kafka error name. A series appears with its first error.";
             case SECURITY -> "Security\nEach of these exists only on a node that uses the feature.";

@@ -800,17 +800,19 @@ class PartitionDirectoryTest {
         follow(TestCluster.image(5, TestCluster.topic(TestCluster.partition(1, 1, 1, List.of(1)))));
         List<String> failed = new ArrayList<>();
 
-        GroupLoad load = new GroupLoad(directory, KEY, 1, 1, Runnable::run, new GroupLoad.Result() {
-            @Override
-            public void loaded(Groups groups) {
-                failed.add("loaded");
-            }
+        var source = new CoordinatorLoad.Source(directory, KEY, 1, 1);
+        var load =
+                new CoordinatorLoad<>(source, HostedGroups.FORMAT, Runnable::run, new CoordinatorLoad.Result<Groups>() {
+                    @Override
+                    public void loaded(Groups groups) {
+                        failed.add("loaded");
+                    }
 
-            @Override
-            public void failed(String reason) {
-                failed.add(reason);
-            }
-        });
+                    @Override
+                    public void failed(String reason) {
+                        failed.add(reason);
+                    }
+                });
         load.readFrom(0);
         run();
 

@@ -53,8 +53,8 @@ import org.jspecify.annotations.Nullable;
  * returned in the response.
  */
 public final class TransactionRequests {
-    /** Most characters of a transactional id. Flink's and Streams' ids are longer than the names that they contain. */
-    public static final int ID_MAX_CHARS = 1_024;
+    /** Most characters of a transactional id. */
+    public static final int ID_MAX_CHARS = ControlLimits.TRANSACTIONAL_ID_MAX_CHARS;
 
     private static final String LIMIT = "memory for transactional ids";
 

@@ -72,9 +72,7 @@ record TransactionViews(Supplier<ClusterImage> image, Authorizer authorizer, Clo
             TopicImage topic = key == null ? null : image.get().topics().get(key.topicId());
             if (key == null && authorizer.allows(context, Permission.GROUP_DESCRIBE, participant.getGroupId())) {
                 info.addGroups(participant.getGroupId());
-            } else if (topic != null
-                    && !topic.isDeleted()
-                    && authorizer.allows(context, Permission.TOPIC_DESCRIBE, topic.name())) {
+            } else if (topic != null && authorizer.allows(context, Permission.TOPIC_DESCRIBE, topic.name())) {
                 byName.computeIfAbsent(topic.name(), name -> TopicPartitions.newBuilder()
                                 .setTopic(name)
                                 .setTopicId(participant.getTopicId()))

@@ -9,8 +9,8 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Limits the number and size of a broker's unanswered group requests, and keeps each user within its share. Thread-safe. */
-final class PendingGroupRequests {
+/** Limits the number and size of the unanswered requests to a broker's coordinators, and keeps each user within its share. Thread-safe. */
+final class PendingRequests {
     static final int REQUESTS_MAX = 20_000;
     private static final int SMALL_REQUEST_BYTES = 512;
 
@@ -26,14 +26,18 @@ final class PendingGroupRequests {
         }
     }
 
-    PendingGroupRequests(long limitBytes) {
+    PendingRequests(long limitBytes) {
         this.limitBytes = limitBytes;
     }
 
     /** Returns null if the request is over a limit. Small requests ignore the size limit, so that heartbeats pass. */
     @Nullable
     Charge admit(String user, GroupRequest request) {
-        long sizeBytes = GroupSizes.of(request);
+        return admit(user, GroupSizes.of(request), request instanceof KafkaGroupRequest.Sync);
+    }
+
+    @Nullable
+    Charge admit(String user, long sizeBytes, boolean isSync) {
         synchronized (this) {
             boolean isLarge = sizeBytes > SMALL_REQUEST_BYTES;
             if (all.requests() >= REQUESTS_MAX
@@ -43,7 +47,7 @@ final class PendingGroupRequests {
             }
             add(user, new Held(1, sizeBytes));
         }
-        return new Charge(user, sizeBytes, request instanceof KafkaGroupRequest.Sync);
+        return new Charge(user, sizeBytes, isSync);
     }
 
     /** A user's only request passes whatever its size. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
-import io.tidemark.engine.group.Groups;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchInput;
@@ -14,10 +13,10 @@ import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 
 /**
- * Reads the groups of one partition from its log, up to an offset below which everything is committed. Answers come on
- * other threads and are taken up on the group thread.
+ * Reads a coordinator's state from its log, up to an offset below which everything is committed. Answers come on other
+ * threads and are taken up on the coordinator's thread.
  */
-final class GroupLoad {
+final class CoordinatorLoad<S> {
     private static final int READ_BYTES = 1 << 20;
     private static final int READ_TIMEOUT_MS = 5_000;
 
@@ -26,47 +25,45 @@ final class GroupLoad {
     private final int leaderEpoch;
     private final long endOffset;
     private final Executor thread;
-    private final Result result;
-    private Groups groups = Groups.NONE;
+    private final CoordinatorFormat<?, S> format;
+    private final Result<S> result;
+    private S state;
 
-    /** Takes the outcome, once, on the group thread. */
-    interface Result {
-        void loaded(Groups groups);
+    /** Takes the outcome, once, on the coordinator's thread. */
+    interface Result<S> {
+        void loaded(S state);
 
         void failed(String reason);
     }
 
     /**
-     * A load that has not begun.
+     * What to read.
      *
-     * @param key the partition
      * @param leaderEpoch leader epoch that it must be read in
      * @param endOffset where the reading ends
      */
-    GroupLoad(
-            PartitionDirectory directory,
-            PartitionKey key,
-            int leaderEpoch,
-            long endOffset,
-            Executor thread,
-            Result result) {
-        this.directory = directory;
-        this.key = key;
-        this.leaderEpoch = leaderEpoch;
-        this.endOffset = endOffset;
+    record Source(PartitionDirectory directory, PartitionKey key, int leaderEpoch, long endOffset) {}
+
+    CoordinatorLoad(Source source, CoordinatorFormat<?, S> format, Executor thread, Result<S> result) {
+        this.directory = source.directory();
+        this.key = source.key();
+        this.leaderEpoch = source.leaderEpoch();
+        this.endOffset = source.endOffset();
+        this.format = format;
+        this.state = format.empty();
         this.thread = thread;
         this.result = result;
     }
 
     /** Applies the records from an offset to the state before that offset. */
-    void readFrom(long offset, Groups before) {
-        groups = before;
+    void readFrom(long offset, S before) {
+        state = before;
         readFrom(offset);
     }
 
     void readFrom(long offset) {
         if (offset >= endOffset) {
-            result.loaded(groups);
+            result.loaded(state);
             return;
         }
         Read read = new Read(offset);
@@ -92,7 +89,7 @@ final class GroupLoad {
         try {
             for (ByteBuffer batch : Batches.split(ByteBuffer.wrap(bytes))) {
                 Crc.requireMatch(batch);
-                groups = GroupBatches.replay(groups, batch, endOffset);
+                state = format.replay(state, batch, endOffset);
                 next = Math.max(next, RecordBatch.endOffset(batch));
             }
         } catch (RuntimeException unreadable) {

@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class PendingGroupRequestsTest {
+class PendingRequestsTest {
     private static final GroupRequest LARGE_SYNC = new KafkaGroupRequest.Sync(
             "g",
             new KafkaGroupRequest.Identity("m", "", 1),
@@ -22,7 +22,7 @@ class PendingGroupRequestsTest {
             null,
             Map.of("m", ByteString.copyFrom(new byte[2_000])));
 
-    private final PendingGroupRequests pending = new PendingGroupRequests(1_000);
+    private final PendingRequests pending = new PendingRequests(1_000);
 
     @Test
     void aQueuedLargeRequestKeepsOutOnlyLargeOnes() {
@@ -43,12 +43,12 @@ class PendingGroupRequestsTest {
 
     @Test
     void oneUserLeavesRoomInNumberAndSizeAndGetsItsShareBack() {
-        PendingGroupRequests shared = new PendingGroupRequests(100_000);
+        PendingRequests shared = new PendingRequests(100_000);
         for (GroupRequest request : List.of(LARGE_SYNC, new GroupRequest.Describe("g"))) {
             var admitted = Stream.generate(() -> shared.admit("greedy", request))
                     .takeWhile(Objects::nonNull)
                     .toList();
-            assertThat(admitted).hasSizeBetween(35, PendingGroupRequests.REQUESTS_MAX * 9 / 10);
+            assertThat(admitted).hasSizeBetween(35, PendingRequests.REQUESTS_MAX * 9 / 10);
             assertThat(shared.admit("tenant", request)).isNotNull();
             assertThat(shared.admit("tenant", request)).isNotNull();
 

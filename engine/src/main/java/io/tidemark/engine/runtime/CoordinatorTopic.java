@@ -14,30 +14,58 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds replicas to the offsets topic as brokers join, up to its configured replication factor. Each broker reassigns
- * the partitions that it leads. Used by the group thread only.
+ * Creates a coordinators' topic, and adds replicas to it as brokers join, up to its configured replication factor. Each
+ * broker reassigns the partitions that it leads. Only {@link #create} is thread-safe.
  */
-final class OffsetsTopicGrowth {
-    private static final Logger LOG = LoggerFactory.getLogger(OffsetsTopicGrowth.class);
+final class CoordinatorTopic {
+    private static final Logger LOG = LoggerFactory.getLogger(CoordinatorTopic.class);
     private static final String MIN_ISR = "min.insync.replicas";
     private static final long CHECK_INTERVAL_MS = 250;
     private static final long SUBMIT_TIMEOUT_MS = 10_000;
 
+    private final String name;
+    private final AtomicBoolean isCreating = new AtomicBoolean();
     private final MetadataClient metadata;
     private final int brokerId;
     private final int replicationFactor;
     private long nextCheckMs = Long.MIN_VALUE;
     private volatile boolean inFlight;
 
-    OffsetsTopicGrowth(MetadataClient metadata, int brokerId, int replicationFactor) {
+    CoordinatorTopic(String name, MetadataClient metadata, int brokerId, int replicationFactor) {
+        this.name = name;
         this.metadata = metadata;
         this.brokerId = brokerId;
         this.replicationFactor = replicationFactor;
+    }
+
+    /** Asks the controller to create the topic, unless it exists. */
+    void create(Function<ClusterImage, ClusterCommand.CreateTopic> command) {
+        ClusterImage image = metadata.image();
+        // A starting node has no metadata yet, and would size the topic for a single broker.
+        if (!image.brokers().containsKey(brokerId)
+                || image.topic(name) != null
+                || !isCreating.compareAndSet(false, true)) {
+            return;
+        }
+        ClusterCommand.CreateTopic creation = command.apply(image);
+        LOG.info(
+                "Creating topic {} with {} partitions of {} replicas",
+                name,
+                creation.partitionCount(),
+                creation.replicationFactor());
+        metadata.submit(creation, SUBMIT_TIMEOUT_MS).whenComplete((answer, failure) -> {
+            isCreating.set(false);
+            if (answer == null || !answer.isOk()) {
+                LOG.info("Failed to create topic {}: {}", name, answer == null ? failure : answer.message());
+            }
+        });
     }
 
     /** Submits the next step, if there is one. A step that fails is planned again by a later call. */
@@ -52,14 +80,14 @@ final class OffsetsTopicGrowth {
             metadata.submit(step, SUBMIT_TIMEOUT_MS).whenComplete((answer, failure) -> {
                 inFlight = false;
                 if (answer != null && answer.isOk()) {
-                    LOG.info("Growing {} towards its replication factor of {}", OffsetsTopic.NAME, replicationFactor);
+                    LOG.info("Growing {} towards its replication factor of {}", name, replicationFactor);
                 }
             });
         }
     }
 
     private @Nullable ClusterCommand nextStep(ClusterImage image) {
-        TopicImage topic = image.topic(OffsetsTopic.NAME);
+        TopicImage topic = image.topic(name);
         if (topic == null) {
             return null;
         }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
-import io.tidemark.engine.group.GroupRecord;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.OffsetInput;
 import io.tidemark.engine.replication.ProduceInput;
@@ -12,22 +11,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
  * A coordinator's access to its partition. Every request names the leader epoch, so a deposed coordinator is refused.
- * Group thread only. Callbacks run on that thread too, and none runs after {@link #close}.
+ * Coordinator thread only. Callbacks run on that thread too, and none runs after {@link #close}.
  */
-final class GroupLog implements Executor {
+final class CoordinatorLog<R> implements Executor {
     private static final int ALL_REPLICAS = -1;
     private static final int CONFIRM_TIMEOUT_MS = 3_000;
     private static final int EPOCH_RETRIES = 40;
     private static final int EPOCH_RETRY_MS = 50;
 
-    private final HostedGroups.Parts parts;
+    private final CoordinatorThread parts;
     private final PartitionKey key;
+    private final CoordinatorFormat<R, ?> format;
     /** Reads that arrived after the confirming record in flight was sent, so it does not confirm them. */
     private final List<Consumer<Boolean>> unconfirmed = new ArrayList<>();
 
@@ -38,7 +37,8 @@ final class GroupLog implements Executor {
     /** Why a request failed, and whether any of its attempts may have reached the log. */
     record Failure(String reason, boolean appended) {}
 
-    GroupLog(HostedGroups.Parts parts, PartitionKey key, int leaderEpoch) {
+    CoordinatorLog(CoordinatorThread parts, PartitionKey key, int leaderEpoch, CoordinatorFormat<R, ?> format) {
+        this.format = format;
         this.parts = parts;
         this.key = key;
         this.leaderEpoch = leaderEpoch;
@@ -58,10 +58,9 @@ final class GroupLog implements Executor {
     }
 
     /** Appends one batch with acks=all. It may be written twice in a row, which leaves the same state. */
-    void append(
-            List<GroupRecord> records, int timeoutMs, Consumer<Effect.CompleteProduce> done, Consumer<Failure> failed) {
+    void append(List<R> records, int timeoutMs, Consumer<Effect.CompleteProduce> done, Consumer<Failure> failed) {
         retrying(EPOCH_RETRIES, false, failed, rejected -> {
-            ByteBuffer batch = GroupBatches.encode(records, parts.clock().wallMs());
+            ByteBuffer batch = format.encode(records, parts.clock().wallMs());
             OptionalInt epoch = OptionalInt.of(leaderEpoch);
             ProduceReply reply = new ProduceReply() {
                 @Override
@@ -86,9 +85,9 @@ final class GroupLog implements Executor {
         });
     }
 
-    /** Appends a record that changes no group. */
+    /** Appends a record that changes no state. */
     void mark(int timeoutMs, Consumer<Effect.CompleteProduce> done, Consumer<Failure> failed) {
-        append(List.of(new GroupRecord.Began(parts.brokerId(), leaderEpoch)), timeoutMs, done, failed);
+        append(List.of(format.mark(parts.brokerId(), leaderEpoch)), timeoutMs, done, failed);
     }
 
     void offset(OffsetInput.Spec spec, LongConsumer done, Consumer<Failure> failed) {
@@ -142,7 +141,7 @@ final class GroupLog implements Executor {
     }
 
     /**
-     * The shard and the group thread learn of a new leader epoch at different times. A deposed coordinator is closed
+     * The shard and the coordinator's thread learn of a new leader epoch at different times. A deposed coordinator is closed
      * meanwhile.
      */
     private void retrying(
@@ -162,12 +161,12 @@ final class GroupLog implements Executor {
     }
 
     void later(int delayMs, Runnable action) {
-        if (!isClosed && !parts.thread().isShutdown()) {
-            var unused = parts.thread().schedule(() -> runIfOpen(action), delayMs, TimeUnit.MILLISECONDS);
+        if (!isClosed) {
+            parts.later(delayMs, () -> runIfOpen(action));
         }
     }
 
-    /** Runs an action on the group thread. May be called on any thread. */
+    /** Runs an action on the coordinator's thread. May be called on any thread. */
     @Override
     public void execute(Runnable action) {
         parts.execute(() -> runIfOpen(action));

@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.runtime;
+
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE;
+
+import io.tidemark.engine.transaction.Results;
+import io.tidemark.engine.transaction.StateRecord;
+import io.tidemark.engine.transaction.TransactionCoordinator;
+import io.tidemark.engine.transaction.TransactionEffect;
+import io.tidemark.engine.transaction.TransactionRequest;
+import io.tidemark.engine.transaction.Transactions;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.v1.TransactionResult;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Executes the effects of the coordinator of one partition of the transaction state topic. Its thread only. */
+final class HostedTransactions extends HostedCoordinator<StateRecord, Transactions> {
+    private static final Logger LOG = LoggerFactory.getLogger(HostedTransactions.class);
+    private static final TransactionResult UNCONFIRMED = Results.failed(
+            ERROR_CODE_COORDINATOR_NOT_AVAILABLE, "the coordinator cannot confirm its leadership; retry");
+
+    private final TransactionCoordinator coordinator;
+    private final TransactionCaller caller;
+    private final TransactionCounts counts;
+    private final Map<Long, Consumer<TransactionResult>> replies = new HashMap<>();
+    private final List<TransactionEffect> effects = new ArrayList<>();
+    private long nextToken;
+    /** Rises when the coordinator drops its state, which cancels the markers that it has sent. */
+    private int generation;
+
+    private static final class Format implements CoordinatorFormat<StateRecord, Transactions> {
+        @Override
+        public Transactions empty() {
+            return Transactions.NONE;
+        }
+
+        @Override
+        public byte[] key(StateRecord record) {
+            return record.key().toByteArray();
+        }
+
+        @Override
+        public byte @Nullable [] value(StateRecord record) {
+            return record.encodeValue();
+        }
+
+        @Override
+        public Transactions with(Transactions state, byte[] key, byte @Nullable [] value) {
+            return state.with(StateRecord.decode(key, value));
+        }
+
+        @Override
+        public StateRecord mark(int brokerId, int leaderEpoch) {
+            return new StateRecord.Leadership();
+        }
+    }
+
+    HostedTransactions(
+            CoordinatorThread thread,
+            PartitionKey key,
+            int leaderEpoch,
+            TransactionCoordinator coordinator,
+            TransactionCaller caller,
+            TransactionCounts counts) {
+        super(thread, key, leaderEpoch, new Format());
+        this.coordinator = coordinator;
+        this.caller = caller;
+        this.counts = counts;
+    }
+
+    @Override
+    @Nullable
+    Transactions known() {
+        return coordinator.committed();
+    }
+
+    @Override
+    void onLoaded(Transactions state) {
+        LOG.info(
+                "Coordinating {} transactional ids of {} in leader epoch {}",
+                state.byId().size(),
+                key,
+                log().leaderEpoch());
+        coordinator.onLoaded(state, nowMs(), wallMs(), effects::add);
+    }
+
+    @Override
+    void onReadable(Transactions state) {
+        coordinator.onReadable(state, effects::add);
+    }
+
+    @Override
+    void onResigned() {
+        generation++;
+        coordinator.onResigned(effects::add);
+        List.copyOf(replies.keySet()).forEach(token -> answer(token, Results.NOT_COORDINATOR));
+    }
+
+    @Override
+    void reset() {
+        onResigned();
+        effects.clear();
+    }
+
+    void onRequest(TransactionRequest request, Consumer<TransactionResult> reply) {
+        long token = register(reply);
+        guarded(() -> coordinator.onRequest(token, request, nowMs(), wallMs(), effects::add));
+    }
+
+    /** Reads the committed state, once the partition has confirmed that no other coordinator can have changed it. */
+    void read(Consumer<TransactionHost.Read> reply) {
+        long token = register(result -> {
+            Transactions state = known();
+            reply.accept(new TransactionHost.Read(
+                    result, state != null && Results.isOk(result) ? List.of(state) : List.of()));
+        });
+        if (known() == null) {
+            answer(token, Results.LOADING);
+        } else {
+            answerAsLeader(token, Results.DONE);
+        }
+    }
+
+    private long register(Consumer<TransactionResult> reply) {
+        replies.put(nextToken, reply);
+        return nextToken++;
+    }
+
+    void tick() {
+        guarded(() -> coordinator.onTick(nowMs(), wallMs(), effects::add));
+    }
+
+    void makeRoom(String user) {
+        guarded(() -> coordinator.makeRoom(user, wallMs()));
+    }
+
+    @Override
+    void carryOutEffects() {
+        List<TransactionEffect> wanted = List.copyOf(effects);
+        effects.clear();
+        wanted.forEach(this::carryOut);
+    }
+
+    private void carryOut(TransactionEffect effect) {
+        if (effect instanceof TransactionEffect.Answer answer) {
+            if (answer.needsLeadership()) {
+                answerAsLeader(answer.token(), answer.result());
+            } else {
+                answer(answer.token(), answer.result());
+            }
+        } else if (effect instanceof TransactionEffect.Append append) {
+            append(append.records(), () -> coordinator.onAppended(effects::add), failure -> {
+                LOG.info(
+                        "The transaction coordinator of {} is read-only until the partition accepts writes: {}",
+                        key,
+                        failure.reason());
+                coordinator.onAppendFailed(effects::add);
+                loadLater(failure.reason());
+            });
+        } else if (effect instanceof TransactionEffect.SendMarker send) {
+            int sentIn = generation;
+            caller.deliver(
+                    send.marker(),
+                    () -> generation == sentIn,
+                    () -> guarded(() -> coordinator.onMarkerWritten(
+                            send.transactionalId(), send.marker(), nowMs(), wallMs(), effects::add)));
+        } else if (effect instanceof TransactionEffect.Decided decided) {
+            counts.onDecided(decided.record());
+        }
+    }
+
+    private void answerAsLeader(long token, TransactionResult result) {
+        log().confirm(isLeader -> answer(token, isLeader ? result : UNCONFIRMED));
+    }
+
+    private void answer(long token, TransactionResult result) {
+        Consumer<TransactionResult> reply = replies.remove(token);
+        if (reply != null) {
+            reply.accept(result);
+        }
+    }
+
+    private long nowMs() {
+        return thread.clock().monotonicMs();
+    }
+
+    private long wallMs() {
+        return thread.clock().wallMs();
+    }
+}

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.transaction;
+
+import io.tidemark.v1.TransactionRecord;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The committed state, the changes that are not committed yet, and the answers that wait for them. One batch is in
+ * flight at a time. Ids are independent, so an answer waits only for its own id, and only the latest of an id's
+ * waiting changes is written.
+ */
+final class TransactionWrites {
+    private final int maxBatchBytes;
+    private final TransactionBudget budget;
+    private final Map<String, Change> waiting = new LinkedHashMap<>();
+    private final Map<String, Change> inFlight = new LinkedHashMap<>();
+    private Transactions committed = Transactions.NONE;
+    private boolean isUrgent;
+
+    private record Change(StateRecord.Id record, List<TransactionEffect.Answer> answers) {}
+
+    TransactionWrites(int maxBatchBytes, TransactionBudget budget) {
+        this.maxBatchBytes = maxBatchBytes;
+        this.budget = budget;
+    }
+
+    Transactions committed() {
+        return committed;
+    }
+
+    /** The newest state of an id, committed or not. */
+    @Nullable
+    TransactionRecord latest(String id) {
+        Change change = uncommitted(id);
+        return change == null ? committed.byId().get(id) : change.record().value();
+    }
+
+    private @Nullable Change uncommitted(String id) {
+        return waiting.getOrDefault(id, inFlight.get(id));
+    }
+
+    /** Changes or deletes an id. The change is not written before an answer waits for it, or {@link #hurry}. */
+    void put(String id, @Nullable TransactionRecord record) {
+        budget.add(id, latest(id), -1);
+        budget.add(id, record, 1);
+        Change earlier = waiting.get(id);
+        waiting.put(
+                id,
+                new Change(new StateRecord.Id(id, record), earlier == null ? new ArrayList<>() : earlier.answers()));
+    }
+
+    /** The next {@link #flush} writes all changes. */
+    void hurry() {
+        isUrgent = !waiting.isEmpty();
+    }
+
+    /** Gives the answer once the id's newest state is committed. */
+    void answer(String id, TransactionEffect.Answer answer, Consumer<TransactionEffect> out) {
+        Change change = uncommitted(id);
+        if (change == null) {
+            out.accept(answer);
+        } else {
+            change.answers().add(answer);
+            isUrgent |= waiting.containsKey(id);
+        }
+    }
+
+    void flush(Consumer<TransactionEffect> out) {
+        if (!isUrgent || !inFlight.isEmpty()) {
+            return;
+        }
+        List<StateRecord> records = new ArrayList<>();
+        long sizeBytes = 0;
+        for (Iterator<Change> changes = waiting.values().iterator(); changes.hasNext(); ) {
+            Change change = changes.next();
+            StateRecord.Id record = change.record();
+            sizeBytes += TransactionRules.sizeBytes(record.transactionalId(), record.value());
+            if (sizeBytes > maxBatchBytes && !records.isEmpty()) {
+                break;
+            }
+            changes.remove();
+            inFlight.put(record.transactionalId(), change);
+            records.add(record);
+        }
+        isUrgent = !waiting.isEmpty();
+        out.accept(new TransactionEffect.Append(records));
+    }
+
+    /** Returns the records of the batch, which is now committed. */
+    List<StateRecord.Id> onAppended(Consumer<TransactionEffect> out) {
+        List<StateRecord.Id> records = new ArrayList<>();
+        for (Change change : inFlight.values()) {
+            committed = committed.with(change.record());
+            records.add(change.record());
+            change.answers().forEach(out);
+        }
+        inFlight.clear();
+        return records;
+    }
+
+    /** Falls back to the committed state. Returns the tokens of the requests that were waiting. */
+    List<Long> revert() {
+        List<Long> tokens = new ArrayList<>();
+        for (Map<String, Change> changes : List.of(waiting, inFlight)) {
+            for (String id : List.copyOf(changes.keySet())) {
+                budget.add(id, latest(id), -1);
+                changes.remove(id).answers().forEach(answer -> tokens.add(answer.token()));
+                budget.add(id, latest(id), 1);
+            }
+        }
+        isUrgent = false;
+        return tokens;
+    }
+
+    /** Replaces the committed state. No change may be waiting. */
+    void restart(Transactions read) {
+        committed.byId().forEach((id, record) -> budget.add(id, record, -1));
+        read.byId().forEach((id, record) -> budget.add(id, record, 1));
+        committed = read;
+    }
+}
