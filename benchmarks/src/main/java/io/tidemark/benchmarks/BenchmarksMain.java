@@ -5,6 +5,7 @@ import io.tidemark.benchmarks.aged.RestoreCostBenchmark;
 import io.tidemark.benchmarks.backup.BackupBenchmark;
 import io.tidemark.benchmarks.micro.AclCost;
 import io.tidemark.benchmarks.peer.DevStart;
+import io.tidemark.benchmarks.peer.ManyPartitions;
 import io.tidemark.benchmarks.peer.QuietPartitions;
 import java.util.List;
 import picocli.CommandLine;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Command;
             SwitchesCommand.class,
             QuietPartitions.class,
             DevStart.class,
+            ManyPartitions.class,
             TlsCommand.class,
             AclCost.class
         })
