@@ -69,8 +69,8 @@ final class AwakeLogs {
         ChronicleLog longestUnused = null;
         for (ChronicleLog each : awake) {
             if (each != log
-                    && !asked.contains(each)
-                    && (longestUnused == null || each.lastUse() < longestUnused.lastUse())) {
+                    && (longestUnused == null || each.lastUse() < longestUnused.lastUse())
+                    && !asked.contains(each)) {
                 longestUnused = each;
             }
         }

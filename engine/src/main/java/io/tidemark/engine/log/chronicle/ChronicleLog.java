@@ -127,7 +127,7 @@ final class ChronicleLog implements PartitionLog {
 
     @Override
     public LogSlice read(long offset, int maxBytes, long upperOffset) throws IOException {
-        touch();
+        touchIfAnyAt(offset, upperOffset);
         // Not through noting(): every fetch passes here and should allocate only its slice.
         try {
             return reader.read(offset, maxBytes, upperOffset);
@@ -138,7 +138,7 @@ final class ChronicleLog implements PartitionLog {
 
     @Override
     public LogSlice readVerified(long offset, int maxBytes, long upperOffset) throws IOException {
-        touch();
+        touchIfAnyAt(offset, upperOffset);
         return noting(() -> reader.readVerified(offset, maxBytes, upperOffset));
     }
 
@@ -289,6 +289,13 @@ final class ChronicleLog implements PartitionLog {
     @Override
     public void setFollower(boolean isFollower) {
         place.space().setFollower(isFollower);
+    }
+
+    /** Followers poll every idle log, and those empty reads must not evict the logs that have writers. */
+    private void touchIfAnyAt(long offset, long upperOffset) {
+        if (offset < Math.min(upperOffset, logEndOffset())) {
+            touch();
+        }
     }
 
     /** Records a use. Call before anything that may open a file. */

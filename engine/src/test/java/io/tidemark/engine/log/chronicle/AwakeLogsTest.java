@@ -85,6 +85,18 @@ class AwakeLogsTest {
     }
 
     @Test
+    void pollingIdleLogsEvictsNoneThatHasAWriter() throws IOException {
+        append(0);
+
+        for (int i = 1; i < LOGS; i++) {
+            logs.get(i).read(0, 1_000, Long.MAX_VALUE).close();
+            logs.get(i).readVerified(0, 1_000, Long.MAX_VALUE).close();
+        }
+
+        assertThat(wanted).isEmpty();
+    }
+
+    @Test
     void readingCountsAsUse() throws IOException {
         append(0);
         append(1);
