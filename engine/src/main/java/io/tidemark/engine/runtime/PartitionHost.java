@@ -113,7 +113,7 @@ public final class PartitionHost extends HostEffects {
         if (isTaken(reply)) {
             FetchInput fetch = input.apply(replies.open(reply));
             if (fetch.deadlineMs() > nowMs) {
-                shard.tickAtEndOfWait(fetch.deadlineMs(), nowMs);
+                shard.tickAtEndOfWait(this, fetch.deadlineMs(), nowMs);
             }
             accept((r, now, out) -> r.onFetch(fetch, now, out), nowMs);
         }
@@ -179,7 +179,7 @@ public final class PartitionHost extends HostEffects {
             drain(nowMs);
             long retryAtMs = replica.retryAtMs();
             if (retryAtMs != Long.MAX_VALUE) {
-                shard.tickAt(Math.max(retryAtMs, nowMs + 1));
+                shard.tickAt(this, Math.max(retryAtMs, nowMs + 1));
             }
         } catch (RuntimeException | AssertionError broken) {
             LOG.error("Partition {} violated an internal invariant", label(), broken);
@@ -207,7 +207,7 @@ public final class PartitionHost extends HostEffects {
     /** Schedules another attempt to send a throttled fetch, at that time or soon after. */
     void flushFetchesAt(long dueMs) {
         heldFetchDueMs = dueMs;
-        shard.tickAt(dueMs);
+        shard.tickAt(this, dueMs);
     }
 
     void dropRecentBatches() {

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +48,10 @@ public final class PartitionShard implements Rounds {
     private final Map<PartitionKey, ReplicaError> unopened = new HashMap<>();
 
     private final Set<Runnable> roundEnd = new LinkedHashSet<>();
-    private final TreeSet<Long> askedTicksMs = new TreeSet<>();
+
+    /** By due time. Only these hosts are ticked then, so a deadline costs the same however many partitions there are. */
+    private final TreeMap<Long, Set<PartitionHost>> askedTicks = new TreeMap<>();
+
     private long recentLimitBytes = Long.MAX_VALUE;
     private long recentBytes;
     private final StepCounter progress = new StepCounter(this::isIdle);
@@ -123,18 +125,20 @@ public final class PartitionShard implements Rounds {
         return clock.wallMs();
     }
 
-    /** Ticks at that time or soon after, not only when it is time for a tick anyway. Owner only. */
-    void tickAt(long dueMs) {
-        askForTick(dueMs, TICK_MS);
+    /** Ticks a host at that time or soon after, in addition to the periodic ticks. Owner only. */
+    void tickAt(PartitionHost host, long dueMs) {
+        askForTick(host, dueMs, TICK_MS);
     }
 
     /** As {@link #tickAt}, for the deadline of a fetch. */
-    void tickAtEndOfWait(long deadlineMs, long nowMs) {
-        askForTick(deadlineMs, deadlineMs - nowMs < SHORT_WAIT_MS ? SHORT_TICK_MS : TICK_MS);
+    void tickAtEndOfWait(PartitionHost host, long deadlineMs, long nowMs) {
+        askForTick(host, deadlineMs, deadlineMs - nowMs < SHORT_WAIT_MS ? SHORT_TICK_MS : TICK_MS);
     }
 
-    private void askForTick(long dueMs, long stepMs) {
-        askedTicksMs.add(-Math.floorDiv(-dueMs, stepMs) * stepMs);
+    private void askForTick(PartitionHost host, long dueMs, long stepMs) {
+        askedTicks
+                .computeIfAbsent(-Math.floorDiv(-dueMs, stepMs) * stepMs, atMs -> new LinkedHashSet<>())
+                .add(host);
     }
 
     /** Limits the appended batches that this shard's partitions keep on the heap. Call it before the shard runs. */
@@ -180,6 +184,7 @@ public final class PartitionShard implements Rounds {
             PartitionHost host = hosts.remove(key);
             unopened.remove(key);
             if (host != null) {
+                askedTicks.values().forEach(due -> due.remove(host));
                 host.release();
             }
             removed.complete(Optional.ofNullable(host));
@@ -227,10 +232,7 @@ public final class PartitionShard implements Rounds {
         boolean worked = drain();
         long nowMs = clock.monotonicMs();
         if (nowMs >= tickDueMs()) {
-            nextTickMs = nowMs + REST_MS;
-            recentBytes = 0;
-            askedTicksMs.headSet(nowMs, true).clear();
-            hosts.values().forEach(host -> host.tick(nowMs));
+            tick(nowMs);
             worked = true;
         }
         if (!roundEnd.isEmpty()) {
@@ -240,6 +242,19 @@ public final class PartitionShard implements Rounds {
         }
         progress.end();
         return worked;
+    }
+
+    private void tick(long nowMs) {
+        Map<Long, Set<PartitionHost>> reached = askedTicks.headMap(nowMs, true);
+        List<Set<PartitionHost>> asking = List.copyOf(reached.values());
+        reached.clear();
+        if (nowMs >= nextTickMs) {
+            nextTickMs = nowMs + REST_MS;
+            recentBytes = 0;
+            hosts.values().forEach(host -> host.tick(nowMs));
+        } else {
+            asking.forEach(due -> due.forEach(host -> host.tick(nowMs)));
+        }
     }
 
     /** The shard's {@link Progress} for the watchdog. Any thread. */
@@ -254,7 +269,7 @@ public final class PartitionShard implements Rounds {
     }
 
     private long tickDueMs() {
-        return askedTicksMs.isEmpty() ? nextTickMs : Math.min(nextTickMs, askedTicksMs.first());
+        return askedTicks.isEmpty() ? nextTickMs : Math.min(nextTickMs, askedTicks.firstKey());
     }
 
     private boolean drain() {
