@@ -7,6 +7,7 @@ import io.tidemark.cli.access.UserCommand;
 import io.tidemark.cli.archive.ArchiveClasses;
 import io.tidemark.cli.archive.Rehearse;
 import io.tidemark.cli.backup.BackupCommand;
+import io.tidemark.cli.balancer.BalancerCommand;
 import io.tidemark.cli.broker.BrokerCommand;
 import io.tidemark.cli.cert.CertCommand;
 import io.tidemark.cli.cluster.ClusterCommand;
@@ -88,6 +89,7 @@ final class TidemarkCommand {
                 .addSubcommand(ClusterCommand.commandLine(session))
                 .addSubcommand(TopicCommand.commandLine(watched))
                 .addSubcommand(BrokerCommand.commandLine(watched))
+                .addSubcommand(BalancerCommand.commandLine(watched))
                 .addSubcommand(PartitionCommand.commandLine(watched))
                 .addSubcommand(GroupCommand.commandLine(watched))
                 .addSubcommand(UserCommand.commandLine(session))

@@ -12,12 +12,14 @@ import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.client.producer.Producer;
+import io.tidemark.v1.AlterBalancerRequest;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.ChangeQuorumRequest;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.ConfigSource;
 import io.tidemark.v1.ControllerHint;
 import io.tidemark.v1.DemotionState;
+import io.tidemark.v1.DescribeBalancerResponse;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeQuorumResponse;
 import io.tidemark.v1.DescribeReplicasResponse;
@@ -65,6 +67,10 @@ public final class FakeCluster implements Clients {
 
     public final Map<Integer, Integer> clockAheadMs = new TreeMap<>();
     public final Map<Integer, String> racks = new TreeMap<>();
+    public final List<AlterBalancerRequest> balancerChanges = new ArrayList<>();
+    /** Successive responses; the last one repeats. Every change is at index 10. */
+    public final Deque<DescribeBalancerResponse> balancer = new ArrayDeque<>();
+
     public long diskTotalBytes = 100_000_000_000L;
     public long diskHeadroomBytes;
     public long diskUsableBytes = 60_000_000_000L;
@@ -153,6 +159,20 @@ public final class FakeCluster implements Clients {
     }
 
     private final class FakeAdmin implements Admin {
+        @Override
+        public long alterBalancer(AlterBalancerRequest change) {
+            balancerChanges.add(change);
+            return 10;
+        }
+
+        @Override
+        public DescribeBalancerResponse describeBalancer() {
+            if (balancer.isEmpty()) {
+                return DescribeBalancerResponse.getDefaultInstance();
+            }
+            return balancer.size() > 1 ? balancer.remove() : balancer.element();
+        }
+
         @Override
         public List<TopicListing> listDeletedTopics() {
             return deleted;

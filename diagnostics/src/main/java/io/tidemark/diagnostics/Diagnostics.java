@@ -85,6 +85,7 @@ public final class Diagnostics {
         List<TopicDescription> described = admin.describeTopics(topics).stream()
                 .filter(topic -> !topics.isEmpty() || !DrillTopics.isDrillTopic(topic.getName()))
                 .toList();
+        findings.addAll(BalancerCheckup.run(admin.describeBalancer(), described));
         // Topics with equal overrides have equal effective configs, so a few requests serve thousands of topics.
         Map<List<String>, Map<String, String>> configsByOverrides = new HashMap<>();
         for (TopicDescription topic : described) {

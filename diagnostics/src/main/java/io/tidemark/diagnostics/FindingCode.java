@@ -93,6 +93,10 @@ public enum FindingCode {
     QUORUM_ROLE_NOT_VOTING(Severity.WARNING),
     /** A node recently refused a user that had used up its share of a limit. */
     USER_SHARE_EXHAUSTED(Severity.WARNING),
+    /** The balancer is off although a spare broker could take over the replicas of a lost one. */
+    BALANCER_OFF(Severity.INFO),
+    /** The balancer cannot start a move until an operator acts. */
+    BALANCER_BLOCKED(Severity.WARNING),
     /** A topic config has no effect or exceeds a limit. */
     TOPIC_CONFIG_NOT_APPLIED(Severity.WARNING);
 

@@ -44,6 +44,7 @@ class WireContractTest {
     private static final List<FileDescriptor> FILES = List.of(
             BackupStatusOuterClass.getDescriptor(),
             Admin.getDescriptor(),
+            io.tidemark.v1.Balancer.getDescriptor(),
             Controller.getDescriptor(),
             Errors.getDescriptor(),
             Fetch.getDescriptor(),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.broker;
 
+import io.tidemark.cli.balancer.BalancerCommand;
 import io.tidemark.cli.terminal.Session;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -8,7 +9,8 @@ import picocli.CommandLine.Command;
 /** {@code tidemark broker}: the commands on brokers. */
 @Command(
         name = "broker",
-        description = "List, describe, drain and unregister brokers, and check whether one can be stopped.",
+        description =
+                "List, describe, drain, decommission and unregister brokers, and check whether one can be stopped.",
         footer = {
             "",
             "Examples:",
@@ -26,6 +28,7 @@ public final class BrokerCommand {
                 .addSubcommand(new BrokerDescribe(session))
                 .addSubcommand(new BrokerCanStop(session))
                 .addSubcommand(new BrokerDrain(session))
+                .addSubcommand(BalancerCommand.decommission(session))
                 .addSubcommand(new BrokerUnregister(session));
     }
 }

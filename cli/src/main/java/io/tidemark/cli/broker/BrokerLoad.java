@@ -51,7 +51,8 @@ record BrokerLoad(BrokerDescription broker, int leaders, int replicas, int inSyn
             return "fenced";
         }
         return switch (broker.getDemotion()) {
-            case DEMOTION_STATE_UNSPECIFIED -> broker.getDraining() ? "drained" : "up";
+            case DEMOTION_STATE_UNSPECIFIED ->
+                broker.getDecommissioned() ? "decommissioned" : broker.getDraining() ? "drained" : "up";
             case DEMOTION_STATE_PROBATION -> "probation";
             default -> "demoted";
         };

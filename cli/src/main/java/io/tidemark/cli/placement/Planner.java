@@ -3,14 +3,13 @@ package io.tidemark.cli.placement;
 
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.client.TopicPartition;
+import io.tidemark.metadata.control.balance.Balancer;
+import io.tidemark.metadata.control.balance.ReplicaSet;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.Reassignment;
 import io.tidemark.v1.TopicDescription;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * Plans reassignments. The goals, by priority: each partition in as many racks as possible, equal replica counts on all brokers,
- * the fewest replicas copied. A broker that is fenced, stopping or draining receives no replica.
+ * the fewest replicas copied. A broker that is fenced, stopping, draining or decommissioned receives no replica.
  */
 public final class Planner {
     private final List<TopicDescription> topics;
@@ -37,7 +36,7 @@ public final class Planner {
             racks.put(broker.getBrokerId(), broker.getRack());
             if (!broker.getFenced() && !broker.getInControlledShutdown()) {
                 live.add(broker.getBrokerId());
-                if (!broker.getDraining()) {
+                if (!broker.getDraining() && !broker.getDecommissioned()) {
                     available.add(broker.getBrokerId());
                 }
             }
@@ -54,28 +53,34 @@ public final class Planner {
 
     /** Balances the whole cluster. {@code sizeBytes} breaks ties and may be incomplete. */
     public List<Reassignment> rebalance(Map<TopicPartition, Long> sizeBytes) {
-        List<ReplicaSet> sets = balanced(sizeBytes, (name, partition) -> {
+        List<ReplicaSet> sets = balanced((name, partition) -> {
             if (!isMovable(partition)) {
                 return fixed(name, partition);
             }
             List<Integer> replicas = partition.getReplicasList();
             List<Integer> pinned =
                     replicas.stream().filter(id -> !available.contains(id)).toList();
-            return new ReplicaSet(name, replicas, pinned, available, replicas.size(), racks);
+            return new ReplicaSet(
+                    subject(name, sizeBytes.getOrDefault(name, 0L)),
+                    replicas,
+                    pinned,
+                    available,
+                    replicas.size(),
+                    racks);
         });
         Map<TopicPartition, List<Integer>> changes = changes(sets);
-        spreadLeaders(sets, changes.values());
+        Map<Integer, Integer> leaders = new HashMap<>();
+        sets.forEach(set -> leaders.merge(set.ordered().get(0), 1, Integer::sum));
+        Balancer.spreadLeaders(leaders, changes.values(), available);
         return reassignments(changes);
     }
 
     /** Adds or removes replicas of one topic, and moves none. */
     public List<Reassignment> resize(String topic, int replicationFactor) {
-        return reassignments(changes(balanced(
-                Map.of(),
-                (name, partition) ->
-                        name.topic().equals(topic) && target(partition).size() != replicationFactor
-                                ? resized(name, partition, replicationFactor)
-                                : fixed(name, partition))));
+        return reassignments(changes(balanced((name, partition) ->
+                name.topic().equals(topic) && target(partition).size() != replicationFactor
+                        ? resized(name, partition, replicationFactor)
+                        : fixed(name, partition))));
     }
 
     private ReplicaSet resized(TopicPartition name, PartitionRecord partition, int size) {
@@ -94,53 +99,33 @@ public final class Planner {
                 throw CommandException.failed("replication factor " + size + " needs " + size + " brokers, but only "
                         + limit + " are available for " + name);
             }
-            return new ReplicaSet(name, replicas, replicas, available, size, racks);
+            return new ReplicaSet(subject(name, 0), replicas, replicas, available, size, racks);
         }
         // The leader stays, and replicas that are out of sync are removed first.
         List<Integer> isr = partition.getIsrList();
         return isr.size() >= size
-                ? new ReplicaSet(name, replicas, List.of(partition.getLeader()), isr, size, racks)
-                : new ReplicaSet(name, replicas, isr, replicas, size, racks);
+                ? new ReplicaSet(subject(name, 0), replicas, List.of(partition.getLeader()), isr, size, racks)
+                : new ReplicaSet(subject(name, 0), replicas, isr, replicas, size, racks);
     }
 
-    private List<ReplicaSet> balanced(
-            Map<TopicPartition, Long> sizeBytes, BiFunction<TopicPartition, PartitionRecord, ReplicaSet> constraints) {
+    private List<ReplicaSet> balanced(BiFunction<TopicPartition, PartitionRecord, ReplicaSet> constraints) {
         List<ReplicaSet> sets = new ArrayList<>();
         for (TopicDescription topic : topics) {
             for (PartitionRecord partition : topic.getPartitionsList()) {
                 sets.add(constraints.apply(new TopicPartition(topic.getName(), partition.getPartition()), partition));
             }
         }
-        new Balancer(List.copyOf(available), sets, sizeBytes).run();
+        new Balancer(List.copyOf(available), sets).run();
         return sets;
-    }
-
-    /** Reorders the partitions that change anyway, so that a new broker also becomes a preferred leader. */
-    private void spreadLeaders(List<ReplicaSet> sets, Collection<List<Integer>> changed) {
-        Map<Integer, Integer> leaders = new HashMap<>();
-        sets.forEach(set -> leaders.merge(set.ordered().get(0), 1, Integer::sum));
-        boolean improved = true;
-        while (improved) {
-            improved = false;
-            for (List<Integer> replicas : changed) {
-                int first = replicas.get(0);
-                int best = replicas.stream()
-                        .filter(available::contains)
-                        .min(Comparator.comparingInt(id -> leaders.getOrDefault(id, 0)))
-                        .orElse(first);
-                if (leaders.getOrDefault(first, 0) - leaders.getOrDefault(best, 0) > 1) {
-                    Collections.swap(replicas, 0, replicas.indexOf(best));
-                    leaders.merge(first, -1, Integer::sum);
-                    leaders.merge(best, 1, Integer::sum);
-                    improved = true;
-                }
-            }
-        }
     }
 
     private ReplicaSet fixed(TopicPartition name, PartitionRecord partition) {
         List<Integer> replicas = target(partition);
-        return new ReplicaSet(name, replicas, replicas, List.of(), replicas.size(), racks);
+        return new ReplicaSet(subject(name, 0), replicas, replicas, List.of(), replicas.size(), racks);
+    }
+
+    private static ReplicaSet.Subject subject(TopicPartition name, long sizeBytes) {
+        return new ReplicaSet.Subject(name.topic(), name.partition(), sizeBytes);
     }
 
     private boolean isMovable(PartitionRecord partition) {
@@ -159,7 +144,10 @@ public final class Planner {
 
     private static Map<TopicPartition, List<Integer>> changes(List<ReplicaSet> sets) {
         Map<TopicPartition, List<Integer>> changes = new TreeMap<>();
-        sets.stream().filter(ReplicaSet::isChanged).forEach(set -> changes.put(set.partition(), set.ordered()));
+        sets.stream()
+                .filter(ReplicaSet::isChanged)
+                .forEach(set -> changes.put(
+                        new TopicPartition(set.subject().topic(), set.subject().partition()), set.ordered()));
         return changes;
     }
 

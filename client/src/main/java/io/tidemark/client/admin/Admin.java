@@ -4,6 +4,7 @@ package io.tidemark.client.admin;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.NodeAddress;
+import io.tidemark.v1.AlterBalancerRequest;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.ChangeDrillRequest;
@@ -11,6 +12,7 @@ import io.tidemark.v1.ChangeQuorumRequest;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.DescribeBackupsResponse;
+import io.tidemark.v1.DescribeBalancerResponse;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeNodeSecurityResponse;
 import io.tidemark.v1.DescribeQuorumResponse;
@@ -162,6 +164,19 @@ public interface Admin extends AutoCloseable {
 
     /** Permanently removes a fenced broker. */
     void unregisterBroker(int brokerId);
+
+    /**
+     * Changes the balancer's settings, or decommissions brokers. Returns the metadata index from which {@link
+     * #describeBalancer} shows the change.
+     */
+    default long alterBalancer(AlterBalancerRequest change) {
+        throw new UnsupportedOperationException("this Admin does not support the balancer");
+    }
+
+    /** Describes the balancer's settings, its moves and why others wait. Empty if the node predates the balancer. */
+    default DescribeBalancerResponse describeBalancer() {
+        return DescribeBalancerResponse.getDefaultInstance();
+    }
 
     /**
      * Records results of a backup run or a restore drill for {@link #describeBackups}. Each call writes to the metadata

@@ -2,6 +2,7 @@
 package io.tidemark.client.admin;
 
 import io.grpc.MethodDescriptor;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.metadata.AnyNodeCalls;
 import io.tidemark.client.metadata.AnyNodeCalls.Answer;
@@ -12,6 +13,8 @@ import io.tidemark.client.metadata.ClusterMetadata;
 import io.tidemark.client.metadata.Connections;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.v1.AdminServiceGrpc;
+import io.tidemark.v1.AlterBalancerRequest;
+import io.tidemark.v1.AlterBalancerResponse;
 import io.tidemark.v1.AlterReassignmentsRequest;
 import io.tidemark.v1.AlterReassignmentsResponse;
 import io.tidemark.v1.BackupStatus;
@@ -23,6 +26,8 @@ import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.DescribeBackupsResponse;
+import io.tidemark.v1.DescribeBalancerRequest;
+import io.tidemark.v1.DescribeBalancerResponse;
 import io.tidemark.v1.DescribeClusterRequest;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeNodeSecurityResponse;
@@ -234,6 +239,36 @@ final class GrpcAdmin implements Admin {
                         DrainBrokerResponse::getError)
                 .value();
         AdminErrors.check(what, response.getError(), response.getErrorMessage());
+    }
+
+    @Override
+    public long alterBalancer(AlterBalancerRequest change) {
+        String what = change.getDecommissionCount() > 0
+                ? "decommission brokers " + change.getDecommissionList()
+                : "change the balancer";
+        AlterBalancerResponse response = ask(
+                        what, AdminServiceGrpc.getAlterBalancerMethod(), change, AlterBalancerResponse::getError)
+                .value();
+        AdminErrors.check(what, response.getError(), response.getErrorMessage());
+        return response.getMetadataIndex();
+    }
+
+    @Override
+    public DescribeBalancerResponse describeBalancer() {
+        try {
+            return ask(
+                            "describe the balancer",
+                            AdminServiceGrpc.getDescribeBalancerMethod(),
+                            DescribeBalancerRequest.getDefaultInstance(),
+                            answer -> ErrorCode.ERROR_CODE_UNSPECIFIED)
+                    .value();
+        } catch (TidemarkException e) {
+            // The request has no fields, so only a node that predates the RPC finds it invalid.
+            if (e.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST) {
+                return DescribeBalancerResponse.getDefaultInstance();
+            }
+            throw e;
+        }
     }
 
     @Override

@@ -96,6 +96,7 @@ final class BrokerRole {
     private final BrokerTransactions transactions;
     private final BrokerHealth health;
     private final BrokerOutage outage;
+    private final DiskReporter diskReporter;
     private final ImageProgress progress = new ImageProgress();
     private final StartingBrokers starting;
     private final ExecutorService decoding;
@@ -124,6 +125,7 @@ final class BrokerRole {
         starting = new StartingBrokers(parts.clock());
         identity = new BrokerIdentity(config.nodeId());
         outage = new BrokerOutage(identity, parts.loops()::silenceClients);
+        diskReporter = new DiskReporter(identity, parts.metadata(), this::snapshot);
         cleanShutdown = new CleanShutdownFile(directory.path());
         lastShutdown = cleanShutdown.take();
         registeredBoot = new RegisteredBoot(directory.path());
@@ -253,6 +255,7 @@ final class BrokerRole {
         parts.metadata().addListener(starting);
         parts.metadata().addListener(progress);
         parts.metadata().addListener(health);
+        diskReporter.start();
         QueueWarmUp.run(directory.path());
         progress.reached(0).thenRunAsync(this::recoverAndLive, decoding).exceptionally(death -> {
             parts.fatal().onFatal("the broker could not start", death);
@@ -433,6 +436,7 @@ final class BrokerRole {
         if (current != null) {
             current.close();
         }
+        diskReporter.close();
         health.stop();
         samples().close();
         transactions.stop();

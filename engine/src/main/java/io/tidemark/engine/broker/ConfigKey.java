@@ -270,6 +270,7 @@ final class ConfigKey {
                     + " report their logs before it elects the most complete one. Read by voters.");
 
     static final TransactionKeys TRANSACTIONS = new TransactionKeys(ALL);
+    static final BalancerKeys BALANCER = new BalancerKeys(ALL);
     static final TlsKeys TLS = new TlsKeys(ALL);
     static final LoginKeys LOGIN = new LoginKeys(ALL);
     static final AccessKeys ACCESS = new AccessKeys(ALL);

@@ -196,6 +196,7 @@ public final class Node {
         try {
             QuorumNode started = QuorumNode.start(listen == null ? settings : settings.withRaftListen(listen));
             closing.add("quorum", started);
+            started.enableBalancer(ConfigKey.BALANCER.read(config));
             if (config.get(ConfigKey.QUORUM_AUTO_REPLACE)) {
                 started.enableVoterReplacement();
             }

@@ -4,6 +4,7 @@ package io.tidemark.engine.monitor;
 import io.tidemark.engine.observe.Metric;
 import io.tidemark.engine.observe.Samples;
 import io.tidemark.metadata.command.BackupCommands;
+import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.control.RackSpread;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
@@ -11,6 +12,7 @@ import io.tidemark.metadata.image.Demotion;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.BalancerWait;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -45,6 +47,13 @@ public final class ClusterSamples {
         out.add(Metric.BROKERS, image.brokers().size());
         out.add(Metric.BROKERS_FENCED, count(image.brokers().values(), BrokerImage::fenced));
         out.add(Metric.BROKERS_DEMOTED, Demotion.all(image).size());
+        out.add(
+                Metric.BROKERS_DECOMMISSIONED,
+                image.rows(BalancerCommands.DECOMMISSIONS).size());
+        out.add(Metric.BALANCER_MOVES, BalancerCommands.running(image).size());
+        out.add(
+                Metric.BALANCER_BLOCKED,
+                count(BalancerCommands.status(image).getWaitsList(), BalancerWait::getBlocked));
         addBackups(image, wallMs, detailLimit, out);
         return out;
     }

@@ -43,6 +43,13 @@ public enum Metric {
             Section.CLUSTER,
             "tidemark_brokers_demoted",
             "Brokers that are demoted or on probation after a gray failure"),
+    BROKERS_DECOMMISSIONED(
+            Section.CLUSTER, "tidemark_brokers_decommissioned", "Decommissioned brokers that are still registered"),
+    BALANCER_MOVES(Section.CLUSTER, "tidemark_balancer_moves", "Running reassignments that the balancer started"),
+    BALANCER_BLOCKED(
+            Section.CLUSTER,
+            "tidemark_balancer_blocked",
+            "Reasons why the balancer cannot start a move until an operator acts; see `tidemark balancer status`"),
     LEADER_ELECTIONS(
             Section.CLUSTER,
             "tidemark_leader_elections_total",

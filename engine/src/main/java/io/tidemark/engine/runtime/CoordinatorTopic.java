@@ -2,6 +2,7 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.metadata.client.MetadataClient;
+import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.ConfigChange;
 import io.tidemark.metadata.command.ClusterCommand.ReplicaChange;
@@ -130,7 +131,7 @@ final class CoordinatorTopic {
         for (BrokerImage broker : image.brokers().values()) {
             if (target.contains(broker.brokerId())) {
                 usedRacks.add(broker.rack());
-            } else if (broker.takesLeaders()) {
+            } else if (broker.takesLeaders() && !BalancerCommands.isDecommissioned(image, broker.brokerId())) {
                 candidates.add(broker);
             }
         }

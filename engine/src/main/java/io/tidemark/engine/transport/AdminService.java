@@ -4,6 +4,8 @@ package io.tidemark.engine.transport;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.engine.request.admin.AdminRequests;
 import io.tidemark.v1.AdminServiceGrpc;
+import io.tidemark.v1.AlterBalancerRequest;
+import io.tidemark.v1.AlterBalancerResponse;
 import io.tidemark.v1.AlterConfigsRequest;
 import io.tidemark.v1.AlterConfigsResponse;
 import io.tidemark.v1.AlterReassignmentsRequest;
@@ -16,6 +18,8 @@ import io.tidemark.v1.DeleteTopicRequest;
 import io.tidemark.v1.DeleteTopicResponse;
 import io.tidemark.v1.DescribeBackupsRequest;
 import io.tidemark.v1.DescribeBackupsResponse;
+import io.tidemark.v1.DescribeBalancerRequest;
+import io.tidemark.v1.DescribeBalancerResponse;
 import io.tidemark.v1.DescribeClusterRequest;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeConfigsRequest;
@@ -133,6 +137,16 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     public void planReassignments(
             PlanReassignmentsRequest request, StreamObserver<PlanReassignmentsResponse> observer) {
         UnaryCalls.now(request, observer, requests.cluster()::planReassignments);
+    }
+
+    @Override
+    public void alterBalancer(AlterBalancerRequest request, StreamObserver<AlterBalancerResponse> observer) {
+        UnaryCalls.later(request, observer, requests.cluster()::alterBalancer);
+    }
+
+    @Override
+    public void describeBalancer(DescribeBalancerRequest request, StreamObserver<DescribeBalancerResponse> observer) {
+        UnaryCalls.now(request, observer, requests.cluster()::describeBalancer);
     }
 
     @Override

@@ -80,13 +80,14 @@ final class RpcPermissions {
         declare(admin, Permission.TOPIC_ALTER_CONFIGS, "AlterConfigs");
         declare(admin, Permission.TOPIC_DESCRIBE_CONFIGS, "DescribeConfigs");
         declare(admin, Permission.CLUSTER_DESCRIBE, "RecordBackups", "DescribeBackups");
-        declare(admin, Permission.CLUSTER_DESCRIBE, "DescribeReplicas", "PlanReassignments");
+        declare(admin, Permission.CLUSTER_DESCRIBE, "DescribeReplicas", "PlanReassignments", "DescribeBalancer");
         declare(
                 admin,
                 Permission.CLUSTER_ALTER,
                 "AlterReassignments",
                 "UnregisterBroker",
                 "DrainBroker",
+                "AlterBalancer",
                 "ElectLeaders");
     }
 

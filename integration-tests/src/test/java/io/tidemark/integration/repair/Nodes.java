@@ -26,6 +26,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -116,6 +117,15 @@ final class Nodes implements AutoCloseable {
         } catch (IOException failed) {
             return "";
         }
+    }
+
+    int controller() {
+        AtomicInteger id = new AtomicInteger();
+        await("a controller", () -> {
+            id.set(admin.describeCluster().getControllerId());
+            return id.get() > 0;
+        });
+        return id.get();
     }
 
     Admin admin() {

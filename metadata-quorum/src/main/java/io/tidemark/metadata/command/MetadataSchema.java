@@ -14,6 +14,7 @@ final class MetadataSchema {
             DemotionCommands.FAMILY,
             DrillCommands.FAMILY,
             RequestStop.FAMILY,
+            BalancerCommands.FAMILY,
             ListenerCommands.FAMILY,
             SecurityCommands.FAMILY,
             TopicCommands.FAMILY,

@@ -3,6 +3,7 @@ package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.AddWithinShare;
 import io.tidemark.metadata.command.BackupCommands.RecordBackups;
+import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.Caller;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.AddPartitions;
@@ -56,6 +57,9 @@ public final class ClusterController {
             on(UnfenceBroker.class, Fencing::unfence),
             on(BeginShutdown.class, ControlledShutdown::decide),
             on(RequestStop.class, SafeStops::decide),
+            on(BalancerCommands.Alter.class, BalancerChanges::decide),
+            on(BalancerCommands.Step.class, BalancerSteps::decide),
+            on(BalancerCommands.ReportDisk.class, ClusterController::rejectReport),
             on(CreateTopic.class, TopicCreation::decide),
             on(TopicStateCommands.Create.class, TopicCreation::decideInState),
             on(TopicStateCommands.Alter.class, TopicAlterations::decide),
@@ -124,9 +128,9 @@ public final class ClusterController {
         return command.caller() == Caller.CONTROLLER && !(command instanceof FormatCluster || command instanceof NoOp);
     }
 
-    private static Decision rejectReport(ClusterDraft draft, ReportRecoveredLogs unused) {
+    private static Decision rejectReport(ClusterDraft draft, ClusterCommand unused) {
         return draft.refused(
-                ErrorCode.ERROR_CODE_INVALID_REQUEST, "reports of recovered logs are not written to the metadata log");
+                ErrorCode.ERROR_CODE_INVALID_REQUEST, "a broker's reports are not written to the metadata log");
     }
 
     private static <C extends ClusterCommand> Rule<C> on(Class<C> type, BiFunction<ClusterDraft, C, Decision> decider) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
+import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.DrillCommands;
 import io.tidemark.metadata.command.DrillCommands.ChangeDrill;
@@ -144,6 +145,7 @@ public final class DrillRules {
     private static List<List<Integer>> canaryAssignment(ClusterDraft cluster, int brokerId) {
         List<Integer> replicas = new ArrayList<>(List.of(brokerId));
         cluster.before().brokers().keySet().stream()
+                .filter(id -> !BalancerCommands.isDecommissioned(cluster.before(), id))
                 .filter(id -> id != brokerId && cluster.takesLeaders(id))
                 .limit(CANARY_REPLICAS - 1)
                 .forEach(replicas::add);

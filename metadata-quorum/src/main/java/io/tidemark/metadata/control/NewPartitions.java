@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
+import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.RecoveryState;
 import java.util.List;
@@ -26,6 +27,7 @@ final class NewPartitions {
                             + ": every partition must have the same number of replicas, equal to the"
                             + " replication factor and at least one"
                     : problem(cluster, replicas);
+            problem = problem == null ? decommissioned(cluster, replicas) : problem;
             if (problem != null) {
                 return problem;
             }
@@ -48,6 +50,15 @@ final class NewPartitions {
             }
         }
         return null;
+    }
+
+    /** One line that names a broker among these that must not get a new replica; null if there is none. */
+    static @Nullable String decommissioned(ClusterDraft cluster, List<Integer> brokerIds) {
+        return brokerIds.stream()
+                .filter(id -> BalancerCommands.isDecommissioned(cluster.before(), id))
+                .map(id -> "replicas " + brokerIds + ": broker " + id + " is decommissioned; choose another")
+                .findFirst()
+                .orElse(null);
     }
 
     /** A partition whose replicas are in sync if they are alive, since there is nothing to catch up with. */

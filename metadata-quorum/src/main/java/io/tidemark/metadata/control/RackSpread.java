@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
+import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.ClusterCommand.ReplicaChange;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
@@ -22,7 +23,7 @@ public final class RackSpread {
     private RackSpread(ClusterImage image) {
         this.plan = new ReplicaPlan(image, BrokerImage::takesLeaders);
         this.rackCount = (int) image.brokers().values().stream()
-                .filter(BrokerImage::isEligible)
+                .filter(broker -> broker.isEligible() && !BalancerCommands.isDecommissioned(image, broker.brokerId()))
                 .map(BrokerImage::rack)
                 .distinct()
                 .count();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
+import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.ClusterCommand.ReassignPartitions;
 import io.tidemark.metadata.command.ClusterCommand.ReplicaChange;
 import io.tidemark.metadata.command.CommandAnswer;
@@ -34,7 +35,7 @@ final class Reassignment {
                 new CommandAnswer(ErrorCode.ERROR_CODE_UNSPECIFIED, "", cluster.index(), -1, null, outcomes, -1));
     }
 
-    private static PartitionOutcome outcome(ClusterDraft cluster, ReplicaChange change) {
+    static PartitionOutcome outcome(ClusterDraft cluster, ReplicaChange change) {
         PartitionKey key = change.partition();
         PartitionImage partition = cluster.partition(key);
         if (partition == null || cluster.isDeleted(key.topicId())) {
@@ -45,6 +46,8 @@ final class Reassignment {
                 change.replicas().isEmpty() ? cancel(cluster, key, draft) : start(cluster, key, draft, change);
         if (error == ErrorCode.ERROR_CODE_UNSPECIFIED) {
             cluster.put(key, draft);
+            // Whoever changes a reassignment takes it over from the balancer.
+            cluster.remove(BalancerCommands.MOVES, key);
         }
         return new PartitionOutcome(key, error, cluster.partition(key));
     }
@@ -64,7 +67,8 @@ final class Reassignment {
         if (change.throttleBytesPerS() > 0 && cluster.before().featureLevel() < FeatureLevel.THROTTLED_MOVES) {
             return ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
         }
-        if (NewPartitions.problem(cluster, target) != null) {
+        if (NewPartitions.problem(cluster, target) != null
+                || NewPartitions.decommissioned(cluster, BrokerIds.without(target, partition.replicas)) != null) {
             return ErrorCode.ERROR_CODE_INVALID_REPLICATION_FACTOR;
         }
         List<Integer> settled = settled(partition);

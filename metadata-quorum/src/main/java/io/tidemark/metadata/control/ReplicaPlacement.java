@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
+import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
@@ -68,6 +69,7 @@ final class ReplicaPlacement {
         return image.brokers().values().stream()
                 .filter(broker ->
                         !broker.inControlledShutdown() || image.featureLevel() >= FeatureLevel.STOPPED_REPLICAS)
+                .filter(broker -> !BalancerCommands.isDecommissioned(image, broker.brokerId()))
                 .toList();
     }
 

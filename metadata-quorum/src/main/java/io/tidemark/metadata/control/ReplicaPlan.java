@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
+import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
@@ -22,7 +23,7 @@ final class ReplicaPlan {
     ReplicaPlan(ClusterImage image, Predicate<BrokerImage> mayGetMore) {
         this.image = image;
         for (BrokerImage broker : image.brokers().values()) {
-            if (mayGetMore.test(broker)) {
+            if (mayGetMore.test(broker) && !BalancerCommands.isDecommissioned(image, broker.brokerId())) {
                 replicasOf.put(broker.brokerId(), 0);
             }
         }

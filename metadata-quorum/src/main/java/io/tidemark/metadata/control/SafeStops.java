@@ -85,7 +85,7 @@ public final class SafeStops {
 
     private static String quorumBlocker(ClusterImage image, RequestStop request, long timeMs) {
         int majority = request.voterCount() / 2 + 1;
-        if (request.voterCount() <= majority || !request.liveVoters().contains(request.nodeId())) {
+        if (request.voterCount() <= majority) {
             return "";
         }
         long remaining = request.liveVoters().stream()

@@ -97,6 +97,18 @@ public record PartitionImage(
         return !hasLeader() && isr.isEmpty() && elr.isEmpty();
     }
 
+    /** Whether a reassignment is running. */
+    public boolean isMoving() {
+        return !adding.isEmpty() || !removing.isEmpty();
+    }
+
+    /** The replicas once the running reassignment has ended. */
+    public List<Integer> target() {
+        return removing.isEmpty()
+                ? replicas
+                : replicas.stream().filter(id -> !removing.contains(id)).toList();
+    }
+
     /** Whether some broker leads the partition. */
     public boolean hasLeader() {
         return leader != NO_LEADER;

@@ -3,6 +3,7 @@ package io.tidemark.metadata.ratis;
 
 import io.tidemark.metadata.client.Heartbeat;
 import io.tidemark.metadata.client.HeartbeatAnswer;
+import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
 import io.tidemark.metadata.command.ClusterCommand.FormatCluster;
@@ -28,6 +29,7 @@ import io.tidemark.metadata.remote.ImageFeed;
 import io.tidemark.metadata.remote.LoopThread;
 import io.tidemark.metadata.remote.QuorumMember;
 import io.tidemark.metadata.remote.QuorumView;
+import io.tidemark.v1.BalancerSettings;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.VoterReplication;
 import java.security.SecureRandom;
@@ -38,6 +40,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -77,6 +80,7 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
     private final AtomicBoolean imageMoved = new AtomicBoolean();
     private volatile long activeTerm = NONE;
     private @Nullable ControllerDuties duties;
+    private final ControllerBalancer balancer = new ControllerBalancer();
     private long proposedMs;
     private long formatDueMs;
     private long purgeDueMs;
@@ -135,6 +139,10 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         every(LOOK_MS, () -> withDuties(active -> membership.replaceNewDisk()));
     }
 
+    void configureBalancer(BalancerSettings defaults) {
+        execute(() -> balancer.configure(defaults, feed.image(), nowMs()));
+    }
+
     boolean isActive() {
         return activeTerm != NONE;
     }
@@ -144,22 +152,25 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         if (!isActive()) {
             return notActive();
         }
-        return command instanceof ReportRecoveredLogs report ? note(report) : proposals.propose(command, 0, timeoutMs);
+        if (command instanceof BalancerCommands.ReportDisk disk) {
+            return note(active -> balancer.onDiskReport(feed.image(), disk.report()));
+        }
+        return command instanceof ReportRecoveredLogs report
+                ? note(active -> active.onRecoveredLogs(feed.image(), report, nowMs()))
+                : proposals.propose(command, 0, timeoutMs);
     }
 
-    /** Keeps a broker's log end report in memory only: it need not outlive this controller. */
-    private CompletionStage<CommandAnswer> note(ReportRecoveredLogs report) {
+    /** Keeps a broker's report in memory only: it need not outlive this controller. */
+    private CompletionStage<CommandAnswer> note(Function<ControllerDuties, ErrorCode> keep) {
         CompletableFuture<CommandAnswer> answer = new CompletableFuture<>();
         boolean taken = execute(() -> {
             ControllerDuties active = duties;
             ClusterImage image = feed.image();
-            ErrorCode error = active == null
-                    ? ErrorCode.ERROR_CODE_NOT_CONTROLLER
-                    : active.onRecoveredLogs(image, report, nowMs());
+            ErrorCode error = active == null ? ErrorCode.ERROR_CODE_NOT_CONTROLLER : keep.apply(active);
             answer.complete(
                     error == ErrorCode.ERROR_CODE_UNSPECIFIED
                             ? CommandAnswer.ok(image.index())
-                            : CommandAnswer.failed(error, "the log end report was rejected", image.index()));
+                            : CommandAnswer.failed(error, "the report was rejected", image.index()));
             act();
         });
         if (!taken) {
@@ -255,6 +266,7 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         duties = new ControllerDuties(
                 DutyConfig.withLease(config.sessionTimeoutMs()), config.logComparisonWaitMs(), image, nowMs());
         activeTerm = term;
+        balancer.onActive(image, nowMs());
         handover.onActive(nowMs());
         proposedMs = nowMs();
         formatDueMs = nowMs();
@@ -384,6 +396,7 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
             for (ClusterCommand command : active.due(image, now)) {
                 propose(command);
             }
+            balancer.due(image, now).ifPresent(this::propose);
         });
     }
 

@@ -11,6 +11,7 @@ import io.tidemark.metadata.remote.ImageFeed;
 import io.tidemark.metadata.remote.QuorumMember;
 import io.tidemark.metadata.remote.QuorumView;
 import io.tidemark.tls.NodeTls;
+import io.tidemark.v1.BalancerSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -272,6 +273,11 @@ public final class QuorumNode implements AutoCloseable {
     /** While this node is the active controller, it adds voters that return with a new disk, one at a time. Call once. */
     public void enableVoterReplacement() {
         controller.enableVoterReplacement();
+    }
+
+    /** While this node is the active controller, it runs the balancer with these defaults. */
+    public void enableBalancer(BalancerSettings defaults) {
+        controller.configureBalancer(defaults);
     }
 
     /** Whether this node is the active controller. */

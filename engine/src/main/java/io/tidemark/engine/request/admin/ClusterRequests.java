@@ -7,6 +7,7 @@ import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.image.BrokerImage;
@@ -16,8 +17,12 @@ import io.tidemark.metadata.image.Demotion;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.v1.AlterBalancerRequest;
+import io.tidemark.v1.AlterBalancerResponse;
 import io.tidemark.v1.AlterReassignmentsRequest;
 import io.tidemark.v1.AlterReassignmentsResponse;
+import io.tidemark.v1.DescribeBalancerRequest;
+import io.tidemark.v1.DescribeBalancerResponse;
 import io.tidemark.v1.DescribeClusterRequest;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeReplicasRequest;
@@ -37,6 +42,8 @@ import java.util.stream.Stream;
 
 /** Operations on brokers, leaders and replica assignments. See {@link AdminRequests}. */
 public final class ClusterRequests {
+    private static final int BROKERS_MAX = 1_000;
+
     private final AdminBackend backend;
     private final Authorizer authorizer;
 
@@ -58,7 +65,8 @@ public final class ClusterRequests {
             Endpoint address = context.network().isEmpty()
                     ? broker.endpoint()
                     : BrokerListeners.orUnreachable(image, broker.brokerId(), context.network());
-            response.addBrokers(Descriptions.of(broker, address, Demotion.of(image, broker.brokerId())));
+            response.addBrokers(Descriptions.of(broker, address, Demotion.of(image, broker.brokerId())).toBuilder()
+                    .setDecommissioned(BalancerCommands.isDecommissioned(image, broker.brokerId())));
         }
         return response.build();
     }
@@ -142,6 +150,29 @@ public final class ClusterRequests {
                         .setError(answer.error())
                         .setErrorMessage(answer.message())
                         .build());
+    }
+
+    /** Changes the balancer's settings, or decommissions brokers. */
+    public CompletionStage<AlterBalancerResponse> alterBalancer(RequestContext context, AlterBalancerRequest request) {
+        authorizer.require(context, Permission.CLUSTER_ALTER, Authorizer.CLUSTER);
+        ControlLimits.check(
+                Math.max(request.getDecommissionCount(), request.getRecommissionCount()), BROKERS_MAX, "brokers");
+        return backend.submit(context, request, new BalancerCommands.Alter(request))
+                .thenApply(answer -> AlterBalancerResponse.newBuilder()
+                        .setError(answer.error())
+                        .setErrorMessage(answer.message())
+                        .setMetadataIndex(answer.index())
+                        .build());
+    }
+
+    /** Describes the balancer's moves and why others wait. Names only the topics that the caller may describe. */
+    public DescribeBalancerResponse describeBalancer(RequestContext context, DescribeBalancerRequest request) {
+        authorizer.require(context, Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER);
+        return BalancerDescription.of(
+                        backend.metadata().image(),
+                        topic -> authorizer.allows(context, Permission.TOPIC_DESCRIBE, topic))
+                .setHasController(backend.metadata().controllerId() >= 0)
+                .build();
     }
 
     /** Removes a fenced broker from the cluster. */

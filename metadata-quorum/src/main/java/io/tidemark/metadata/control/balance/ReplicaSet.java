@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.cli.placement;
+package io.tidemark.metadata.control.balance;
 
-import io.tidemark.client.TopicPartition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,14 +12,21 @@ import java.util.Objects;
 import java.util.function.ToIntFunction;
 
 /** The planned replicas of one partition, and the constraints on changing them. */
-final class ReplicaSet {
-    private final TopicPartition partition;
+public final class ReplicaSet {
+    private final Subject subject;
     private final List<Integer> current;
     private final Collection<Integer> pinned;
     private final Collection<Integer> candidates;
     private final int size;
     private final Map<Integer, String> racks;
     private final List<Integer> planned;
+
+    /**
+     * A partition.
+     *
+     * @param sizeBytes breaks ties; 0 if unknown
+     */
+    public record Subject(String topic, int partition, long sizeBytes) {}
 
     /**
      * Starts with the pinned replicas; {@link #fill} adds the others.
@@ -30,14 +36,14 @@ final class ReplicaSet {
      * @param candidates brokers that may hold the other replicas
      * @param size the replication factor after the plan
      */
-    ReplicaSet(
-            TopicPartition partition,
+    public ReplicaSet(
+            Subject subject,
             List<Integer> current,
             Collection<Integer> pinned,
             Collection<Integer> candidates,
             int size,
             Map<Integer, String> racks) {
-        this.partition = partition;
+        this.subject = subject;
         this.current = current;
         this.pinned = pinned;
         this.candidates = candidates;
@@ -46,8 +52,16 @@ final class ReplicaSet {
         this.planned = new ArrayList<>(pinned);
     }
 
-    TopicPartition partition() {
-        return partition;
+    /** The partition. */
+    public Subject subject() {
+        return subject;
+    }
+
+    /** Starts from the current replicas, whatever their racks. */
+    ReplicaSet keepCurrent() {
+        planned.clear();
+        planned.addAll(current);
+        return this;
     }
 
     List<Integer> planned() {
@@ -67,6 +81,10 @@ final class ReplicaSet {
         }
     }
 
+    boolean isPinned(int broker) {
+        return pinned.contains(broker);
+    }
+
     /** Whether a planned replica may move without leaving the partition in fewer racks. */
     boolean canMove(int from, int to) {
         return !pinned.contains(from)
@@ -84,12 +102,13 @@ final class ReplicaSet {
         return current.contains(broker) ? 0 : 1;
     }
 
-    boolean isChanged() {
+    /** Whether the plan adds or removes a replica. */
+    public boolean isChanged() {
         return planned.size() != current.size() || !planned.containsAll(current);
     }
 
     /** Returns the planned replicas in the current order; a new replica takes the place of one that leaves. */
-    List<Integer> ordered() {
+    public List<Integer> ordered() {
         Deque<Integer> added = new ArrayDeque<>(planned);
         added.removeAll(current);
         List<Integer> ordered = new ArrayList<>();

@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.cli.placement;
+package io.tidemark.metadata.control.balance;
 
-import io.tidemark.client.TopicPartition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -20,7 +22,7 @@ import java.util.stream.IntStream;
  * replica may move, and its cost is the change in the number of copies: -1, 0 or 1. Single moves are not enough, because
  * rack constraints can require a chain of moves through a third broker.
  */
-final class Balancer {
+public final class Balancer {
     private static final int UNREACHABLE = Integer.MAX_VALUE / 2;
     private static final int COSTS = 3;
 
@@ -34,33 +36,70 @@ final class Balancer {
     private final BitSet[] edges;
 
     /** Within this class, a broker is its index in {@code brokers}. Replicas on other brokers do not move. */
-    Balancer(List<Integer> brokers, List<ReplicaSet> sets, Map<TopicPartition, Long> sizeBytes) {
+    public Balancer(List<Integer> brokers, List<ReplicaSet> sets) {
         this.brokers = brokers;
         this.sets = sets;
-        this.sizes = sets.stream()
-                .mapToLong(set -> sizeBytes.getOrDefault(set.partition(), 0L))
-                .toArray();
+        this.sizes = sets.stream().mapToLong(set -> set.subject().sizeBytes()).toArray();
         this.load = new int[brokers.size()];
         Map<String, int[]> byTopic = new HashMap<>();
         this.topicLoads = sets.stream()
-                .map(set -> byTopic.computeIfAbsent(set.partition().topic(), unused -> new int[brokers.size()]))
+                .map(set -> byTopic.computeIfAbsent(set.subject().topic(), unused -> new int[brokers.size()]))
                 .toArray(int[][]::new);
         this.edges = new BitSet[load.length * load.length * COSTS];
         Arrays.setAll(edges, unused -> new BitSet());
     }
 
     /** Fills and balances the sets in place. */
-    void run() {
+    public void run() {
+        run(chain -> true);
+    }
+
+    /** One replica's move. */
+    record Move(ReplicaSet set, int from, int to) {}
+
+    /** The same, until a chain of moves is not admitted. Each chain improves the balance, so the plan is useful that far. */
+    void run(Predicate<List<Move>> admit) {
         for (int index = 0; index < sets.size(); index++) {
             int[] topicLoad = topicLoads[index];
             sets.get(index).fill(id -> brokers.contains(id) ? topicLoad[brokers.indexOf(id)] : Integer.MAX_VALUE);
             account(index, 1);
         }
         for (List<Step> chain = nextChain(); !chain.isEmpty(); chain = nextChain()) {
+            if (!admit.test(chain.stream()
+                    .map(step -> new Move(sets.get(step.set()), brokers.get(step.from()), brokers.get(step.to())))
+                    .toList())) {
+                return;
+            }
             for (Step step : chain) {
                 account(step.set(), -1);
                 sets.get(step.set()).move(brokers.get(step.from()), brokers.get(step.to()));
                 account(step.set(), 1);
+            }
+        }
+    }
+
+    /**
+     * Reorders the partitions that change anyway, so that a new broker also becomes a preferred leader.
+     *
+     * @param leaders for each broker, the partitions that prefer it once the plan is done; updated
+     */
+    public static void spreadLeaders(
+            Map<Integer, Integer> leaders, Collection<List<Integer>> changed, Collection<Integer> available) {
+        boolean improved = true;
+        while (improved) {
+            improved = false;
+            for (List<Integer> replicas : changed) {
+                int first = replicas.get(0);
+                int best = replicas.stream()
+                        .filter(available::contains)
+                        .min(Comparator.comparingInt(id -> leaders.getOrDefault(id, 0)))
+                        .orElse(first);
+                if (leaders.getOrDefault(first, 0) - leaders.getOrDefault(best, 0) > 1) {
+                    Collections.swap(replicas, 0, replicas.indexOf(best));
+                    leaders.merge(first, -1, Integer::sum);
+                    leaders.merge(best, 1, Integer::sum);
+                    improved = true;
+                }
             }
         }
     }
@@ -77,6 +116,9 @@ final class Balancer {
             }
             load[from] += sign;
             topicLoads[index][from] += sign;
+            if (set.isPinned(id)) {
+                continue;
+            }
             for (int to = 0; to < load.length; to++) {
                 if (set.canMove(id, brokers.get(to))) {
                     edge(from, to, set.copies(brokers.get(to)) - set.copies(id)).set(index, sign > 0);
