@@ -7,6 +7,7 @@ import io.tidemark.benchmarks.micro.AclCost;
 import io.tidemark.benchmarks.peer.DevStart;
 import io.tidemark.benchmarks.peer.ManyPartitions;
 import io.tidemark.benchmarks.peer.QuietPartitions;
+import io.tidemark.benchmarks.peer.TransactionBenchmark;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Command;
             QuietPartitions.class,
             DevStart.class,
             ManyPartitions.class,
+            TransactionBenchmark.class,
             TlsCommand.class,
             AclCost.class
         })

@@ -178,7 +178,7 @@ final class KafkaSystem implements LogSystem {
         return KafkaPerfTool.bestRate(Files.readString(log));
     }
 
-    private Map<String, Object> clientConfig(Map<String, String> more) {
+    Map<String, Object> clientConfig(Map<String, String> more) {
         Map<String, Object> config = new TreeMap<>(timeouts.client());
         config.putAll(more);
         config.putAll(encryption.kafkaClient());

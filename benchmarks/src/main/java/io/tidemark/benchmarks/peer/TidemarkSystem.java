@@ -235,7 +235,7 @@ public final class TidemarkSystem implements LogSystem {
         return new ClientConfig(config);
     }
 
-    private Map<String, Object> kafkaConfig(Map<String, String> more) {
+    Map<String, Object> kafkaConfig(Map<String, String> more) {
         Map<String, Object> config = new TreeMap<>(more);
         config.putAll(encryption.kafkaClient());
         config.put("bootstrap.servers", addresses(KAFKA_PORT));
