@@ -46,6 +46,7 @@ import io.tidemark.engine.transport.ReplicaFetchService;
 import io.tidemark.engine.transport.RequestTimeCalls;
 import io.tidemark.engine.transport.SecurityService;
 import io.tidemark.engine.transport.TopicStateService;
+import io.tidemark.engine.transport.TransactionService;
 import io.tidemark.engine.transport.TransferService;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
@@ -191,6 +192,7 @@ final class BrokerRole {
                                 samples().service(),
                                 transactions.service(),
                                 new GroupService(context.groups()),
+                                new TransactionService(context.transactions(), context.groups()),
                                 new ReplicaFetchService(shared)),
                         List.of(
                                 new AdminService(new AdminRequests(context.admin())),

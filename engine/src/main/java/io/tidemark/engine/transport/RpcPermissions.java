@@ -16,6 +16,7 @@ import io.tidemark.v1.ReplicaServiceGrpc;
 import io.tidemark.v1.SecurityServiceGrpc;
 import io.tidemark.v1.TopicStateServiceGrpc;
 import io.tidemark.v1.TransactionPeerServiceGrpc;
+import io.tidemark.v1.TransactionServiceGrpc;
 import io.tidemark.v1.TransferServiceGrpc;
 import java.util.HashMap;
 import java.util.Map;
@@ -97,6 +98,21 @@ final class RpcPermissions {
         declare(security, Permission.CLUSTER_DESCRIBE, "DescribeUsers", "DescribeAcls");
         declare(security, Permission.CLUSTER_ALTER_CONFIGS, "AlterQuotas");
         declare(security, Permission.CLUSTER_DESCRIBE_CONFIGS, "DescribeQuotas");
+
+        String transaction = TransactionServiceGrpc.SERVICE_NAME;
+        declare(
+                transaction,
+                Permission.TRANSACTIONAL_ID_WRITE,
+                "InitTransactions",
+                "CommitTransactionOffsets",
+                "EndTransaction");
+        declare(
+                transaction,
+                Permission.TRANSACTIONAL_ID_DESCRIBE,
+                "FindTransactionCoordinator",
+                "ListTransactions",
+                "DescribeTransaction");
+        declare(transaction, Permission.CLUSTER_ALTER, "AbortTransaction");
     }
 
     private RpcPermissions() {}

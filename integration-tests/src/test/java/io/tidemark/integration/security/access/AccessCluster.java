@@ -86,7 +86,8 @@ final class AccessCluster implements AutoCloseable {
 
     static Acl acl(String user, String text) {
         String[] parts = text.replace("!", "").split(":", -1);
-        String name = Map.of("TOPIC", "orders", "GROUP", "billing").getOrDefault(parts[0], Acls.CLUSTER_NAME);
+        String name = Map.of("TOPIC", "orders", "GROUP", "billing", "TRANSACTIONAL_ID", "payments")
+                .getOrDefault(parts[0], Acls.CLUSTER_NAME);
         return Acls.allow(
                         "User:" + user,
                         AclOperation.valueOf("ACL_OPERATION_" + parts[1]),

@@ -6,9 +6,11 @@ import static io.tidemark.integration.security.access.AccessCluster.NODE;
 import static io.tidemark.testkit.ClusterSecurity.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.client.producer.TransactionalProducer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -27,7 +29,9 @@ class AccessRulesTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        cluster = new AccessCluster(directory);
+        cluster = new AccessCluster(directory, Map.of("transaction.state.log.num.partitions", "1"));
+        TransactionalProducer.create(cluster.nodes.clientConfig().with("transactional.id", "payments"))
+                .close();
     }
 
     @AfterAll
@@ -81,6 +85,7 @@ class AccessRulesTest {
                     List.of(
                             "TOPIC:ALL",
                             "GROUP:ALL",
+                            "TRANSACTIONAL_ID:ALL",
                             "CLUSTER:ALL",
                             "!CLUSTER:CREATE",
                             "!CLUSTER:IDEMPOTENT_WRITE",
