@@ -201,6 +201,11 @@ public interface Admin extends AutoCloseable {
         throw new UnsupportedOperationException("this Admin implementation does not manage security");
     }
 
+    /** Transactions. The result shares this client's connections. */
+    default TransactionAdmin transactions() {
+        throw new UnsupportedOperationException("this Admin implementation does not manage transactions");
+    }
+
     /** The metadata quorum as one of its nodes sees it. */
     DescribeQuorumResponse describeQuorum();
 

@@ -100,6 +100,11 @@ final class GrpcAdmin implements Admin {
     }
 
     @Override
+    public TransactionAdmin transactions() {
+        return new TransactionAdmin(metadata, connections, calls, timeoutMs);
+    }
+
+    @Override
     public void deleteTopic(String name) {
         topics.deleteTopic(name);
     }

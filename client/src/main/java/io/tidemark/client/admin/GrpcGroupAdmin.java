@@ -2,7 +2,6 @@
 package io.tidemark.client.admin;
 
 import io.grpc.MethodDescriptor;
-import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.Consumer;
@@ -13,22 +12,14 @@ import io.tidemark.client.consumer.GroupOffsets;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.metadata.AnyNodeCalls;
 import io.tidemark.client.metadata.AnyNodeCalls.Answer;
-import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.ClusterMetadata;
 import io.tidemark.client.metadata.Connections;
-import io.tidemark.client.metadata.Lane;
 import io.tidemark.client.metadata.MonotonicClock;
-import io.tidemark.client.metadata.NodeAddress;
-import io.tidemark.client.metadata.UnaryCall;
-import io.tidemark.v1.AdminServiceGrpc;
-import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.CommittedOffset;
 import io.tidemark.v1.DeleteGroupRequest;
 import io.tidemark.v1.DeleteGroupResponse;
-import io.tidemark.v1.DescribeClusterRequest;
-import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeGroupRequest;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.ErrorCode;
@@ -47,14 +38,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /** {@link GroupAdmin} over the wire. */
 final class GrpcGroupAdmin implements GroupAdmin {
-    private static final int ATTEMPT_TIMEOUT_MS = 2_000;
-    private static final int PAUSE_NS = 50_000_000;
     /** How long the oldest unread records are waited for; a lag without them is told in records only. */
     private static final int READ_MS = 3_000;
 
@@ -88,56 +75,14 @@ final class GrpcGroupAdmin implements GroupAdmin {
     }
 
     private List<ListGroupsResponse> listings() {
-        List<ListGroupsResponse> listings = new ArrayList<>();
-        DescribeClusterResponse cluster = anyNode.ask(
+        return new EveryBroker(anyNode, connections, timeoutMs)
+                .ask(
                         new AnyNodeCalls.Question<>(
-                                "describe the cluster",
-                                AdminServiceGrpc.getDescribeClusterMethod(),
-                                DescribeClusterRequest.getDefaultInstance(),
-                                answer -> ErrorCode.ERROR_CODE_UNSPECIFIED),
-                        timeoutMs)
-                .value();
-        for (BrokerDescription broker : cluster.getBrokersList()) {
-            // A fenced broker leads nothing, and so coordinates nothing.
-            if (!broker.getFenced()) {
-                listings.add(groupsOf(broker));
-            }
-        }
-        return listings;
-    }
-
-    private ListGroupsResponse groupsOf(BrokerDescription broker) {
-        NodeAddress node = NodeAddress.of(broker.getEndpoint());
-        long deadlineMs = MonotonicClock.nowMs() + timeoutMs;
-        String problem;
-        do {
-            try {
-                ListGroupsResponse answer = UnaryCall.start(
-                                connections.channel(node, Lane.CONTROL),
+                                "groups",
                                 GroupServiceGrpc.getListGroupsMethod(),
                                 ListGroupsRequest.getDefaultInstance(),
-                                ATTEMPT_TIMEOUT_MS)
-                        .get();
-                if (answer.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED) {
-                    return answer;
-                }
-                problem = answer.getErrorMessage();
-            } catch (ExecutionException failed) {
-                CallFault fault = CallFault.of(failed).at(node);
-                if (fault.isAccessFailure()) {
-                    throw fault.toException("list groups", Outcome.NOT_WRITTEN);
-                }
-                problem = String.valueOf(failed.getMessage());
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-                problem = "interrupted";
-            }
-            LockSupport.parkNanos(PAUSE_NS);
-        } while (MonotonicClock.nowMs() < deadlineMs && !Thread.currentThread().isInterrupted());
-        throw new TidemarkException(
-                ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT,
-                "broker " + broker.getBrokerId() + " failed to list its groups: " + problem,
-                Outcome.NOT_WRITTEN);
+                                ListGroupsResponse::getError),
+                        ListGroupsResponse::getErrorMessage);
     }
 
     @Override
@@ -191,7 +136,7 @@ final class GrpcGroupAdmin implements GroupAdmin {
         Map<TopicPartition, GroupLag> lags = new LinkedHashMap<>();
         try (Consumer consumer = Consumer.create(config.with("max.partition.fetch.bytes", "1"))) {
             Map<TopicPartition, Long> starts = consumer.beginningOffsets(committed.keySet());
-            Map<TopicPartition, Long> ends = consumer.endOffsets(committed.keySet());
+            Map<TopicPartition, Long> ends = new LinkedHashMap<>(consumer.endOffsets(committed.keySet()));
             Map<TopicPartition, Long> unread = new LinkedHashMap<>();
             committed.forEach((partition, offset) -> {
                 long next = Math.max(offset, starts.getOrDefault(partition, 0L));
@@ -199,7 +144,15 @@ final class GrpcGroupAdmin implements GroupAdmin {
                     unread.put(partition, next);
                 }
             });
-            Map<TopicPartition, Long> oldest = timestampsAt(consumer, unread);
+            Map<TopicPartition, Long> oldest = timestampsAt(consumer, unread, ends);
+            unread.forEach((partition, offset) -> {
+                // Only transaction markers and aborted records are left, which are no lag.
+                if (!oldest.containsKey(partition)
+                        && consumer.position(partition) >= ends.getOrDefault(partition, 0L)) {
+                    ends.put(partition, offset);
+                }
+            });
+            unread.entrySet().removeIf(each -> each.getValue().equals(ends.get(each.getKey())));
             long nowMs = System.currentTimeMillis();
             committed.forEach((partition, offset) -> {
                 Long timestampMs = oldest.get(partition);
@@ -217,7 +170,8 @@ final class GrpcGroupAdmin implements GroupAdmin {
         return lags;
     }
 
-    private static Map<TopicPartition, Long> timestampsAt(Consumer consumer, Map<TopicPartition, Long> offsets) {
+    private static Map<TopicPartition, Long> timestampsAt(
+            Consumer consumer, Map<TopicPartition, Long> offsets, Map<TopicPartition, Long> ends) {
         Map<TopicPartition, Long> found = new LinkedHashMap<>();
         Set<TopicPartition> missing = new TreeSet<>(offsets.keySet());
         long deadlineMs = MonotonicClock.nowMs() + READ_MS;
@@ -230,6 +184,7 @@ final class GrpcGroupAdmin implements GroupAdmin {
                     found.put(partition, record.timestampMs());
                 }
             }
+            missing.removeIf(partition -> consumer.position(partition) >= ends.getOrDefault(partition, 0L));
         }
         return found;
     }

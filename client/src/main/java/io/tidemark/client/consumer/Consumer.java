@@ -32,7 +32,7 @@ public interface Consumer extends AutoCloseable {
     /** The next poll reads from the log start. */
     void seekToBeginning(Collection<TopicPartition> partitions);
 
-    /** The next poll reads from the high watermark. */
+    /** The next poll reads from the {@linkplain #endOffsets end}. */
     void seekToEnd(Collection<TopicPartition> partitions);
 
     /**
@@ -63,7 +63,10 @@ public interface Consumer extends AutoCloseable {
     /** Log start offsets. */
     Map<TopicPartition, Long> beginningOffsets(Collection<TopicPartition> partitions);
 
-    /** High watermarks. */
+    /**
+     * Last stable offsets, or high watermarks with {@code isolation.level=read_uncommitted}. The offsets before the end may hold
+     * transaction markers and no record, so compare it with {@link #position} to detect the end.
+     */
     Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions);
 
     /** First offset at or after a time, milliseconds since 1970-01-01 UTC; empty when there is none. */

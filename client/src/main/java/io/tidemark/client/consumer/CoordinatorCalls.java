@@ -17,29 +17,65 @@ import io.tidemark.client.metadata.UnaryCall;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FindCoordinatorRequest;
 import io.tidemark.v1.FindCoordinatorResponse;
+import io.tidemark.v1.FindTransactionCoordinatorRequest;
 import io.tidemark.v1.GroupServiceGrpc;
 import io.tidemark.v1.LeaderHint;
+import io.tidemark.v1.TransactionServiceGrpc;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Calls to a group's coordinator, wherever it is. Thread-safe. */
+/** Calls to the coordinator of a group or a transactional id, wherever it is. Thread-safe. */
 public final class CoordinatorCalls {
     private static final int ATTEMPT_TIMEOUT_MS = 10_000;
     private static final int PAUSE_MS = 25;
 
-    private final String groupId;
+    private final String subject;
+    private final AnyNodeCalls.Question<?, FindCoordinatorResponse> search;
+    private final boolean isTransaction;
     private final AnyNodeCalls anyNode;
     private final Connections connections;
     private volatile @Nullable Coordinator coordinator;
 
     /** Calls to the coordinator of this group. */
     public CoordinatorCalls(String groupId, ClusterMetadata metadata, Connections connections) {
-        this.groupId = groupId;
+        this(
+                "group " + groupId,
+                GroupServiceGrpc.getFindCoordinatorMethod(),
+                FindCoordinatorRequest.newBuilder().setGroupId(groupId).build(),
+                false,
+                metadata,
+                connections);
+    }
+
+    private <Q> CoordinatorCalls(
+            String subject,
+            MethodDescriptor<Q, FindCoordinatorResponse> method,
+            Q request,
+            boolean isTransaction,
+            ClusterMetadata metadata,
+            Connections connections) {
+        this.subject = subject;
+        this.search = new AnyNodeCalls.Question<>(
+                "find the coordinator of " + subject, method, request, FindCoordinatorResponse::getError);
+        this.isTransaction = isTransaction;
         this.anyNode = new AnyNodeCalls(metadata, connections);
         this.connections = connections;
+    }
+
+    /** Calls to the coordinator of this transactional id. */
+    public static CoordinatorCalls ofTransactionalId(String id, ClusterMetadata metadata, Connections connections) {
+        return new CoordinatorCalls(
+                "transactional id " + id,
+                TransactionServiceGrpc.getFindTransactionCoordinatorMethod(),
+                FindTransactionCoordinatorRequest.newBuilder()
+                        .setTransactionalId(id)
+                        .build(),
+                true,
+                metadata,
+                connections);
     }
 
     /**
@@ -97,6 +133,7 @@ public final class CoordinatorCalls {
                 return true;
             }
             case ERROR_CODE_COORDINATOR_LOADING,
+                    ERROR_CODE_CONCURRENT_TRANSACTIONS,
                     ERROR_CODE_COORDINATOR_NOT_AVAILABLE,
                     ERROR_CODE_REQUEST_TIMED_OUT,
                     ERROR_CODE_OVERLOADED -> {
@@ -128,8 +165,10 @@ public final class CoordinatorCalls {
                 if (!isPassing(code, question.hintOf().apply(answer))) {
                     return new AnyNodeCalls.Answer<>(answer, isUnsure);
                 }
-                isUnsure |= code != ErrorCode.ERROR_CODE_COORDINATOR_LOADING
-                        && code != ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE;
+                // Only a group coordinator promises that these two errors changed nothing.
+                isUnsure |= isTransaction
+                        || (code != ErrorCode.ERROR_CODE_COORDINATOR_LOADING
+                                && code != ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE);
                 problem = code.name();
             } catch (ExecutionException failed) {
                 CallFault fault = CallFault.of(failed);
@@ -145,7 +184,7 @@ public final class CoordinatorCalls {
             } catch (TidemarkException notFound) {
                 code = notFound.code();
                 problem = String.valueOf(notFound.getMessage());
-                if (CallFault.isAccessFailure(code)) {
+                if (endsSearch(code)) {
                     throw new TidemarkException(code, problem, isUnsure ? Outcome.UNKNOWN : Outcome.NOT_WRITTEN);
                 }
             } catch (InterruptedException interrupted) {
@@ -160,23 +199,20 @@ public final class CoordinatorCalls {
                 isUnsure ? Outcome.UNKNOWN : Outcome.NOT_WRITTEN);
     }
 
+    private boolean endsSearch(ErrorCode error) {
+        boolean isRefused = error == ErrorCode.ERROR_CODE_INVALID_REQUEST
+                || error == ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
+        return CallFault.isAccessFailure(error) || (isTransaction && isRefused);
+    }
+
     private Coordinator find(long timeoutMs) {
         Coordinator known = coordinator;
         long deadlineMs = MonotonicClock.nowMs() + timeoutMs;
         while (known == null) {
-            FindCoordinatorResponse answer = anyNode.ask(
-                            new AnyNodeCalls.Question<>(
-                                    "find the coordinator of group " + groupId,
-                                    GroupServiceGrpc.getFindCoordinatorMethod(),
-                                    FindCoordinatorRequest.newBuilder()
-                                            .setGroupId(groupId)
-                                            .build(),
-                                    FindCoordinatorResponse::getError),
-                            timeoutMs)
-                    .value();
-            if (CallFault.isAccessFailure(answer.getError())) {
+            FindCoordinatorResponse answer = anyNode.ask(search, timeoutMs).value();
+            if (endsSearch(answer.getError())) {
                 throw new TidemarkException(
-                        answer.getError(), "group " + groupId + ": " + answer.getErrorMessage(), Outcome.NOT_WRITTEN);
+                        answer.getError(), subject + ": " + answer.getErrorMessage(), Outcome.NOT_WRITTEN);
             }
             known = Coordinator.of(answer.getCoordinator());
             coordinator = known;
@@ -184,7 +220,7 @@ public final class CoordinatorCalls {
             if (known == null && leftMs <= 0) {
                 throw new TidemarkException(
                         ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE,
-                        "group " + groupId + " has no coordinator: " + answer.getErrorMessage(),
+                        subject + " has no coordinator: " + answer.getErrorMessage(),
                         Outcome.NOT_WRITTEN);
             }
             if (known == null) {

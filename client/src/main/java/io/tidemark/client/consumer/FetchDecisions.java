@@ -32,6 +32,7 @@ final class FetchDecisions {
 
     private final Leaders leaders;
     private final OffsetReset reset;
+    private final boolean readsCommitted;
 
     /** What is known of topics and who leads. */
     interface Leaders {
@@ -53,7 +54,8 @@ final class FetchDecisions {
         void onHint(TopicPartition partition, LeaderHint hint);
     }
 
-    FetchDecisions(Leaders leaders, OffsetReset reset) {
+    FetchDecisions(Leaders leaders, OffsetReset reset, boolean readsCommitted) {
+        this.readsCommitted = readsCommitted;
         this.leaders = leaders;
         this.reset = reset;
     }
@@ -165,9 +167,12 @@ final class FetchDecisions {
         }
     }
 
-    private static void onData(FetchState state, FetchedPartition answer) {
+    private void onData(FetchState state, FetchedPartition answer) {
         state.endBackoff();
-        state.onHighWatermark(answer.getHighWatermark());
+        state.onEndOffset(
+                readsCommitted && answer.hasLastStableOffset()
+                        ? answer.getLastStableOffset()
+                        : answer.getHighWatermark());
         try {
             RecordChunk chunk = RecordChunk.of(state.partition, FieldBytes.pieces(answer.getBatches()));
             if (chunk != null) {

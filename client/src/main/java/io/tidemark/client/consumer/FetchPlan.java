@@ -123,6 +123,7 @@ final class FetchPlan {
                 .setMaxWaitMs(waitMs(settings))
                 .setMinBytes(settings.minBytes())
                 .setMaxBytes(settings.maxBytes())
+                .setIsolation(settings.isolation())
                 // A leader that is told no rack serves everything itself.
                 .setRack(shunsNear ? "" : settings.rack());
         for (Asked each : asked) {

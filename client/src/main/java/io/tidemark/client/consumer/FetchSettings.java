@@ -4,6 +4,7 @@ package io.tidemark.client.consumer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.OffsetReset;
+import io.tidemark.v1.Isolation;
 
 /** How a consumer fetches; see {@link ClientKeys}. */
 record FetchSettings(
@@ -13,7 +14,8 @@ record FetchSettings(
         int partitionMaxBytes,
         int requestTimeoutMs,
         OffsetReset reset,
-        String rack) {
+        String rack,
+        Isolation isolation) {
     static FetchSettings of(ClientConfig config) {
         return new FetchSettings(
                 config.get(ClientKeys.FETCH_MIN_BYTES),
@@ -22,6 +24,14 @@ record FetchSettings(
                 config.get(ClientKeys.MAX_PARTITION_FETCH_BYTES),
                 config.get(ClientKeys.REQUEST_TIMEOUT_MS),
                 config.get(ClientKeys.AUTO_OFFSET_RESET),
-                config.get(ClientKeys.CLIENT_RACK));
+                config.get(ClientKeys.CLIENT_RACK),
+                isolationOf(config));
+    }
+
+    static Isolation isolationOf(ClientConfig config) {
+        return switch (config.get(ClientKeys.ISOLATION_LEVEL)) {
+            case READ_COMMITTED -> Isolation.ISOLATION_READ_COMMITTED;
+            case READ_UNCOMMITTED -> Isolation.ISOLATION_READ_UNCOMMITTED;
+        };
     }
 }

@@ -33,7 +33,7 @@ final class FetchState {
     private final Deque<RecordChunk> chunks = new ArrayDeque<>();
     private long position = NO_POSITION;
     private long fetchOffset = NO_POSITION;
-    private long highWatermark;
+    private long endOffset;
     private long seekCount;
     private long pausedUntilMs = Long.MIN_VALUE;
     private long failingSinceMs = NOT_FAILING;
@@ -195,13 +195,13 @@ final class FetchState {
         return nowMs < refusedUntilMs && id.equals(refusedTopicId);
     }
 
-    void onHighWatermark(long offset) {
-        highWatermark = offset;
+    void onEndOffset(long offset) {
+        endOffset = offset;
     }
 
-    /** Offsets between the position and the high watermark of the last fetch. */
+    /** Offsets between the position and the partition's end at the last fetch. */
     long lag() {
-        return hasPosition() ? Math.max(0, highWatermark - position) : 0;
+        return hasPosition() ? Math.max(0, endOffset - position) : 0;
     }
 
     boolean isFull() {

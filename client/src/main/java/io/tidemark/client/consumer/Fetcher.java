@@ -18,6 +18,7 @@ import io.tidemark.client.metadata.TopicView;
 import io.tidemark.client.metadata.UnaryCall;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
+import io.tidemark.v1.Isolation;
 import io.tidemark.v1.LeaderHint;
 import java.util.Collection;
 import java.util.HashMap;
@@ -58,7 +59,10 @@ final class Fetcher {
         this.metadata = metadata;
         this.connections = connections;
         this.inbox = inbox;
-        this.decisions = new FetchDecisions(new KnownLeaders(metadata), settings.reset());
+        this.decisions = new FetchDecisions(
+                new KnownLeaders(metadata),
+                settings.reset(),
+                settings.isolation() == Isolation.ISOLATION_READ_COMMITTED);
     }
 
     private record OpenFetch(

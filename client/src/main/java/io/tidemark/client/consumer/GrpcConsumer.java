@@ -58,7 +58,7 @@ final class GrpcConsumer implements Consumer {
         this.connections = Connections.of(config);
         this.metadata = new ClusterMetadata(config, connections);
         this.fetcher = new Fetcher(config, metadata, connections, inbox, metrics);
-        this.lookup = new OffsetLookup(metadata, connections);
+        this.lookup = new OffsetLookup(metadata, connections, FetchSettings.isolationOf(config));
         metadata.onChange(inbox::wake);
     }
 

@@ -17,6 +17,7 @@ import io.tidemark.client.metadata.Pause;
 import io.tidemark.client.metadata.UnaryCall;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchServiceGrpc;
+import io.tidemark.v1.Isolation;
 import io.tidemark.v1.ListOffsetsPartition;
 import io.tidemark.v1.ListOffsetsRequest;
 import io.tidemark.v1.ListOffsetsResponse;
@@ -39,9 +40,11 @@ final class OffsetLookup {
 
     private final ClusterMetadata metadata;
     private final Connections connections;
+    private final Isolation isolation;
     private String lastProblem = "no leader is known";
 
-    OffsetLookup(ClusterMetadata metadata, Connections connections) {
+    OffsetLookup(ClusterMetadata metadata, Connections connections, Isolation isolation) {
+        this.isolation = isolation;
         this.metadata = metadata;
         this.connections = connections;
     }
@@ -145,6 +148,7 @@ final class OffsetLookup {
                 .setTopic(partition.topic())
                 .setPartition(partition.partition())
                 .setSpec(which.spec())
+                .setIsolation(isolation)
                 .setTimestampMs(which.timestampMs());
         LeaderView leader = metadata.view().leader(partition);
         if (leader != null) {

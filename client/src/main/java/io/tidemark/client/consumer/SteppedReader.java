@@ -37,7 +37,7 @@ public final class SteppedReader {
     /** No position yet; {@code refresh} is run when what is known of the topic may be old. */
     public SteppedReader(TopicPartition partition, Runnable refresh) {
         state = new FetchState(partition, OffsetReset.EARLIEST);
-        decisions = new FetchDecisions(new Told(refresh), OffsetReset.EARLIEST);
+        decisions = new FetchDecisions(new Told(refresh), OffsetReset.EARLIEST, true);
     }
 
     /** What is known of the topic from now on: its id, 16 bytes, and its leaders by partition. */

@@ -5,7 +5,7 @@ package io.tidemark.client.metadata;
 public enum OffsetReset {
     /** At the log start. */
     EARLIEST,
-    /** At the high watermark. */
+    /** At the end, which depends on the {@link IsolationLevel}. */
     LATEST,
     /** Throw an exception from poll. */
     NONE

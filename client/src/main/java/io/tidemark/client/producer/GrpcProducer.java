@@ -18,6 +18,7 @@ import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.ProducerEpoch;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -82,7 +83,8 @@ final class GrpcProducer implements Producer {
                 arrays,
                 incomplete,
                 metrics,
-                new ProduceStream.AckTerms(config.get(ClientKeys.ACKS), requestTimeoutMs),
+                new ProduceStream.AckTerms(
+                        config.get(ClientKeys.ACKS), requestTimeoutMs, config.get(ClientKeys.TRANSACTIONAL_ID)),
                 config.get(ClientKeys.LINGER_MS),
                 deliveryTimeoutMs);
     }
@@ -96,6 +98,7 @@ final class GrpcProducer implements Producer {
             return queue(record, MonotonicClock.nowMs() + maxBlockMs);
         } catch (TidemarkException e) {
             metrics.failedRecords.increment();
+            incomplete.onFailure(e);
             return CompletableFuture.failedFuture(e);
         }
     }
@@ -199,7 +202,49 @@ final class GrpcProducer implements Producer {
         flushUntil(MonotonicClock.deadlineMs(ChronoUnit.FOREVER.getDuration()));
     }
 
-    private void rejectInCallback(String method) {
+    ClusterMetadata metadata() {
+        return metadata;
+    }
+
+    Connections connections() {
+        return connections;
+    }
+
+    /** Records sent from now on belong to this epoch's transaction. No record may be pending. */
+    void startTransaction(ProducerEpoch epoch) {
+        incomplete.clearFailure();
+        sender.setTransaction(new BatchIdentity(epoch.getProducerId(), (short) epoch.getEpoch(), 0));
+    }
+
+    /** Sends the queued records, runs {@code meanwhile}, and throws unless every record of the transaction is acknowledged. */
+    void flushTransaction(long deadlineMs, Runnable meanwhile) {
+        sender.beginFlush();
+        try {
+            meanwhile.run();
+            boolean isDone = incomplete.awaitAll(deadlineMs);
+            TidemarkException failure = incomplete.firstFailure();
+            if (failure != null) {
+                throw failure;
+            }
+            if (!isDone) {
+                throw refused(
+                        ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT,
+                        "its records were not acknowledged within max.block.ms");
+            }
+        } finally {
+            sender.endFlush();
+        }
+    }
+
+    /** Fails the pending records of the transaction without waiting for the cluster. */
+    void discardTransaction(long deadlineMs) {
+        sender.setTransaction(null);
+        if (!incomplete.awaitAll(deadlineMs)) {
+            throw refused(ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT, "a send callback blocks the producer's thread");
+        }
+    }
+
+    void rejectInCallback(String method) {
         if (inbox.isOwner()) {
             throw new IllegalStateException(method + " cannot be called from a send callback: it would deadlock");
         }

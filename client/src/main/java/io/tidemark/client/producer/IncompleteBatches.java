@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** Batches that are not done, for those who wait for them. Thread-safe. */
 final class IncompleteBatches {
@@ -20,6 +21,8 @@ final class IncompleteBatches {
      * before it died keeps all that follow, until the collector comes to the old ones.
      */
     private final Set<ProducerBatch> batches = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    private @Nullable TidemarkException firstFailure;
 
     /** Takes in a new batch, before anything can happen to it. */
     synchronized void add(ProducerBatch batch) {
@@ -30,12 +33,29 @@ final class IncompleteBatches {
         batches.remove(batch);
     }
 
-    /** Waits until every current batch is done, or until the deadline. */
-    void awaitAll(long deadlineMs) {
+    /** A record has failed. Call it before its batch is done, so that {@link #awaitAll} cannot miss it. */
+    synchronized void onFailure(TidemarkException failure) {
+        if (firstFailure == null) {
+            firstFailure = failure;
+        }
+    }
+
+    /** The first failure since {@link #clearFailure}. */
+    synchronized @Nullable TidemarkException firstFailure() {
+        return firstFailure;
+    }
+
+    synchronized void clearFailure() {
+        firstFailure = null;
+    }
+
+    /** Waits until every current batch is done; false if the deadline comes first. */
+    boolean awaitAll(long deadlineMs) {
         try {
             CompletableFuture.allOf(all()).get(deadlineMs - MonotonicClock.nowMs(), TimeUnit.MILLISECONDS);
+            return true;
         } catch (TimeoutException expected) {
-            // The producer is closing, and fails the remaining batches.
+            return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new TidemarkException(

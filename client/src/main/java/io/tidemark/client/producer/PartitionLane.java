@@ -73,6 +73,9 @@ final class PartitionLane implements ProducerEffect.Handler {
     void takeBatches(long nowMs, boolean isHurried) {
         ProducerBatch batch = queue.poll(openedUntilMs(nowMs, isHurried));
         while (batch != null) {
+            if (context.terms().isTransactional()) {
+                batch.markTransactional();
+            }
             batches.put(batch.batchId, batch);
             core.onBatch(batch.batchId, batch.recordCount(), batch.openedMs + context.deliveryTimeoutMs());
             batch = queue.poll(openedUntilMs(nowMs, isHurried));
@@ -194,7 +197,9 @@ final class PartitionLane implements ProducerEffect.Handler {
         String message = partition() + ": " + effect.message();
         LOG.warn("{} records for {} failed, {}: {}", batch.recordCount(), partition(), effect.outcome(), message);
         context.metrics().failedRecords.add(batch.recordCount());
-        batch.fail(new TidemarkException(effect.error(), message, effect.outcome()));
+        TidemarkException failure = new TidemarkException(effect.error(), message, effect.outcome());
+        context.incomplete().onFailure(failure);
+        batch.fail(failure);
         context.incomplete().remove(batch);
     }
 

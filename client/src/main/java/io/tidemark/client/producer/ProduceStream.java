@@ -91,6 +91,7 @@ final class ProduceStream implements ClientResponseObserver<ProduceStreamRequest
                 .setLeaderEpoch(send.leaderEpoch())
                 .setAcks(terms.acks())
                 .setTimeoutMs(terms.timeoutMs())
+                .setTransactionalId(terms.transactionalId())
                 .setBatch(bytes)
                 .build();
         attempts.put(++lastSequence, new Attempt(lane, send.attemptId(), nowMs));
@@ -102,8 +103,12 @@ final class ProduceStream implements ClientResponseObserver<ProduceStreamRequest
         }
     }
 
-    /** When the broker answers: acks, and its time limit in milliseconds. */
-    record AckTerms(Acks acks, int timeoutMs) {}
+    /** What every request of a producer carries. The transactional id is empty for a plain producer. */
+    record AckTerms(Acks acks, int timeoutMs, String transactionalId) {
+        boolean isTransactional() {
+            return !transactionalId.isEmpty();
+        }
+    }
 
     /** The attempt that a response answers; null when it was answered before. */
     @Nullable

@@ -2,6 +2,7 @@
 package io.tidemark.client.producer;
 
 import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.metadata.ClientKeys;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,10 @@ import java.util.concurrent.CompletableFuture;
 public interface Producer extends AutoCloseable {
     /** Connects on first use; close it to send what is queued and release threads and connections. */
     static Producer create(ClientConfig config) {
+        if (!config.get(ClientKeys.TRANSACTIONAL_ID).isEmpty()) {
+            throw new IllegalArgumentException(
+                    "transactional.id is set: use TransactionalProducer.create, or remove it");
+        }
         return new GrpcProducer(config);
     }
 

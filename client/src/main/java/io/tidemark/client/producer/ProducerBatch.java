@@ -11,6 +11,7 @@ import io.tidemark.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +91,11 @@ final class ProducerBatch {
             arrays.release(borrowed, isReusable);
             borrowed = null;
         }
+    }
+
+    /** Call it on a closed batch before {@link #stamp}. */
+    void markTransactional() {
+        RecordBatch.setTransactional(Objects.requireNonNull(bytes), true);
     }
 
     /** The batch with this identity. */

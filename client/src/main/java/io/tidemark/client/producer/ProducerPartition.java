@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * attempt with the same identity, until its outcome is known or given up. Giving up an open batch, or the proof that the
  * log misses one, makes the identity stale: no batch gets a sequence until every open one is settled, then all go on
  * under the next epoch from sequence 0. A broker thus never sees a sequence whose predecessor it may lack, and late
- * attempts of the old epoch are fenced.
+ * attempts of the old epoch are fenced. In a transaction the coordinator owns the epoch, so the remaining batches fail instead.
  */
 final class ProducerPartition {
     private final ProducerLimits limits;
@@ -33,6 +33,7 @@ final class ProducerPartition {
     private final Backoff backoff;
 
     private ProducerRoute route = ProducerRoute.NONE;
+    private @Nullable BatchIdentity transaction;
     private long lastAttemptId;
     private long openedBatches;
     private String lastProblem = "no leader is known";
@@ -52,6 +53,14 @@ final class ProducerPartition {
     void onProducerId(long producerId, short producerEpoch) {
         if (wantsProducerId()) {
             sequences.assign(producerId, producerEpoch);
+        }
+    }
+
+    /** The batches belong to the transaction with this producer id and epoch. It changes only while no batch is open. */
+    void onTransaction(BatchIdentity identity) {
+        if (!identity.equals(transaction)) {
+            transaction = identity;
+            sequences.assign(identity.producerId(), identity.producerEpoch());
         }
     }
 
@@ -191,6 +200,13 @@ final class ProducerPartition {
         }
         if (!limits.isIdempotent()) {
             return true;
+        }
+        if (transaction != null && (sequences.isStale() || !sequences.isKnown())) {
+            failAll(
+                    ErrorCode.ERROR_CODE_INVALID_TRANSACTION_STATE,
+                    "the transaction cannot continue: " + staleReason,
+                    out);
+            return false;
         }
         if (sequences.isStale() && open.isEmpty()) {
             sequences.renew();

@@ -58,6 +58,7 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
     private String clusterId = "";
     private long nextSlowCheckMs;
     private volatile boolean isStopping;
+    private volatile @Nullable BatchIdentity transaction;
 
     Sender(ThreadInbox inbox, LaneContext context, ProducerLimits limits, Connections connections) {
         this.inbox = inbox;
@@ -81,6 +82,14 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
 
     void endFlush() {
         flushes.decrementAndGet();
+    }
+
+    /** Sets the identity of the open transaction, before its first record is queued. Null fails its batches. Any thread. */
+    void setTransaction(@Nullable BatchIdentity identity) {
+        transaction = identity;
+        if (identity == null) {
+            inbox.wake();
+        }
     }
 
     /** Ends the thread soon; what is not done fails. Any thread. */
@@ -107,6 +116,10 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
         }
     }
 
+    private boolean isDiscarding() {
+        return transaction == null && context.terms().isTransactional();
+    }
+
     private void pass() {
         inbox.runEvents();
         followCluster();
@@ -114,25 +127,42 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
             busy.add(lane(queue));
         }
         long nowMs = MonotonicClock.nowMs();
-        boolean isHurried = flushes.get() > 0 || context.memory().isShort();
+        boolean isHurried = flushes.get() > 0 || context.memory().isShort() || isDiscarding();
         boolean wantsProducerId = false;
         Iterator<PartitionLane> each = busy.iterator();
         while (each.hasNext()) {
             PartitionLane lane = each.next();
             lane.takeBatches(nowMs, isHurried);
+            if (context.terms().isTransactional()) {
+                followTransaction(lane);
+            }
             lane.advance(streams, nowMs);
             wantsProducerId |= lane.core().wantsProducerId();
             if (lane.isIdle()) {
                 each.remove();
             }
         }
-        if (wantsProducerId) {
+        if (wantsProducerId && !context.terms().isTransactional()) {
             producerIds.ask(nowMs, this);
         }
         if (busy.isEmpty() && nowMs >= nextSlowCheckMs) {
             context.arrays().trim();
         }
         checkSlowAnswers(nowMs);
+    }
+
+    /** Reads the transaction after the lane has taken its batches, so that it is never older than they are. */
+    private void followTransaction(PartitionLane lane) {
+        BatchIdentity identity = transaction;
+        if (identity != null) {
+            lane.core().onTransaction(identity);
+            return;
+        }
+        lane.failAll(ErrorCode.ERROR_CODE_INVALID_TRANSACTION_STATE, "the transaction was aborted");
+        if (!lane.isIdle()) {
+            // The next pass takes the batch that is still growing.
+            inbox.wake();
+        }
     }
 
     /** A producer id is unique only in the cluster that issued it. */
@@ -272,8 +302,10 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
         for (ProducerBatch batch : new ArrayList<>(left)) {
             context.memory().release(batch.reservedBytes());
             context.metrics().failedRecords.add(batch.recordCount());
-            batch.fail(new TidemarkException(
-                    ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT, "the producer was closed", Outcome.NOT_WRITTEN));
+            TidemarkException failure = new TidemarkException(
+                    ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT, "the producer was closed", Outcome.NOT_WRITTEN);
+            context.incomplete().onFailure(failure);
+            batch.fail(failure);
             context.incomplete().remove(batch);
         }
     }

@@ -24,7 +24,7 @@ public interface TransactionalProducer extends Producer {
      * @throws IllegalArgumentException if {@code transactional.id} is not set, or idempotence is off
      */
     static TransactionalProducer create(ClientConfig config) {
-        throw new UnsupportedOperationException("transactions are not available yet");
+        return new GrpcTransactionalProducer(config);
     }
 
     /**
@@ -44,11 +44,11 @@ public interface TransactionalProducer extends Producer {
     CompletableFuture<RecordMetadata> send(ProducerRecord record);
 
     /**
-     * Adds a group's offsets to the transaction. If this fails, the transaction cannot commit.
+     * Adds a group's offsets to the transaction. The commit sends them, and aborts if they are refused.
      *
      * @param offsets for each partition, the offset of the next record to read
-     * @param member the consumer's current {@link io.tidemark.client.consumer.GroupConsumer#groupMetadata}; a member that has
-     *     lost its partitions is refused
+     * @param member the consumer's current {@link io.tidemark.client.consumer.GroupConsumer#groupMetadata}; it is refused
+     *     if the member has lost its partitions or its epoch has changed
      * @throws IllegalStateException if no transaction is open
      */
     void sendOffsets(Map<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata member);

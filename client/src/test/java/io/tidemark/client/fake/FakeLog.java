@@ -4,6 +4,7 @@ package io.tidemark.client.fake;
 import io.tidemark.record.BatchFault;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.BatchValidator;
+import io.tidemark.record.Crc;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordView;
 import io.tidemark.v1.ErrorCode;
@@ -37,7 +38,12 @@ public final class FakeLog {
 
     /** Appends as a leader does, or says why not. */
     public ProduceResponse append(ByteBuffer batch, int leaderEpoch) {
-        BatchFault fault = BatchValidator.validate(batch, MAX_BATCH_BYTES, true);
+        ByteBuffer plain =
+                ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
+        if (RecordBatch.isTransactional(plain) && Crc.matches(plain)) {
+            RecordBatch.setTransactional(plain, false);
+        }
+        BatchFault fault = BatchValidator.validate(plain, MAX_BATCH_BYTES, true);
         if (fault != null) {
             return refused(ErrorCode.valueOf("ERROR_CODE_" + fault.kind().name()), fault.message());
         }
