@@ -12,7 +12,6 @@ import io.tidemark.engine.runtime.ReplicaSurvey;
 import io.tidemark.engine.runtime.ReplicaSurvey.LedLog;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.Uuids;
-import io.tidemark.record.ArrivalStamp;
 import io.tidemark.v1.LagQuery;
 import io.tidemark.v1.LagReading;
 import io.tidemark.v1.ReadLagRequest;
@@ -41,6 +40,8 @@ public final class LagReader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LagReader.class);
     private static final int QUEUED_MAX = 32;
     private static final int CACHED_MAX = 10_000;
+    private static final int SCAN_READS = 5;
+    private static final int SCAN_BYTES = 256 << 10;
 
     /** Time from a request's arrival after which it starts no more log reads. */
     private static final long READ_MS = 400;
@@ -120,25 +121,48 @@ public final class LagReader implements AutoCloseable {
             return OptionalLong.of(0);
         }
         Position position = new Position(led.key(), led.leaderEpoch(), offset);
-        if (!arrivalsMs.containsKey(position) && clock.monotonicMs() < deadlineMs && !thread.isShutdown()) {
-            load(led, position);
+        Long cachedMs = arrivalsMs.get(position);
+        if (cachedMs != null) {
+            return ageOf(cachedMs);
         }
-        Long arrivalMs = arrivalsMs.get(position);
-        return arrivalMs == null || arrivalMs < 0
-                ? OptionalLong.empty()
-                : OptionalLong.of(Math.max(0, clock.wallMs() - arrivalMs));
-    }
-
-    private void load(LedLog led, Position position) {
-        try (LogSlice slice = led.log().read(position.offset(), 1, led.highWatermark())) {
-            slice.forEachStamp(stamp -> arrivalsMs.putIfAbsent(position, ArrivalStamp.timeMs(stamp)));
+        try {
+            return clock.monotonicMs() < deadlineMs && !thread.isShutdown()
+                    ? load(led, position)
+                    : OptionalLong.empty();
         } catch (IOException | RuntimeException | InternalError failed) {
             // The log may have been trimmed or closed meanwhile. Fetches and the scrubber report corruption.
             LOG.debug("Failed to read the arrival time at {}", position, failed);
+            return OptionalLong.empty();
+        }
+    }
+
+    /** The first batch usually decides. Otherwise the scan looks past transaction markers and aborted records. */
+    private OptionalLong load(LedLog led, Position position) throws IOException {
+        OldestUnread oldest = new OldestUnread();
+        long offset = position.offset();
+        for (int read = 0; read < SCAN_READS && offset < led.highWatermark() && !oldest.isFinal(); read++) {
+            try (LogSlice slice = led.log().read(offset, read == 0 ? 1 : SCAN_BYTES, led.highWatermark())) {
+                slice.forEachStamped(oldest);
+                offset = slice.endOffset();
+            }
+        }
+        boolean isAtEnd = offset >= led.highWatermark();
+        OptionalLong arrivalMs = oldest.arrivalMs();
+        if (arrivalMs.isEmpty()) {
+            return isAtEnd ? OptionalLong.of(0) : OptionalLong.empty();
+        }
+        // A marker that is not written yet can change the result.
+        if (oldest.isFinal() || !isAtEnd) {
+            arrivalsMs.put(position, arrivalMs.getAsLong());
         }
         if (arrivalsMs.size() > CACHED_MAX) {
             arrivalsMs.remove(arrivalsMs.keySet().iterator().next());
         }
+        return ageOf(arrivalMs.getAsLong());
+    }
+
+    private OptionalLong ageOf(long arrivalMs) {
+        return arrivalMs < 0 ? OptionalLong.empty() : OptionalLong.of(Math.max(0, clock.wallMs() - arrivalMs));
     }
 
     /** Call before the shards stop. It interrupts only as a last resort, because that closes a file that is being read. */
