@@ -47,7 +47,7 @@ function summary({ state, mode, partitions, replicationFactor, minIsr, sizeBytes
   ]);
 }
 
-/** @param {Page<{placement: Partition, range?: OffsetRange, sizeBytes?: Long}>} page */
+/** @param {Page<{placement: Partition, range?: OffsetRange, lastStableOffset?: Long, sizeBytes?: Long}>} page */
 function partitionTable(page) {
   const rows = table(page, "The topic has no partitions.", [
     ["Partition", ({ placement }) => recordsLink(placement)],
@@ -57,6 +57,7 @@ function partitionTable(page) {
     ["ISR", ({ placement }) => `[${placement.isr.join(", ")}]`],
     ["Epoch", ({ placement }) => placement.leaderEpoch, "number"],
     ["Log start", ({ range }) => count(range?.start), "number"],
+    ["Last stable", ({ lastStableOffset }) => count(lastStableOffset), "number"],
     ["High watermark", ({ range }) => count(range?.end), "number"],
     ["Size", ({ sizeBytes }) => bytes(sizeBytes), "number"],
   ]);

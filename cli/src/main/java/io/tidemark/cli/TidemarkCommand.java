@@ -34,6 +34,7 @@ import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.WatchedClients;
 import io.tidemark.cli.topic.TopicCommand;
+import io.tidemark.cli.transaction.TransactionCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -92,6 +93,7 @@ final class TidemarkCommand {
                 .addSubcommand(BalancerCommand.commandLine(watched))
                 .addSubcommand(PartitionCommand.commandLine(watched))
                 .addSubcommand(GroupCommand.commandLine(watched))
+                .addSubcommand(TransactionCommand.commandLine(watched))
                 .addSubcommand(UserCommand.commandLine(session))
                 .addSubcommand(AclCommand.commandLine(session))
                 .addSubcommand(QuotaCommand.commandLine(session))

@@ -3,13 +3,18 @@ package io.tidemark.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.client.producer.TransactionalProducer;
 import io.tidemark.testkit.EmbeddedCluster;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -29,7 +34,8 @@ class LiveCommandsTest {
 
     @BeforeAll
     static void start() {
-        cluster = EmbeddedCluster.of(2, Map.of("offsets.topic.num.partitions", "1"));
+        cluster = EmbeddedCluster.of(
+                2, Map.of("offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "1"));
     }
 
     @AfterAll
@@ -54,6 +60,44 @@ class LiveCommandsTest {
         run(0, "topic create " + topic + " --replication-factor 1");
         Files.write(file, IntStream.range(0, count).mapToObj(String::valueOf).toList());
         run(0, "produce " + topic + " -f FILE");
+    }
+
+    @Test
+    void commandsShowAndAbortATransactionAndReadsEndBeforeIt() throws IOException {
+        fill("held", 2);
+        try (TransactionalProducer producer = TransactionalProducer.create(
+                cluster.clientConfig().with("transactional.id", "shop").with("transaction.timeout.ms", "10m"))) {
+            producer.begin();
+            producer.send(ProducerRecord.of("held", null, "open".getBytes(StandardCharsets.UTF_8)))
+                    .join();
+
+            assertThat(run(0, "consume held").out()).isEqualTo("0\n1\n");
+            assertThat(run(0, "consume held --isolation-level read_uncommitted").out())
+                    .isEqualTo("0\n1\nopen\n");
+            awaitOutput("topic offsets held -o json", "\"highWatermark\": 3", "\"lastStableOffset\": 2");
+            awaitOutput("transaction list --older-than 0", "shop", "ongoing");
+            awaitOutput("transaction describe shop", "ongoing", "Partitions: held-0");
+            awaitOutput("transaction describe shop -o json", "\"state\": \"ongoing\"", "\"topic\": \"held\"");
+            assertThat(run(2, "transaction abort shop").err()).contains("--yes");
+
+            assertThat(run(0, "transaction abort shop --yes -o json").out()).contains("\"aborted\": true");
+        }
+
+        awaitOutput("transaction list -o json", "\"state\": \"complete-abort\"", "\"openMs\": null");
+        assertThat(run(1, "transaction abort shop --yes").err()).contains("not ongoing");
+        run(1, "transaction describe unknown");
+        awaitOutput("topic offsets held -o json", "\"lastStableOffset\": 4");
+        assertThat(run(0, "consume held").out()).isEqualTo("0\n1\n");
+        assertThat(run(0, "consume held --last 1").out()).isEqualTo("1\n");
+    }
+
+    /** Any node may serve a command, and it may not have the latest metadata yet. */
+    private void awaitOutput(String command, String... parts) {
+        Awaitility.await()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(10))
+                .atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(run(0, command).out()).contains(parts));
     }
 
     @Test
@@ -129,7 +173,7 @@ class LiveCommandsTest {
         assertThat(run(0, "perf produce perf --records 200 --record-size 1KB --rate 5000 -o json")
                         .out())
                 .contains("\"records\": 200,", "\"bytes\": 200000,", "\"p99\"");
-        assertThat(run(0, "topic offsets perf").out()).containsPattern("perf +0 +[12] +0 +200 +2\\d{5}\n");
+        assertThat(run(0, "topic offsets perf").out()).containsPattern("perf +0 +[12] +0 +200 +2\\d{5} +200\n");
         assertThat(run(0, "topic alter perf --replication-factor 2").out()).containsPattern("Replicas: \\[., .]");
         assertThat(run(0, "perf consume perf").out()).startsWith("200 records in ");
         assertThat(run(1, "perf consume perf --records 201 --timeout 1ms").err())

@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
-/** The log start offsets and high watermarks of some partitions at one moment. */
+/** The log start offsets and end offsets of some partitions at one moment. */
 public final class LogRanges {
     /** September 2001 in epoch milliseconds. */
     private static final long LIKELY_TIMESTAMP = 1_000_000_000_000L;
@@ -31,7 +31,7 @@ public final class LogRanges {
         return new LogRanges(consumer.beginningOffsets(partitions), consumer.endOffsets(partitions));
     }
 
-    /** Returns the high watermark of every partition. */
+    /** Returns the end of every partition, at the consumer's isolation level. */
     public Map<TopicPartition, Long> ends() {
         return ends;
     }
@@ -41,7 +41,7 @@ public final class LogRanges {
         return Objects.requireNonNull(starts.get(partition));
     }
 
-    /** Returns the high watermark. */
+    /** Returns the end offset. */
     public long end(TopicPartition partition) {
         return Objects.requireNonNull(ends.get(partition));
     }

@@ -15,12 +15,15 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.consumer.GroupConsumer;
+import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.metadata.IsolationLevel;
 import io.tidemark.v1.ErrorCode;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +88,14 @@ public final class Consume implements Callable<Integer> {
                             + " until interrupted or until --max is reached.")
     private @Nullable String group;
 
+    @Option(
+            names = "--isolation-level",
+            paramLabel = "LEVEL",
+            description =
+                    "read_committed ends before an open transaction and skips aborted ones; read_uncommitted prints"
+                            + " their records too. Default: read_committed.")
+    private @Nullable IsolationLevel isolation;
+
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
@@ -110,13 +121,20 @@ public final class Consume implements Callable<Integer> {
         OutputStream out = new BufferedOutputStream(session.terminal().rawOut(), OUT_BUFFER_SIZE);
         // If retention overtakes the reader, it continues with the oldest record instead of skipping to the end.
         Map<String, String> settings = Map.of("auto.offset.reset", "earliest");
-        try (Consumer consumer = session.clients().consumer(cluster.clientConfig(settings))) {
+        try (Consumer consumer = session.clients().consumer(config(settings))) {
             List<TopicPartition> partitions = partitions(consumer);
             copy(consumer, seek(consumer, partitions, start), out);
         } finally {
             out.flush();
         }
         return ExitCode.OK;
+    }
+
+    private ClientConfig config(Map<String, String> settings) {
+        ClientConfig config = cluster.clientConfig(settings);
+        return isolation == null
+                ? config
+                : config.with("isolation.level", isolation.name().toLowerCase(Locale.ROOT));
     }
 
     private void checkLast() {
@@ -162,7 +180,7 @@ public final class Consume implements Callable<Integer> {
                 "max.poll.records",
                 String.valueOf(Math.max(1, recordsMax)));
         OutputStream out = new BufferedOutputStream(session.terminal().rawOut(), OUT_BUFFER_SIZE);
-        try (GroupConsumer consumer = session.clients().groupConsumer(cluster.clientConfig(settings))) {
+        try (GroupConsumer consumer = session.clients().groupConsumer(config(settings))) {
             RecordWriter writer = writer(out);
             new GroupReader(session.terminal(), writer, out).copy(consumer, topic, maxRecords);
         } finally {

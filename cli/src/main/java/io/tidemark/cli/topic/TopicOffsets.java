@@ -23,8 +23,9 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "offsets",
-        description = "Print the start offset, end offset (high watermark) and size of each partition on its leader."
-                + " Exits with 3 if a leader is unavailable.",
+        description =
+                "Print the start offset, end offset (high watermark), size and last stable offset of each partition on"
+                        + " its leader. Exits with 3 if a leader is unavailable.",
         footer = {"", "Example:", "  tidemark topic offsets orders"})
 final class TopicOffsets implements Callable<Integer> {
     private final Session session;
@@ -60,14 +61,15 @@ final class TopicOffsets implements Callable<Integer> {
         if (output.isJson()) {
             session.terminal().json(Map.of("partitions", rows));
         } else {
-            Table table = new Table("TOPIC", "PARTITION", "LEADER", "START", "END", "BYTES");
+            Table table = new Table("TOPIC", "PARTITION", "LEADER", "START", "END", "BYTES", "STABLE");
             rows.forEach(row -> table.row(
                     row.topic(),
                     row.partition(),
                     row.leader() < 0 ? "none" : row.leader(),
                     Objects.toString(row.logStartOffset(), "-"),
                     Objects.toString(row.highWatermark(), "-"),
-                    Objects.toString(row.sizeBytes(), "-")));
+                    Objects.toString(row.sizeBytes(), "-"),
+                    Objects.toString(row.lastStableOffset(), "-")));
             table.print(session.terminal());
         }
         return rows.stream().allMatch(row -> row.highWatermark() != null) ? ExitCode.OK : ExitCode.UNHEALTHY;
@@ -79,10 +81,11 @@ final class TopicOffsets implements Callable<Integer> {
             int leader,
             @Nullable Long logStartOffset,
             @Nullable Long highWatermark,
-            @Nullable Long sizeBytes) {
+            @Nullable Long sizeBytes,
+            @Nullable Long lastStableOffset) {
         static Row of(TopicPartition name, int leader, @Nullable ReplicaDescription log) {
             if (log == null) {
-                return new Row(name.topic(), name.partition(), leader, null, null, null);
+                return new Row(name.topic(), name.partition(), leader, null, null, null, null);
             }
             return new Row(
                     name.topic(),
@@ -90,7 +93,8 @@ final class TopicOffsets implements Callable<Integer> {
                     leader,
                     log.getLogStartOffset(),
                     log.getHighWatermark(),
-                    log.hasSizeBytes() ? log.getSizeBytes() : null);
+                    log.hasSizeBytes() ? log.getSizeBytes() : null,
+                    log.hasLastStableOffset() ? log.getLastStableOffset() : log.getHighWatermark());
         }
     }
 }

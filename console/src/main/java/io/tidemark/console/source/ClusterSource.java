@@ -13,6 +13,7 @@ import io.tidemark.v1.TopicDescription;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,11 +66,20 @@ public final class ClusterSource implements AutoCloseable {
         }
     }
 
-    /** Omits partitions without a leader, and is empty if a leader does not respond. */
+    /** The ranges up to the last stable offsets. Omits partitions without a leader, and is empty if a leader does not respond. */
     public Map<TopicPartition, OffsetRange> offsets(Stream<TopicPartition> partitions) {
+        return offsets(partitions, this::newConsumer);
+    }
+
+    /** Like {@link #offsets}, up to the high watermarks. */
+    public Map<TopicPartition, OffsetRange> uncommittedOffsets(Stream<TopicPartition> partitions) {
+        return offsets(partitions, () -> Consumer.create(currentConfig().with("isolation.level", "read_uncommitted")));
+    }
+
+    private Map<TopicPartition, OffsetRange> offsets(Stream<TopicPartition> partitions, Supplier<Consumer> consumers) {
         List<TopicPartition> readable =
                 partitions.distinct().filter(topology()::isReadable).toList();
-        try (Consumer consumer = newConsumer()) {
+        try (Consumer consumer = consumers.get()) {
             return OffsetRange.lookUp(consumer, readable);
         } catch (TidemarkException e) {
             return Map.of();
@@ -79,6 +89,7 @@ public final class ClusterSource implements AutoCloseable {
     /** A consumer outside any group that decodes one record at a time. The caller closes it. */
     public Consumer newConsumer() {
         return Consumer.create(currentConfig()
+                .with("isolation.level", "read_committed")
                 .with("max.poll.records", "1")
                 .with("max.partition.fetch.bytes", "262144")
                 .with("fetch.min.bytes", "1")

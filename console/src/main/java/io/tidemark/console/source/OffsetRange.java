@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /** The offsets from {@code start} up to, but excluding, {@code end}. */
 public record OffsetRange(long start, long end) {
-    /** Queries the leaders for the log start offsets and high watermarks. */
+    /** Queries the leaders for the log start offsets and the ends at the consumer's isolation level. */
     public static Map<TopicPartition, OffsetRange> lookUp(Consumer consumer, Collection<TopicPartition> partitions) {
         Map<TopicPartition, Long> starts = consumer.beginningOffsets(partitions);
         Map<TopicPartition, OffsetRange> ranges = new TreeMap<>();

@@ -37,6 +37,7 @@ final class TopicViews {
     record Partition(
             PartitionRow placement,
             @Nullable OffsetRange range,
+            @Nullable Long lastStableOffset,
             @Nullable Long sizeBytes) {}
 
     record Config(String name, String value, String source, String documentation) {}
@@ -75,14 +76,21 @@ final class TopicViews {
     Page<Partition> partitions(Query query) {
         String name = query.required("name");
         Page<PartitionRecord> page = Page.of(source.topic(name).getPartitionsList(), query);
-        Map<TopicPartition, OffsetRange> ranges = source.offsets(
-                page.items().stream().map(partition -> new TopicPartition(name, partition.getPartition())));
+        List<TopicPartition> keys = page.items().stream()
+                .map(partition -> new TopicPartition(name, partition.getPartition()))
+                .toList();
+        // In this order, writes between the two lookups do not look like an open transaction.
+        Map<TopicPartition, OffsetRange> ranges = source.uncommittedOffsets(keys.stream());
+        Map<TopicPartition, OffsetRange> stableRanges = source.offsets(keys.stream());
         DiskUsage usage = source.usage();
         return page.map(partition -> {
             TopicPartition key = new TopicPartition(name, partition.getPartition());
+            OffsetRange range = ranges.get(key);
+            OffsetRange stable = stableRanges.get(key);
             return new Partition(
                     PartitionRow.of(name, partition),
-                    ranges.get(key),
+                    range,
+                    range == null || stable == null ? null : range.clamp(stable.end()),
                     usage.sizes().get(key));
         });
     }

@@ -20,7 +20,20 @@ public record PartitionSnapshot(
         ReplicaState state,
         long sizeBytes,
         long sinceWeakWriteMs,
-        @Nullable String offline) {
+        @Nullable String offline,
+        long lastStableOffset) {
     /** It did not happen. */
     public static final long NEVER = -1;
+
+    /** Of a partition without an open transaction. */
+    public PartitionSnapshot(
+            String topic,
+            UUID topicId,
+            int partition,
+            ReplicaState state,
+            long sizeBytes,
+            long sinceWeakWriteMs,
+            @Nullable String offline) {
+        this(topic, topicId, partition, state, sizeBytes, sinceWeakWriteMs, offline, state.highWatermark());
+    }
 }

@@ -304,7 +304,14 @@ public final class PartitionHost extends HostEffects {
     public PartitionSnapshot snapshot(long nowMs) {
         long sinceWeakWriteMs = weakWriteMs == NEVER_MS ? PartitionSnapshot.NEVER : nowMs - weakWriteMs;
         return new PartitionSnapshot(
-                topic, key.topicId(), key.partition(), state(), log.sizeBytes(), sinceWeakWriteMs, offlineReason);
+                topic,
+                key.topicId(),
+                key.partition(),
+                state(),
+                log.sizeBytes(),
+                sinceWeakWriteMs,
+                offlineReason,
+                replica.transactions().lastStableOffset());
     }
 
     /** Why the partition is offline here; null while it is not. */

@@ -89,6 +89,7 @@ final class Descriptions {
                 .setLeads(state.role() == ReplicaState.Role.LEADER)
                 .setLogStartOffset(state.logStartOffset())
                 .setLogEndOffset(state.logEndOffset())
+                .setLastStableOffset(snapshot.lastStableOffset())
                 .setHighWatermark(state.highWatermark());
         String offline = snapshot.offline();
         if (offline != null) {
