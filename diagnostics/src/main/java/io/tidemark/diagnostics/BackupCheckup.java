@@ -14,10 +14,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Checks the results that backups and restore drills have recorded, and what restores have left to do. */
 final class BackupCheckup {
-    static final String OFFSETS_TOPIC = "__consumer_offsets";
+    static final Set<String> INTERNAL_TOPICS = Set.of("__consumer_offsets", TransactionCheckup.STATE_TOPIC);
 
     private final DescribeBackupsResponse backups;
     private final Duration maxAge;
@@ -30,7 +31,7 @@ final class BackupCheckup {
     }
 
     List<Finding> run(TopicDescription topic) {
-        if (!backups.getSupported() || topic.getName().equals(OFFSETS_TOPIC)) {
+        if (!backups.getSupported() || INTERNAL_TOPICS.contains(topic.getName())) {
             return List.of();
         }
         Resource resource = Resource.topic(topic.getName());

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -88,17 +89,23 @@ public final class Diagnostics {
         findings.addAll(BalancerCheckup.run(admin.describeBalancer(), described));
         // Topics with equal overrides have equal effective configs, so a few requests serve thousands of topics.
         Map<List<String>, Map<String, String>> configsByOverrides = new HashMap<>();
+        Function<TopicDescription, Map<String, String>> configsOf = topic ->
+                configsByOverrides.computeIfAbsent(TopicCheckup.overrides(topic), unused -> configs(topic.getName()));
         for (TopicDescription topic : described) {
-            Map<String, String> configs = configsByOverrides.computeIfAbsent(
-                    TopicCheckup.overrides(topic), unused -> configs(topic.getName()));
-            findings.addAll(new TopicCheckup(topic, configs, racks).run());
+            findings.addAll(new TopicCheckup(topic, configsOf.apply(topic), racks).run());
             findings.addAll(backups.run(topic));
             findings.addAll(sites.run(topic));
+        }
+        TransactionCheckup.durability(described, configsOf).ifPresent(findings::add);
+        // The listing would wait for a broker that does not respond.
+        if (described.stream().anyMatch(topic -> topic.getName().equals(TransactionCheckup.STATE_TOPIC))
+                && findings.stream().noneMatch(finding -> finding.code() == FindingCode.BROKER_UNREACHABLE)) {
+            TransactionCheckup.oldTransactions(admin, nowMs).ifPresent(findings::add);
         }
         Map<Resource, List<Finding>> byResource = findings.stream().collect(Collectors.groupingBy(Finding::resource));
         ReplicaSafety replicas = new ReplicaSafety(racks, quorum);
         List<TopicSafety> safety = described.stream()
-                .filter(topic -> !topics.isEmpty() || !topic.getName().equals(BackupCheckup.OFFSETS_TOPIC))
+                .filter(topic -> !topics.isEmpty() || !BackupCheckup.INTERNAL_TOPICS.contains(topic.getName()))
                 .sorted(Comparator.comparing(TopicDescription::getName))
                 .map(topic -> new Checklist(
                                 topic,

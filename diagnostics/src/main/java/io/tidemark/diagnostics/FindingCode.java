@@ -98,7 +98,11 @@ public enum FindingCode {
     /** The balancer cannot start a move until an operator acts. */
     BALANCER_BLOCKED(Severity.WARNING),
     /** A topic config has no effect or exceeds a limit. */
-    TOPIC_CONFIG_NOT_APPLIED(Severity.WARNING);
+    TOPIC_CONFIG_NOT_APPLIED(Severity.WARNING),
+    /** A transaction has been unfinished for more than ten minutes. */
+    TRANSACTION_OPEN_LONG(Severity.WARNING),
+    /** The topic that stores the outcomes of transactions is less durable than a user topic. */
+    TRANSACTION_STATE_LESS_DURABLE(Severity.WARNING);
 
     private final Severity severity;
 
