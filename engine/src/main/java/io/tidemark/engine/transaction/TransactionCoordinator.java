@@ -140,7 +140,7 @@ public final class TransactionCoordinator {
 
     private boolean mayBeDelayed(TransactionRequest.End end) {
         String connection = end.connection();
-        return connection != null && !open.isMeant(end.transactionalId(), connection);
+        return connection != null && end.checksConnection() && !open.isMeant(end.transactionalId(), connection);
     }
 
     private static boolean isGrant(TransactionRequest request) {

@@ -41,12 +41,20 @@ public sealed interface TransactionRequest {
      * Decides the outcome. The result has the id and epoch for the next transaction.
      *
      * @param connection the producer's connection in protocol version 1, which keeps the epoch; null in version 2
+     * @param checksConnection whether a version 1 end must be repeated unless it follows the last add on its connection
      */
     record End(
             String transactionalId,
             ProducerEpoch producer,
             boolean commit,
-            @Nullable String connection) implements TransactionRequest {}
+            @Nullable String connection,
+            boolean checksConnection)
+            implements TransactionRequest {
+        /** An end whose connection is checked. */
+        public End(String transactionalId, ProducerEpoch producer, boolean commit, @Nullable String connection) {
+            this(transactionalId, producer, commit, connection, true);
+        }
+    }
 
     /**
      * Aborts the open transaction as its timeout would.

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.kafka.api;
 
-import java.util.concurrent.atomic.AtomicLong;
-
 /**
- * What tells a connection's EndTxn from a delayed copy of an earlier one, which in transaction version 1 has the same bytes
- * (KAFKA-17754). Only for the connection's thread.
+ * Decides whether a connection's EndTxn may be refused once. In transaction version 1, a delayed EndTxn has the same bytes as the
+ * next one (KAFKA-17754), so a coordinator asks for a repetition unless the last add came on the same connection. KafkaJS would
+ * report that as a failed commit. It never resends an EndTxn either, so it needs no such protection.
+ *
+ * <p>Only for the connection's thread.
  */
 public final class ClientConnection implements KafkaCall.ConnectionState {
-    private static final AtomicLong SERIALS = new AtomicLong();
     private static final int NAMES_SOFTWARE_VERSION = 3;
 
-    private final long serial = SERIALS.incrementAndGet();
-    private boolean repeatsEndTxn;
+    private boolean namesSoftware;
+    private boolean hasAddedSinceEnd;
 
     private ClientConnection() {}
 
@@ -23,20 +23,23 @@ public final class ClientConnection implements KafkaCall.ConnectionState {
 
     /** Records the version of an ApiVersions request. */
     public void onApiVersions(short version) {
-        repeatsEndTxn |= version >= NAMES_SOFTWARE_VERSION;
+        namesSoftware |= version >= NAMES_SOFTWARE_VERSION;
     }
 
-    /** Positive, and higher for a connection that this process first used later. */
-    public long serial() {
-        return serial;
+    /** Records an AddPartitionsToTxn or AddOffsetsToTxn request. */
+    public void onAdd() {
+        hasAddedSinceEnd = true;
     }
 
     /**
-     * Whether the client repeats an EndTxn that gets CONCURRENT_TRANSACTIONS. kafka-clients, librdkafka and franz-go do, and name
-     * their software (KIP-511). KafkaJS does neither.
+     * Records an EndTxn request, and returns whether the coordinator should check its connection. Clients that name their software
+     * (KIP-511) repeat a refused request. For the others, only a connection that has added participants is checked: that passes
+     * unless the client has continued on another one.
      */
-    public boolean repeatsEndTxn() {
-        return repeatsEndTxn;
+    public boolean onEnd() {
+        boolean isChecked = namesSoftware || hasAddedSinceEnd;
+        hasAddedSinceEnd = false;
+        return isChecked;
     }
 
     @Override

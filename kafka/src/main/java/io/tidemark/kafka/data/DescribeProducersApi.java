@@ -23,7 +23,7 @@ import org.apache.kafka.common.message.DescribeProducersResponseData.ProducerSta
 import org.apache.kafka.common.message.DescribeProducersResponseData.TopicResponse;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DescribeProducers (KIP-664). No producer has a transaction. Thread-safe. */
+/** DescribeProducers (KIP-664). Thread-safe. */
 final class DescribeProducersApi {
     private final ProducerRequests producers;
 
@@ -75,7 +75,7 @@ final class DescribeProducersApi {
                             .setLastSequence(producer.lastSequence())
                             .setLastTimestamp(producer.lastTimestampMs())
                             .setCoordinatorEpoch(-1)
-                            .setCurrentTxnStartOffset(-1));
+                            .setCurrentTxnStartOffset(producer.transactionStartOffset()));
         }
         return result;
     }

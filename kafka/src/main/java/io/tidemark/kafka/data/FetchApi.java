@@ -89,6 +89,8 @@ final class FetchApi {
                 caller,
                 toEngine(Calls.boundedName(topic), KafkaIds.toWire(topicId), wanted),
                 usableRack(reachable, rack),
+                // Only readers at the high watermark are watched, and they need to learn of every move of it.
+                Isolation.ISOLATION_READ_UNCOMMITTED,
                 ended);
     }
 

@@ -7,6 +7,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
 import io.tidemark.v1.FetchedPartition;
+import io.tidemark.v1.Isolation;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,8 @@ final class GapCrossing {
             }
             long endOffset = RecordBatch.endOffset(last.asReadOnlyByteBuffer());
             passed.put(i, last);
-            hasMore |= endOffset < result.getHighWatermark();
+            boolean readsCommitted = request.getIsolation() == Isolation.ISOLATION_READ_COMMITTED;
+            hasMore |= endOffset < (readsCommitted ? result.getLastStableOffset() : result.getHighWatermark());
             next = next == null ? request.toBuilder() : next;
             next.getPartitionsBuilder(i).setFetchOffset(endOffset);
         }

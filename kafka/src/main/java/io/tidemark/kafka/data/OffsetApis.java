@@ -69,7 +69,8 @@ final class OffsetApis {
                         wanted.partitionIndex(),
                         wanted.currentLeaderEpoch(),
                         specOf(wanted.timestamp()),
-                        wanted.timestamp()));
+                        wanted.timestamp(),
+                        Calls.readsCommitted(request.isolationLevel())));
             }
         }
         return lookUp(call, queries, call.version() < RETRIABLE_VERSION ? RETRIES : 0)
@@ -133,7 +134,12 @@ final class OffsetApis {
             String name = Calls.boundedName(topic.topic());
             for (var wanted : topic.partitions()) {
                 queries.add(query(
-                        name, wanted.partition(), wanted.currentLeaderEpoch(), Spec.EPOCH_END, wanted.leaderEpoch()));
+                        name,
+                        wanted.partition(),
+                        wanted.currentLeaderEpoch(),
+                        Spec.EPOCH_END,
+                        wanted.leaderEpoch(),
+                        false));
             }
         }
         return lookUp(call, queries, 0).thenApply(results -> {
@@ -172,12 +178,14 @@ final class OffsetApis {
         return timestamp < 0 ? Spec.EARLIEST : Spec.TIMESTAMP;
     }
 
-    private static OffsetQuery query(String topic, int partition, int leaderEpoch, Spec spec, long argument) {
+    private static OffsetQuery query(
+            String topic, int partition, int leaderEpoch, Spec spec, long argument, boolean readsCommitted) {
         return new OffsetQuery(
                 new PartitionRef(topic, ByteString.EMPTY, partition),
                 spec,
                 argument,
-                leaderEpoch == -1 ? OptionalInt.empty() : OptionalInt.of(leaderEpoch));
+                leaderEpoch == -1 ? OptionalInt.empty() : OptionalInt.of(leaderEpoch),
+                readsCommitted);
     }
 
     private CompletableFuture<Iterator<ListedOffset>> lookUp(KafkaCall call, List<OffsetQuery> queries, int retries) {

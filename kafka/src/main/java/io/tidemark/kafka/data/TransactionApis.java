@@ -11,6 +11,7 @@ import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.TopicAccess;
 import io.tidemark.engine.request.transaction.TransactionRequests;
+import io.tidemark.kafka.api.ClientConnection;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.v1.AddToTransactionRequest;
 import io.tidemark.v1.AddToTransactionResponse;
@@ -126,6 +127,7 @@ final class TransactionApis {
     }
 
     private CompletableFuture<AddToTransactionResponse> add(KafkaCall call, AddToTransactionRequest request) {
+        ClientConnection.of(call).onAdd();
         return onceLoaded(
                 call,
                 () -> transactions.add(call.context(), request),
@@ -139,11 +141,12 @@ final class TransactionApis {
                 .setCommit(request.committed())
                 .build();
         boolean raisesEpoch = call.version() >= END_RAISES_EPOCH_VERSION;
+        boolean checksConnection = ClientConnection.of(call).onEnd();
         return onceLoaded(
                         call,
                         () -> raisesEpoch
                                 ? transactions.end(call.context(), end)
-                                : transactions.endKeepingEpoch(call.context(), end),
+                                : transactions.endKeepingEpoch(call.context(), end, checksConnection),
                         result -> result.getError() == ERROR_CODE_COORDINATOR_LOADING)
                 .thenApply(result -> {
                     Errors error = error(result.getError(), call.version() >= FENCED_VERSION, false);

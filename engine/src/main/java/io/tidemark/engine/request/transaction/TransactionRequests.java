@@ -170,20 +170,32 @@ public final class TransactionRequests {
 
     /** Commits or aborts under the rules of protocol version 2, which raise the epoch. */
     public CompletionStage<EndTransactionResponse> end(RequestContext context, EndTransactionRequest request) {
-        return end(context, request, null);
+        return end(context, request, null, false);
     }
 
     /** Commits or aborts under the rules of protocol version 1. {@code context.peer()} is the connection. */
     public CompletionStage<EndTransactionResponse> endKeepingEpoch(
             RequestContext context, EndTransactionRequest request) {
-        return end(context, request, context.peer());
+        return endKeepingEpoch(context, request, true);
+    }
+
+    /** The same. Without {@code checksConnection} the request never has to be repeated, and may be a delayed one. */
+    public CompletionStage<EndTransactionResponse> endKeepingEpoch(
+            RequestContext context, EndTransactionRequest request, boolean checksConnection) {
+        return end(context, request, context.peer(), checksConnection);
     }
 
     private CompletionStage<EndTransactionResponse> end(
-            RequestContext context, EndTransactionRequest request, @Nullable String connection) {
+            RequestContext context,
+            EndTransactionRequest request,
+            @Nullable String connection,
+            boolean checksConnection) {
         String id = request.getTransactionalId();
         admit(context, Permission.TRANSACTIONAL_ID_WRITE, id);
-        return submit(context, new TransactionRequest.End(id, request.getProducer(), request.getCommit(), connection))
+        return submit(
+                        context,
+                        new TransactionRequest.End(
+                                id, request.getProducer(), request.getCommit(), connection, checksConnection))
                 .thenApply(result -> EndTransactionResponse.newBuilder()
                         .setError(result.getError())
                         .setErrorMessage(result.getErrorMessage())

@@ -129,11 +129,18 @@ final class KafkaCaller implements AutoCloseable {
             case "INT64" -> Long.valueOf(number);
             case "FLOAT64" -> Double.valueOf(number);
             case "UUID" -> text.isEmpty() ? Uuid.ZERO_UUID : text.equals("$ID") ? topicId : Uuid.fromString(text);
-            case "RECORDS" ->
-                MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(text.getBytes(StandardCharsets.UTF_8)));
+            case "RECORDS" -> records(text);
             case "BYTES" -> ByteBuffer.allocate(0);
             default -> throw new IllegalArgumentException("no value for " + type);
         };
+    }
+
+    /** The value {@code transactional} is written by a producer that no coordinator knows. */
+    private static MemoryRecords records(String value) {
+        SimpleRecord record = new SimpleRecord(value.getBytes(StandardCharsets.UTF_8));
+        return value.equals("transactional")
+                ? MemoryRecords.withTransactionalRecords(Compression.NONE, 999_999, (short) 0, 0, record)
+                : MemoryRecords.withRecords(Compression.NONE, record);
     }
 
     @Override
