@@ -17,6 +17,7 @@ record Broker(String address, String loginAddress, boolean appliesLate, Runnable
     static final Map<String, String> SETTINGS = Map.of(
             "auto.create.topics.enable", "false",
             "offsets.topic.num.partitions", "1",
+            "transaction.state.log.num.partitions", "1",
             "group.initial.rebalance.delay.ms", "0",
             "log.retention.ms", "-1",
             "log.retention.check.interval.ms", "200",

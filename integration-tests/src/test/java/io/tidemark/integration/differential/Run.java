@@ -17,6 +17,8 @@ final class Run implements AutoCloseable {
     final AclSteps acls;
     final QuotaSteps quotas;
     final UserSteps users;
+    final TransactionSteps transactions;
+    final IsolationSteps isolation;
 
     private final Client client;
 
@@ -33,6 +35,8 @@ final class Run implements AutoCloseable {
         acls = new AclSteps(client, topics);
         quotas = new QuotaSteps(client, topics);
         users = new UserSteps(client, topics);
+        transactions = new TransactionSteps(client, topics);
+        isolation = new IsolationSteps(client, transactions);
         groups.awaitCoordinator();
         users.addPermanentUser();
         topics.setUp();
@@ -53,6 +57,7 @@ final class Run implements AutoCloseable {
 
     @Override
     public void close() {
+        transactions.tearDown();
         classic.tearDown();
         consumers.tearDown();
         groups.tearDown();

@@ -1,0 +1,318 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.integration.differential;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.DescribeTransactionsRequestData;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.EndTxnResponseData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+
+/**
+ * Two transactional producers with their own topic and group. Each start of a producer selects a transaction version. Every
+ * step waits for the markers that it causes, and only the direction in which an epoch changes is compared.
+ */
+final class TransactionSteps {
+    private static final int TIMEOUT_MS = 600_000;
+    private static final Set<String> TRANSIENT = Set.of(
+            "CONCURRENT_TRANSACTIONS",
+            "COORDINATOR_LOAD_IN_PROGRESS",
+            "COORDINATOR_NOT_AVAILABLE",
+            "NOT_COORDINATOR",
+            "NOT_ENOUGH_REPLICAS");
+
+    final String topic;
+    final String group;
+    final List<Producer> producers;
+
+    private final Client client;
+    private final TopicSteps topics;
+    private boolean hasSetUp;
+
+    /** A producer id with an epoch. */
+    record Epoch(long id, int epoch) {}
+
+    /** What a client library keeps. */
+    static final class Producer {
+        final String name;
+        Epoch current = new Epoch(-1, -1);
+        Epoch previous = current;
+        private final Map<Integer, Integer> sequences = new HashMap<>();
+        private boolean isVersion2;
+
+        Producer(String name) {
+            this.name = name;
+        }
+
+        private void continueAs(long id, int epoch) {
+            if (!current.equals(new Epoch(id, epoch))) {
+                previous = current.id < 0 ? new Epoch(id, epoch) : current;
+                current = new Epoch(id, epoch);
+                sequences.clear();
+            }
+        }
+    }
+
+    TransactionSteps(Client client, TopicSteps topics) {
+        this.client = client;
+        this.topics = topics;
+        topic = client.names.of("t");
+        group = client.names.of("txn");
+        producers = List.of(new Producer(client.names.of("x1")), new Producer(client.names.of("x2")));
+    }
+
+    /** The group gets an offset, so that it stays while its other offsets are pending. */
+    void setUp() {
+        if (hasSetUp) {
+            return;
+        }
+        hasSetUp = true;
+        topics.add(topic, 2, Map.of());
+        topics.awaitChanges();
+        client.ask(plainCommit(0, 0));
+        exchange(new FindCoordinatorRequestData().setKeyType((byte) 1).setCoordinatorKeys(List.of("any")), 4);
+        for (Producer producer : producers) {
+            start(producer);
+            producer.isVersion2 = producer.equals(producers.get(1));
+        }
+    }
+
+    private void start(Producer producer) {
+        InitProducerIdResponseData started = exchange(
+                new InitProducerIdRequestData()
+                        .setTransactionalId(producer.name)
+                        .setTransactionTimeoutMs(TIMEOUT_MS),
+                4);
+        producer.continueAs(started.producerId(), started.producerEpoch());
+    }
+
+    void tearDown() {
+        if (hasSetUp) {
+            producers.forEach(this::start);
+        }
+    }
+
+    Producer producer(Dice dice) {
+        setUp();
+        return producers.get(dice.below(2));
+    }
+
+    /** Usually the current pair. */
+    private Epoch epoch(Dice dice, Producer producer) {
+        Epoch current = producer.current;
+        if (!dice.oneIn(8)) {
+            return current;
+        } else if (dice.oneIn(3)) {
+            return dice.oneIn(2)
+                    ? client.tag("unknown-producer", new Epoch(900_000_000, 0))
+                    : client.tag("future-epoch", new Epoch(current.id, current.epoch + 5));
+        }
+        return producer.previous.equals(current) ? current : client.tag("previous-epoch", producer.previous);
+    }
+
+    private String id(Dice dice, Producer producer) {
+        return dice.isOdd() ? client.tag("unknown-id", client.names.of("missing")) : producer.name;
+    }
+
+    private int version(ApiKeys api, Dice dice, boolean isVersion2, int firstOfVersion2) {
+        int lowest = api == ApiKeys.PRODUCE ? 3 : 0;
+        return isVersion2 ? firstOfVersion2 : lowest + dice.below(firstOfVersion2 - lowest);
+    }
+
+    void init(Dice dice) {
+        Producer producer = producer(dice);
+        short version = client.version(ApiKeys.INIT_PRODUCER_ID);
+        InitProducerIdRequestData request = new InitProducerIdRequestData()
+                .setTransactionalId(dice.mostly(producer.name, ""))
+                .setTransactionTimeoutMs(dice.mostly(TIMEOUT_MS, 0, -1, Integer.MAX_VALUE));
+        if (version >= 3 && dice.oneIn(2)) {
+            Epoch sent = client.tag("resumes", epoch(dice, producer));
+            request.setProducerId(sent.id).setProducerEpoch((short) sent.epoch);
+        }
+        boolean isVersion2 = dice.oneIn(2);
+        tagState(producer);
+        this.<InitProducerIdResponseData>call(request, version, response -> {
+            int change = Integer.signum(response.producerEpoch() - producer.current.epoch);
+            if (response.errorCode() == 0) {
+                producer.continueAs(response.producerId(), response.producerEpoch());
+                producer.isVersion2 = isVersion2;
+            }
+            response.setProducerEpoch((short) change);
+        });
+        awaitMarkers(producer);
+    }
+
+    /** Writes to one or two partitions. In version 1 it usually adds them first. */
+    void produce(Dice dice) {
+        Producer producer = producer(dice);
+        List<Integer> partitions = dice.few(() -> dice.mostly(dice.below(2), 2));
+        if (!producer.isVersion2 && !dice.oneIn(8)) {
+            Epoch sent = epoch(dice, producer);
+            AddPartitionsToTxnRequestData add = new AddPartitionsToTxnRequestData()
+                    .setV3AndBelowTransactionalId(id(dice, producer))
+                    .setV3AndBelowProducerId(sent.id)
+                    .setV3AndBelowProducerEpoch((short) sent.epoch);
+            add.v3AndBelowTopics()
+                    .add(new AddPartitionsToTxnTopic()
+                            .setName(dice.mostly(topic, client.names.of("missing"), "__consumer_offsets"))
+                            .setPartitions(partitions.isEmpty() ? List.of(0) : partitions));
+            call(add, client.version(ApiKeys.ADD_PARTITIONS_TO_TXN), response -> {});
+        }
+        Epoch sent = epoch(dice, producer);
+        int skipped = dice.isOdd() ? client.tag("sequence-gap", 1) : 0;
+        Map<Integer, MemoryRecords> batches = new TreeMap<>();
+        partitions.forEach(partition -> batches.put(
+                partition,
+                MemoryRecords.withTransactionalRecords(
+                        Compression.NONE,
+                        sent.id,
+                        (short) sent.epoch,
+                        producer.sequences.getOrDefault(partition, 0) + skipped,
+                        new SimpleRecord(client.names.time(dice.below(100)), Batches.bytes("v")))));
+        this.<ProduceResponseData>call(
+                DataSteps.produceRequest(client, topic, batches)
+                        .setAcks(dice.mostly(-1, 1).shortValue())
+                        .setTransactionalId(dice.isOdd() ? null : id(dice, producer)),
+                version(ApiKeys.PRODUCE, dice, producer.isVersion2, 12),
+                response -> response.responses().forEach(results -> results.partitionResponses().stream()
+                        .filter(result -> result.errorCode() == 0)
+                        .forEach(result -> producer.sequences.merge(result.index(), 1 + skipped, Integer::sum))));
+    }
+
+    void producePlain(Dice dice) {
+        setUp();
+        MemoryRecords batch = MemoryRecords.withRecords(
+                Compression.NONE, new SimpleRecord(client.names.time(dice.below(100)), Batches.bytes("plain")));
+        client.call(DataSteps.produceRequest(client, topic, Map.of(dice.below(2), batch)));
+    }
+
+    void sendOffsets(Dice dice) {
+        Producer producer = producer(dice);
+        if (dice.oneIn(5)) {
+            client.call(plainCommit(dice.below(2), dice.below(50)));
+            return;
+        }
+        if (!producer.isVersion2 && !dice.oneIn(8)) {
+            Epoch sent = epoch(dice, producer);
+            call(
+                    new AddOffsetsToTxnRequestData()
+                            .setTransactionalId(id(dice, producer))
+                            .setProducerId(sent.id)
+                            .setProducerEpoch((short) sent.epoch)
+                            .setGroupId(group),
+                    client.version(ApiKeys.ADD_OFFSETS_TO_TXN),
+                    response -> {});
+        }
+        int version = version(ApiKeys.TXN_OFFSET_COMMIT, dice, producer.isVersion2, 5);
+        Epoch sent = epoch(dice, producer);
+        TxnOffsetCommitRequestData request = new TxnOffsetCommitRequestData()
+                .setTransactionalId(id(dice, producer))
+                .setProducerId(sent.id)
+                .setProducerEpoch((short) sent.epoch)
+                .setGroupId(group);
+        if (version >= 3 && dice.oneIn(8)) {
+            request.setMemberId(dice.any("", "stranger")).setGenerationId(dice.any(-1, 0, 5));
+        }
+        request.topics()
+                .add(new TxnOffsetCommitRequestTopic()
+                        .setName(dice.mostly(topic, client.names.of("missing")))
+                        .setPartitions(dice.few(client::partition).stream()
+                                .map(partition -> new TxnOffsetCommitRequestPartition()
+                                        .setPartitionIndex(partition)
+                                        .setCommittedOffset(dice.mostly(dice.below(50), -1))
+                                        .setCommittedLeaderEpoch(dice.any(-1, 0))
+                                        .setCommittedMetadata(
+                                                dice.orNull("m".repeat(dice.mostly(dice.below(3), 4_097)))))
+                                .toList()));
+        call(request, version, response -> {});
+    }
+
+    private OffsetCommitRequestData plainCommit(int partition, long offset) {
+        var committed = new OffsetCommitRequestPartition().setPartitionIndex(partition);
+        return new OffsetCommitRequestData()
+                .setGroupId(group)
+                .setTopics(List.of(new OffsetCommitRequestTopic()
+                        .setName(topic)
+                        .setPartitions(List.of(committed.setCommittedOffset(offset)))));
+    }
+
+    /** Ends the transaction, and sometimes repeats the request with either outcome. */
+    void end(Dice dice) {
+        Producer producer = producer(dice);
+        Epoch sent = epoch(dice, producer);
+        EndTxnRequestData request = new EndTxnRequestData()
+                .setTransactionalId(id(dice, producer))
+                .setProducerId(sent.id)
+                .setProducerEpoch((short) sent.epoch);
+        for (int attempts = dice.any(1, 1, 1, 2); attempts > 0; attempts--) {
+            int version = version(ApiKeys.END_TXN, dice, producer.isVersion2, 5);
+            tagState(producer);
+            this.<EndTxnResponseData>call(request.duplicate().setCommitted(!dice.oneIn(3)), version, response -> {
+                if (response.errorCode() == 0 && response.producerId() >= 0) {
+                    producer.continueAs(response.producerId(), response.producerEpoch());
+                    response.setProducerEpoch((short) Integer.signum(response.producerEpoch() - sent.epoch));
+                }
+            });
+            awaitMarkers(producer);
+        }
+    }
+
+    private void tagState(Producer producer) {
+        client.tag(state(producer), producer);
+    }
+
+    private String state(Producer producer) {
+        DescribeTransactionsResponseData described =
+                exchange(new DescribeTransactionsRequestData().setTransactionalIds(List.of(producer.name)), 0);
+        return described.transactionStates().get(0).transactionState();
+    }
+
+    private void awaitMarkers(Producer producer) {
+        client.await("the markers are written", () -> !state(producer).startsWith("Prepare"));
+    }
+
+    /** Records the response, after {@code trim} has removed what must not be compared. */
+    <T extends ApiMessage> void call(ApiMessage request, int version, Consumer<T> trim) {
+        T response = exchange(request, version);
+        trim.accept(response);
+        client.record(request, (short) version, response);
+    }
+
+    /** Repeats a request while a coordinator is busy, as clients do. */
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // An API has one response class.
+    private <T extends ApiMessage> T exchange(ApiMessage request, int version) {
+        AtomicReference<ApiMessage> last = new AtomicReference<>();
+        client.await("the transaction coordinator responds", () -> {
+            client.connection.send(request, (short) version);
+            ApiMessage response = client.connection.receive(ApiKeys.forId(request.apiKey()), (short) version);
+            last.set(requireNonNull(response, "the connection closed"));
+            return Fields.of(response, client.names).values().stream().noneMatch(TRANSIENT::contains);
+        });
+        return (T) requireNonNull(last.get());
+    }
+}
