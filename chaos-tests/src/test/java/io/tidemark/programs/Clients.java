@@ -28,11 +28,23 @@ final class Clients implements AutoCloseable {
     private final KafkaConsumer<String, String> consumer;
 
     Clients(String bootstrap) {
+        this(bootstrap, "read_uncommitted");
+    }
+
+    Clients(String bootstrap, String isolation) {
         Map<String, Object> address = Map.of("bootstrap.servers", bootstrap);
         admin = Admin.create(address);
         producer = new KafkaProducer<>(address, new StringSerializer(), new StringSerializer());
         consumer = new KafkaConsumer<>(
-                Map.of("bootstrap.servers", bootstrap, "allow.auto.create.topics", false, "fetch.max.wait.ms", 50),
+                Map.of(
+                        "bootstrap.servers",
+                        bootstrap,
+                        "allow.auto.create.topics",
+                        false,
+                        "fetch.max.wait.ms",
+                        50,
+                        "isolation.level",
+                        isolation),
                 new StringDeserializer(),
                 new StringDeserializer());
     }

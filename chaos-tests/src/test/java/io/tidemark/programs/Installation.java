@@ -29,6 +29,15 @@ record Installation(Path home) {
                 directory("TEST_KAFKA_PROGRAMS_DIR", "kafka-programs").resolve(name), "build/install-kafka-programs");
     }
 
+    /** The clients in other languages. They have no class path. */
+    static Installation clients() {
+        return require(directory("TEST_KAFKA_CLIENTS_DIR", "kafka-clients"), "build/install-kafka-clients");
+    }
+
+    static String resource(String name) {
+        return RESOURCES.resolve(name).toString();
+    }
+
     private static Path directory(String variable, String name) {
         return Path.of(
                 System.getenv().getOrDefault(variable, System.getProperty("user.home") + "/.cache/tidemark/" + name));
