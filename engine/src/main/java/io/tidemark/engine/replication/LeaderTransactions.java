@@ -20,12 +20,16 @@ import org.jspecify.annotations.Nullable;
  * effect. So whatever opens has a marker coming, and a delayed message cannot touch the next transaction.
  */
 final class LeaderTransactions {
+    private static final long RETRY_WITHIN_MS = 60_000;
+
     private final Leadership leadership;
     private final ReplicaLog log;
     private final Numbering numbering;
     private final LeaderWrites writes;
     private final Map<Long, Claim> grants = new HashMap<>();
     private final Map<Long, Parked> parked = new LinkedHashMap<>();
+    /** When each marker that will be skipped was first received. */
+    private final Map<TransactionMarker, Long> skipping = new HashMap<>();
 
     /** What a grant is valid for, besides the producer id. */
     private record Claim(short producerEpoch, ProduceInput.@Nullable Transaction transaction) {
@@ -104,15 +108,18 @@ final class LeaderTransactions {
         if (waiting == null || waiting.requestId != request.requestId()) {
             return;
         }
-        if (number >= 0 && isAboveLastMarker(producerId, number)) {
+        if (number < 0) {
+            refuse(producerId, waiting.claim::equals, ReplicaError.INVALID_TRANSACTION_STATE, nowMs, out);
+        } else if (isAboveLastMarker(producerId, number)) {
             grants.put(producerId, waiting.claim);
             parked.remove(producerId);
-            waiting.inputs.forEach(input -> onProduce(input, nowMs, out));
+            waiting.inputs.forEach(input -> resume(input, nowMs, out));
             if (!log.producers().transactionOf(producerId).isOpen()) {
                 grants.remove(producerId);
             }
         } else {
-            refuse(producerId, waiting.claim::equals, ReplicaError.INVALID_TRANSACTION_STATE, nowMs, out);
+            // A deposed coordinator may have answered, so the producer retries.
+            refuse(producerId, waiting.claim::equals, ReplicaError.NOT_ENOUGH_REPLICAS, nowMs, out);
         }
     }
 
@@ -126,9 +133,17 @@ final class LeaderTransactions {
             if (refused.test(Claim.of(input))) {
                 leadership.reject(input.replyToken(), error, false, out);
             } else {
-                onProduce(input, nowMs, out);
+                resume(input, nowMs, out);
             }
         }
+    }
+
+    private void resume(ProduceInput input, long nowMs, Effects out) {
+        if (RecordBatch.isLogAppendTime(input.batch())) {
+            // Other batches may have been appended meanwhile.
+            RecordBatch.setLogAppendTime(input.batch(), log.arrivals().wallMs());
+        }
+        onProduce(input, nowMs, out);
     }
 
     void onMarker(MarkerInput input, long nowMs, Effects out) {
@@ -143,8 +158,12 @@ final class LeaderTransactions {
         if (!isAboveLastMarker(marker.producerId(), marker.number())) {
             // As for any duplicate, the original may not be committed yet (guard G11).
             writes.await(write, known.markerOffset(), known.markerOffset() + 1, true, out);
-        } else if (!leadership.isWritable() && !known.isOpen()) {
-            skip(input, out);
+        } else if (!log.transactions().isOpen(known) && !(leadership.isWritable() && input.hasRoom())) {
+            refuseOvertaken(marker, nowMs, out);
+            skip(input, nowMs, out);
+        } else if (leadership.assignment().access().mode().followsSource()) {
+            // The offset belongs to the source's next record.
+            leadership.reject(input.replyToken(), ReplicaError.TOPIC_NOT_WRITABLE, false, out);
         } else if (leadership.isBelowMinimum()) {
             leadership.reject(input.replyToken(), ReplicaError.NOT_ENOUGH_REPLICAS, false, out);
         } else {
@@ -154,12 +173,17 @@ final class LeaderTransactions {
         }
     }
 
-    /** Acknowledges a marker without writing it. Only the lease shows that no successor has taken records that need it. */
-    private void skip(MarkerInput input, Effects out) {
-        if (leadership.isLeaseValid()) {
+    /**
+     * Acknowledges a marker that closes nothing here, without writing it. A successor may have records that need it, so it is
+     * refused until the lease is newer than its first attempt, which proves that there was no successor then.
+     */
+    private void skip(MarkerInput input, long nowMs, Effects out) {
+        long firstAttemptMs = skipping.computeIfAbsent(input.marker(), marker -> nowMs);
+        if (leadership.isLeaseValid() && nowMs - firstAttemptMs >= leadership.config.leaseMs()) {
+            skipping.remove(input.marker());
             out.emit(new Effect.CompleteProduce(input.replyToken(), -1, log.logStartOffset(), 0, false, false));
         } else {
-            leadership.reject(input.replyToken(), ReplicaError.NOT_LEADER_OR_FOLLOWER, false, out);
+            leadership.reject(input.replyToken(), ReplicaError.OFFSET_NOT_AVAILABLE, false, out);
         }
     }
 
@@ -175,6 +199,9 @@ final class LeaderTransactions {
     }
 
     void onTick(long nowMs, Effects out) {
+        if (!skipping.isEmpty()) {
+            skipping.values().removeIf(sinceMs -> nowMs - sinceMs > leadership.config.leaseMs() + RETRY_WITHIN_MS);
+        }
         if (!parked.isEmpty()) {
             fail(input -> input.deadlineMs() <= nowMs, ReplicaError.REQUEST_TIMED_OUT, out);
         }

@@ -69,8 +69,7 @@ final class Leadership {
     /** Whether the log end is final: nobody may append, no marker is due, and no possible successor holds more or less. */
     boolean isSealed() {
         return assignment.access().mode().isClosed()
-                && log.highWatermark() == log.nextOffset()
-                && !log.producers().hasOpenTransactions()
+                && log.lastStableOffset() == log.nextOffset()
                 && isConfirmedBy(progress -> progress.endOffset() == log.nextOffset());
     }
 

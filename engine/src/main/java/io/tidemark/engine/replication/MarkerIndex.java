@@ -15,6 +15,10 @@ public record MarkerIndex(long endOffset, MarkerRuns all, MarkerRuns aborts) {
     /** For a log without transactions. */
     public static final MarkerIndex EMPTY = new MarkerIndex(0, MarkerRuns.NONE, MarkerRuns.NONE);
 
+    private static final long RUN_BYTES = 8L << 20;
+    /** Shorter, because a small fetch may have to scan a whole run to learn that nothing in it was aborted. */
+    private static final long ABORT_RUN_BYTES = 1L << 20;
+
     MarkerIndex withBatch(long batchEndOffset) {
         return new MarkerIndex(batchEndOffset, all, aborts);
     }
@@ -26,8 +30,10 @@ public record MarkerIndex(long endOffset, MarkerRuns all, MarkerRuns aborts) {
         }
         return new MarkerIndex(
                 offset + 1,
-                all.with(closed.firstOffset(), offset, position),
-                closed.marker().isCommit() ? aborts : aborts.with(closed.firstOffset(), offset, position));
+                all.with(closed.firstOffset(), offset, position, RUN_BYTES),
+                closed.marker().isCommit()
+                        ? aborts
+                        : aborts.with(closed.firstOffset(), offset, position, ABORT_RUN_BYTES));
     }
 
     MarkerIndex from(long offset) {

@@ -8,13 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A sparse index of transaction markers. Markers that lie close together in the log share one run, and a reader finds them by
- * scanning it. So the index has at most one entry for each 8 MiB of log, however many transactions there are. Immutable.
+ * scanning it. So the index's size depends on the log's, and not on the number of transactions. Immutable.
  */
 public final class MarkerRuns {
     /** No markers. */
     public static final MarkerRuns NONE = of(List.of());
-
-    private static final long RUN_BYTES = 8L << 20;
 
     /** The last run is apart, so that extending it copies nothing. */
     private final List<Run> earlier;
@@ -72,8 +70,8 @@ public final class MarkerRuns {
         return found;
     }
 
-    MarkerRuns with(long firstOffset, long markerOffset, long position) {
-        boolean joins = last != null && position - last.position < RUN_BYTES;
+    MarkerRuns with(long firstOffset, long markerOffset, long position, long runBytes) {
+        boolean joins = last != null && position - last.position < runBytes;
         Run run = joins && last != null
                 ? new Run(Math.min(firstOffset, last.firstOffset), last.firstMarkerOffset, markerOffset, last.position)
                 : new Run(firstOffset, markerOffset, markerOffset, position);

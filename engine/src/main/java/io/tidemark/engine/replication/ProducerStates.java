@@ -171,9 +171,14 @@ public final class ProducerStates {
         return !open.isEmpty();
     }
 
-    /** Where the oldest open transaction begins; {@link Long#MAX_VALUE} if there is none. */
-    long firstOpenOffset() {
-        return open.isEmpty() ? Long.MAX_VALUE : open.firstKey();
+    /** The first offset from this one on at which an open transaction begins; {@link Long#MAX_VALUE} if there is none. */
+    long firstOpenOffset(long fromOffset) {
+        Long first = open.isEmpty() ? null : open.ceilingKey(fromOffset);
+        return first == null ? Long.MAX_VALUE : first;
+    }
+
+    boolean has(long producerId) {
+        return windows.containsKey(producerId);
     }
 
     /** The producers with an open transaction, oldest transaction first. */

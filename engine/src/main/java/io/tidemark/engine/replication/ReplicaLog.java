@@ -224,6 +224,7 @@ final class ReplicaLog {
      * it takes a role, so a log that has a later epoch has none. A crash that undoes the truncation also repeats it.
      */
     boolean dropsVoided(PartitionAssignment assignment, Effects out) {
+        transactions.onAccess(assignment.access());
         WriteAccess.Truncation voided = assignment.access().truncation();
         if (logEndOffset <= voided.offset() || lastEpoch().orElse(Integer.MAX_VALUE) >= voided.leaderEpoch()) {
             return false;

@@ -11,6 +11,8 @@ public final class ReplicaTransactions {
     /** In order of their markers. Recovered markers are not listed: they count at once, because an outcome is final. */
     private final Deque<Closing> closing = new ArrayDeque<>();
 
+    private long forkOffset;
+
     /** A transaction whose marker is not committed yet. */
     private record Closing(long firstOffset, long markerOffset) {}
 
@@ -20,7 +22,7 @@ public final class ReplicaTransactions {
 
     /** The high watermark, or the start of the oldest transaction without a committed marker; never below the log start. */
     public long lastStableOffset() {
-        long stable = Math.min(log.highWatermark(), log.producers().firstOpenOffset());
+        long stable = Math.min(log.highWatermark(), log.producers().firstOpenOffset(firstCountedOffset()));
         if (!closing.isEmpty()) {
             for (Closing transaction : closing) {
                 stable = Math.min(stable, transaction.firstOffset);
@@ -33,6 +35,7 @@ public final class ReplicaTransactions {
     public List<OpenTransaction> open() {
         return log.producers()
                 .inTransaction()
+                .filter(producer -> isOpen(producer.transaction()))
                 .map(producer -> new OpenTransaction(
                         producer.producerId(),
                         producer.producerEpoch(),
@@ -40,6 +43,11 @@ public final class ReplicaTransactions {
                         producer.transaction().markerNumber(),
                         producer.lastArrivalMs()))
                 .toList();
+    }
+
+    /** Whether the producer has state here. */
+    public boolean hasProducer(long producerId) {
+        return log.producers().has(producerId);
     }
 
     /** Where the other transactions end. */
@@ -50,6 +58,22 @@ public final class ReplicaTransactions {
     /** Compaction has left no transactional records below the offset. */
     public void onCompacted(long endOffset) {
         log.producers().forgetMarkersBelow(endOffset);
+    }
+
+    boolean isOpen(ProducerTransaction transaction) {
+        return transaction.openOffset() >= firstCountedOffset();
+    }
+
+    void onAccess(WriteAccess access) {
+        forkOffset = access.mode().followsSource() ? access.truncation().offset() : 0;
+    }
+
+    /**
+     * A failback cuts markers off only if the log keeps nothing before the fork. The snapshot there may still list their
+     * transactions as open, which must not block the mirror's readers.
+     */
+    private long firstCountedOffset() {
+        return log.logStartOffset() >= forkOffset ? forkOffset : 0;
     }
 
     void onMarker(ProducerTransaction ended, long markerOffset) {

@@ -181,6 +181,7 @@ final class PartitionRead {
         if (transfer) {
             transferInfo = keepBatches ? TransferInfos.of(slice, limits) : TransferInfos.at(fetchOffset(), limits);
             transferInfo.setCompactedEndOffset(compactedEndOffset).setBrokerStartedMs(startedMs);
+            transferInfo.setMayEndInTransaction(found != null && found.mayEndInTransaction());
         }
         batches = ByteString.EMPTY;
         if (keepBatches) {

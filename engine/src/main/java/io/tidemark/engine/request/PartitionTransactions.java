@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
+import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.MarkerInput;
 import io.tidemark.engine.replication.OpenTransaction;
 import io.tidemark.engine.replication.ReplicaState;
-import io.tidemark.engine.runtime.HostInput;
 import io.tidemark.engine.runtime.LedPartitions;
 import io.tidemark.engine.runtime.PartitionDirectory;
+import io.tidemark.engine.runtime.PartitionShard;
 import io.tidemark.engine.runtime.ProduceReply;
 import io.tidemark.engine.runtime.Rejection;
 import io.tidemark.metadata.image.PartitionKey;
@@ -26,10 +27,16 @@ import java.util.function.Consumer;
  */
 public final class PartitionTransactions implements LedPartitions {
     private final PartitionDirectory directory;
+    private final MemoryLimits limits;
 
     /** Holds no state of its own. */
     public PartitionTransactions(PartitionDirectory directory) {
+        this(directory, MemoryLimits.ofJvm());
+    }
+
+    PartitionTransactions(PartitionDirectory directory, MemoryLimits limits) {
         this.directory = directory;
+        this.limits = limits;
     }
 
     /**
@@ -51,9 +58,11 @@ public final class PartitionTransactions implements LedPartitions {
                 answer.accept(ErrorCodes.of(rejection.error()));
             }
         };
-        HostInput input = (host, nowMs) ->
-                host.writeMarker(reply, token -> new MarkerInput(token, marker, nowMs + timeoutMs), nowMs);
-        directory.shardFor(key).deliver(key, reply, input);
+        PartitionShard shard = directory.shardFor(key);
+        shard.deliver(key, reply, (host, nowMs) -> {
+            boolean hasRoom = shard.producerQuota().admitsMarker(host, marker.producerId(), limits, nowMs);
+            host.writeMarker(reply, token -> new MarkerInput(token, marker, nowMs + timeoutMs, hasRoom), nowMs);
+        });
     }
 
     /** The open transactions, oldest first, of the partitions that this broker leads and that have any. */

@@ -60,7 +60,9 @@ final class ProduceCall implements ProduceReply {
     @Override
     public void completed(Effect.CompleteProduce result) {
         ProduceResponse.Builder response = ProduceResponse.newBuilder();
-        long timeMs = result.duplicate() ? originalAppendTimeMs : logAppendTimeMs;
+        // A batch that waited for a grant was stamped again.
+        long ownTimeMs = logAppendTimeMs < 0 ? -1 : RecordBatch.maxTimestampMs(batch);
+        long timeMs = result.duplicate() ? originalAppendTimeMs : ownTimeMs;
         if (timeMs >= 0) {
             response.setLogAppendTimeMs(timeMs);
         }

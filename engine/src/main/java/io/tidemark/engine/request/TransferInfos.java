@@ -13,9 +13,10 @@ final class TransferInfos {
 
     /** For a response without batches, which leaves the reader at {@code offset}. */
     static TransferInfo.Builder at(long offset, Effect.ServeFetch limits) {
+        boolean isAtEnd = offset >= limits.highWatermark() && limits.lastStableOffset() == limits.highWatermark();
         TransferInfo.Builder info = TransferInfo.newBuilder()
                 .setLeaderEpoch(limits.leaderEpoch())
-                .setCompleteUntilMs(offset >= limits.highWatermark() ? limits.completeUntilMs() : 0);
+                .setCompleteUntilMs(isAtEnd ? limits.completeUntilMs() : 0);
         return limits.sealed() ? info.setSealedEndOffset(limits.logEndOffset()) : info;
     }
 

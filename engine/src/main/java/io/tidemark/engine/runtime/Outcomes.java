@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Outcomes {
     /** For batches whose transactions were not looked up. */
-    public static final Outcomes NONE = new Outcomes(List.of());
+    public static final Outcomes NONE = new Outcomes(List.of(), false);
 
     /** A marker is usually close, so a scan starts with small reads. */
     private static final int FIRST_SCAN_BYTES = 4 << 10;
@@ -42,7 +42,10 @@ public final class Outcomes {
         LogSlice read(long offset, int maxBytes, long upperOffset) throws IOException;
     }
 
-    private Outcomes(List<ClosedTransaction> transactions) {
+    private final boolean mayEndInTransaction;
+
+    private Outcomes(List<ClosedTransaction> transactions, boolean mayEndInTransaction) {
+        this.mayEndInTransaction = mayEndInTransaction;
         this.aborted = transactions.stream()
                 .filter(closed -> !closed.marker().isCommit())
                 .sorted(Comparator.comparingLong(ClosedTransaction::firstOffset))
@@ -71,13 +74,12 @@ public final class Outcomes {
                 undecided.add(RecordBatch.producerId(batch));
             }
         }
-        if (!undecided.isEmpty()) {
-            for (MarkerRuns.Run run : index.spanning(slice.endOffset())) {
-                scan(run, slice.endOffset(), log, undecided, found);
-            }
+        List<MarkerRuns.Run> spanning = index.spanning(slice.endOffset());
+        for (MarkerRuns.Run run : spanning) {
+            scan(run, slice.endOffset(), log, undecided, found);
         }
         found.removeIf(closed -> !closed.hasRecords() || closed.firstOffset() >= slice.endOffset());
-        return found.isEmpty() ? NONE : new Outcomes(found);
+        return new Outcomes(found, !spanning.isEmpty());
     }
 
     /** A producer's first marker in the run ends the wanted transaction, or shows that it ended outside the indexed runs. */
@@ -125,6 +127,11 @@ public final class Outcomes {
     public boolean isAborted(ByteBuffer batch) {
         TransactionMarker marker = markerFor(batch);
         return marker != null && !marker.isCommit();
+    }
+
+    /** Whether one of the indexed transactions may begin before the end of the batches, and end after it. */
+    public boolean mayEndInTransaction() {
+        return mayEndInTransaction;
     }
 
     /** The aborted transactions, in order of first offset. */

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class ProducerFold implements LogFold {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerFold.class);
 
-    /** At up to 160 bytes each, or 190 with transactions, so many fit the largest message that a follower accepts. */
+    /** At about 160 bytes each, so many fit the largest message that a follower accepts. */
     private static final int TRANSFERRED_MAX = 400_000;
 
     private static final byte VERSION = 1;

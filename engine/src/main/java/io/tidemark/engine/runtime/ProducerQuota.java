@@ -47,11 +47,7 @@ public final class ProducerQuota {
         if (!host.replica().startsProducer(batch)) {
             return true;
         }
-        if (nowMs >= recountAtMs) {
-            recountAtMs = nowMs + RECOUNT_MS;
-            recount();
-        }
-        long capacity = limits.heapBytes() / HEAP_FRACTION / BYTES_PER_PRODUCER / shardCount;
+        long capacity = capacity(limits, nowMs);
         if (host.replica().producerCount() >= capacity - used) {
             return false;
         }
@@ -60,6 +56,30 @@ public final class ProducerQuota {
         }
         used++;
         return true;
+    }
+
+    /**
+     * Returns false if a marker would add a producer for which there is no room. Such a producer has written nothing and is in
+     * no user's share, so it gets only the first half of the quota.
+     */
+    public boolean admitsMarker(PartitionHost host, long producerId, MemoryLimits limits, long nowMs) {
+        if (host.replica().transactions().hasProducer(producerId)) {
+            return true;
+        }
+        long capacity = capacity(limits, nowMs);
+        if (used >= capacity / 2) {
+            return false;
+        }
+        used++;
+        return true;
+    }
+
+    private long capacity(MemoryLimits limits, long nowMs) {
+        if (nowMs >= recountAtMs) {
+            recountAtMs = nowMs + RECOUNT_MS;
+            recount();
+        }
+        return limits.heapBytes() / HEAP_FRACTION / BYTES_PER_PRODUCER / shardCount;
     }
 
     private boolean charge(String user, PartitionHost host, long capacity) {

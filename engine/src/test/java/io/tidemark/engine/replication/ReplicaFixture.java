@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication;
 
+import io.tidemark.record.RecordBatch;
+import io.tidemark.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,6 +92,21 @@ final class ReplicaFixture {
     List<Effect> produce(long token, ByteBuffer batch, int acks, long deadlineMs) {
         ProduceInput input = new ProduceInput(token, batch, acks, OptionalInt.empty(), deadlineMs);
         return take(() -> replica.onProduce(input, nowMs, effects::add));
+    }
+
+    /** A transactional acks=all write. */
+    List<Effect> produce(long token, ByteBuffer batch, ProduceInput.Transaction transaction) {
+        RecordBatch.setTransactional(batch, true);
+        ProduceInput input = new ProduceInput(token, batch, -1, OptionalInt.empty(), FAR, false, transaction);
+        return take(() -> replica.onProduce(input, nowMs, effects::add));
+    }
+
+    List<Effect> grant(Effect.RequestGrant request, long number) {
+        return take(() -> replica.onGrant(request, number, nowMs, effects::add));
+    }
+
+    List<Effect> marker(long token, TransactionMarker marker) {
+        return take(() -> replica.onMarker(new MarkerInput(token, marker, FAR), nowMs, effects::add));
     }
 
     List<Effect> importing(ImportInput input) {

@@ -7,6 +7,7 @@ import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchInput;
 import io.tidemark.engine.replication.ProducerStates.Batch;
 import io.tidemark.engine.replication.ProducerStates.Snapshot;
+import io.tidemark.engine.replication.ProducerTransaction;
 import io.tidemark.engine.replication.ReplicaLife;
 import io.tidemark.engine.runtime.PartitionFetch;
 import io.tidemark.metadata.image.PartitionKey;
@@ -99,11 +100,13 @@ class ReplicaWireTest {
         Arbitrary<List<Batch>> batches = Combinators.combine(sequences, sequences, offsets)
                 .as(Batch::new)
                 .list()
-                .ofMinSize(1)
                 .ofMaxSize(5);
         Arbitrary<Long> times = Arbitraries.longs().greaterOrEqual(-1);
         Arbitrary<Short> epochs = Arbitraries.shorts().between((short) 0, Short.MAX_VALUE);
-        return Combinators.combine(offsets, epochs, batches, times, times)
+        Arbitrary<ProducerTransaction> transactions = Arbitraries.oneOf(
+                times.map(open -> new ProducerTransaction(open, -1, -1)),
+                Combinators.combine(times, offsets, offsets).as(ProducerTransaction::new));
+        return Combinators.combine(offsets, epochs, batches, times, times, transactions)
                 .as(Snapshot::new)
                 .list()
                 .ofMaxSize(20);

@@ -261,6 +261,9 @@ class TransactionalPartitionTest {
 
         assertThat(offsets(fetched)).containsExactly(1L, 2L);
         assertThat(fetched.getTransfer().getArrivalTimesMsCount()).isEqualTo(5);
+        assertThat(fetched.getTransfer().getMayEndInTransaction()).isFalse();
+        assertThat(fetch(from(2).setTransfer(true).setMaxBytes(1)).getTransfer().getMayEndInTransaction())
+                .isTrue();
         assertThat(fetch(from(5).setTransfer(true)).getTransfer().getCompleteUntilMs())
                 .isZero();
         assertThat(start(from(0).setTransfer(true).setIsolation(ISOLATION_READ_UNCOMMITTED)).refusal)
@@ -300,6 +303,28 @@ class TransactionalPartitionTest {
         assertThat(await(outcome).getError()).isEqualTo(error);
         assertThat(await(outcome).getErrorMessage()).isEqualTo("why");
         assertThat(lookUp(OffsetInput.Spec.LATEST, false)).isZero();
+    }
+
+    @Test
+    void markersWithoutRecordsCannotUseUpTheMemoryForProducers() {
+        // Room for 50 producers.
+        PartitionTransactions small =
+                new PartitionTransactions(broker.path().directory(), new MemoryLimits(40_000, 40_000));
+        List<ErrorCode> answers = new ArrayList<>();
+        for (int id = 0; id < 100; id++) {
+            small.writeMarker(KEY, new TransactionMarker(id, (short) 0, 0, true, TIME_MS), 1_000, answers::add);
+        }
+        broker.run();
+        broker.advance(2_000);
+        answers.clear();
+
+        for (int id = 0; id < 100; id++) {
+            small.writeMarker(KEY, new TransactionMarker(id, (short) 0, 0, true, TIME_MS), 1_000, answers::add);
+        }
+        broker.run();
+
+        assertThat(answers).hasSize(100).containsOnly(ERROR_CODE_UNSPECIFIED);
+        assertThat(lookUp(OffsetInput.Spec.LATEST, true)).isEqualTo(25);
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.mirror.sync.CommonPrefix;
 import io.tidemark.mirror.sync.Reversal;
+import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionRecord;
 import io.tidemark.v1.ReverseMirrorRequest;
@@ -214,10 +215,13 @@ final class Failback implements AutoCloseable {
             return "";
         }
         long offset = Math.max(0, fork - 1);
+        FetchedPartition old = control.read(match.source(), number, offset, 1).response();
+        if (fork > 0 && old.getTransfer().getMayEndInTransaction()) {
+            return "a transaction may span the fork on the old source, and a truncation would remove its outcome";
+        }
         return CommonPrefix.obstacle(
                 fork,
-                CommonPrefix.Side.of(
-                        control.read(match.source(), number, offset, 1).response()),
+                CommonPrefix.Side.of(old),
                 CommonPrefix.Side.of(target.readBatch(promoted, number, offset)),
                 copier(match, number));
     }
