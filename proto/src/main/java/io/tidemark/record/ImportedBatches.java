@@ -84,7 +84,7 @@ public final class ImportedBatches {
                 : BatchFault.corrupt("bytes follow the last of the batch's " + count + " records");
     }
 
-    /** The part of a valid batch from {@code offset} on, which must lie below its end. A clipped batch has no producer. */
+    /** The part of a valid batch from {@code offset} on, which must lie below its end. A clipped batch has no sequence. */
     public static ByteBuffer clip(ByteBuffer batch, long offset) {
         if (offset <= RecordBatch.baseOffset(batch)) {
             return batch;
@@ -98,7 +98,9 @@ public final class ImportedBatches {
                         .iterator();
         ByteBuffer clipped =
                 BatchSubset.rebuild(header, kept, BatchSubset.deleteHorizonMs(batch), BatchSubset.plainCapacity(batch));
-        RecordBatch.setProducer(clipped, RecordBatch.NO_PRODUCER_ID, (short) -1, -1);
+        if (CommitTimes.of(batch) == CommitTimes.NONE) {
+            RecordBatch.setProducer(clipped, RecordBatch.NO_PRODUCER_ID, (short) -1, -1);
+        }
         return clipped;
     }
 

@@ -2,6 +2,7 @@
 package io.tidemark.client.transfer;
 
 import io.tidemark.record.BatchSubset;
+import io.tidemark.record.CommitTimes;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
@@ -11,7 +12,7 @@ import java.nio.ByteBuffer;
  *
  * @param arrivalMs its exact arrival time; -1 if unknown
  * @param crc its checksum as an unsigned number; -1 if compaction has rewritten it
- * @param producer a hash of its producer id and sequence; 0 if it has no records
+ * @param producer a hash of its producer id and sequence; 0 if it has no records, or a commit time in their place
  */
 public record BatchMark(long baseOffset, long endOffset, long arrivalMs, long crc, int producer, Content content) {
     /** What is left of the batch. */
@@ -27,14 +28,19 @@ public record BatchMark(long baseOffset, long endOffset, long arrivalMs, long cr
     /** The mark of a batch. */
     public static BatchMark of(ByteBuffer batch, long arrivalMs) {
         int count = RecordBatch.count(batch);
-        boolean original = count > RecordBatch.lastOffsetDelta(batch) && BatchSubset.deleteHorizonMs(batch) < 0;
+        // Compaction eventually removes the source's marker, and with it the commit time.
+        boolean stamped = CommitTimes.of(batch) != CommitTimes.NONE;
+        boolean original =
+                !stamped && count > RecordBatch.lastOffsetDelta(batch) && BatchSubset.deleteHorizonMs(batch) < 0;
         boolean merged = CompactedBatches.isPlaceholder(batch) && RecordBatch.maxTimestampMs(batch) < 0;
         return new BatchMark(
                 RecordBatch.baseOffset(batch),
                 RecordBatch.endOffset(batch),
                 arrivalMs > 0 ? arrivalMs : -1,
                 original ? Integer.toUnsignedLong(RecordBatch.crc(batch)) : -1,
-                count == 0 ? 0 : 31 * Long.hashCode(RecordBatch.producerId(batch)) + RecordBatch.baseSequence(batch),
+                count == 0 || stamped
+                        ? 0
+                        : 31 * Long.hashCode(RecordBatch.producerId(batch)) + RecordBatch.baseSequence(batch),
                 count > 0 ? Content.RECORDS : merged ? Content.NONE : Content.HEADER);
     }
 
@@ -64,7 +70,7 @@ public record BatchMark(long baseOffset, long endOffset, long arrivalMs, long cr
             return timed ? other.arrivalMs != arrivalMs : Math.max(baseOffset, other.baseOffset) > logStartOffset;
         }
         return (timed && other.arrivalMs != arrivalMs)
-                || other.producer != producer
+                || (producer != 0 && other.producer != 0 && other.producer != producer)
                 || (crc >= 0 && other.crc >= 0 && other.crc != crc);
     }
 

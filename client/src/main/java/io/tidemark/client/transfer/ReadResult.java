@@ -3,6 +3,7 @@ package io.tidemark.client.transfer;
 
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
+import io.tidemark.record.CommitTimes;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.TransferInfo;
@@ -79,6 +80,17 @@ public record ReadResult(
     /** The end of the committed records, which can lag just after an election; -1 if unknown. */
     public long highWatermark() {
         return response.getHighWatermark();
+    }
+
+    /** The end of the records that can be read now: the high watermark, or the start of an open transaction. */
+    public long lastStableOffset() {
+        return response.hasLastStableOffset() ? response.getLastStableOffset() : highWatermark();
+    }
+
+    /** As {@link #completeUntilMs}, and no later batch has a commit time up to it either. */
+    public long committedUntilMs() {
+        return Math.max(
+                0, completeUntilMs() - (response.getTransfer().getHasTransactions() ? CommitTimes.CLOCK_ERROR_MS : 0));
     }
 
     /** Every batch from {@code next} on has a later arrival time; 0 if unknown. Keep the largest value seen. */

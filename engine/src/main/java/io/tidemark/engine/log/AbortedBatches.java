@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log;
 
+import io.tidemark.record.CommitTimes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -13,4 +14,9 @@ public interface AbortedBatches {
      * @throws IOException if its outcome cannot be established
      */
     boolean contains(ByteBuffer batch) throws IOException;
+
+    /** The commit time of a committed transactional batch, or {@link CommitTimes#NONE} if it is unknown. */
+    default long commitTimeMs(ByteBuffer batch) throws IOException {
+        return CommitTimes.NONE;
+    }
 }

@@ -3,6 +3,7 @@ package io.tidemark.engine.log;
 
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.BatchSubset;
+import io.tidemark.record.CommitTimes;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.Crc;
@@ -150,7 +151,14 @@ public final class Compactor {
         }
         ByteBuffer plain =
                 ByteBuffer.allocate(left.remaining()).put(left.duplicate()).flip();
-        RecordBatch.setTransactional(plain, false);
+        // A backup or mirror that reads the batch later needs its commit time, which displaces the sequence.
+        AbortedBatches outcomes = policy.aborted();
+        long commitTimeMs = outcomes == null || needsHeader(batch) ? CommitTimes.NONE : outcomes.commitTimeMs(batch);
+        if (commitTimeMs == CommitTimes.NONE) {
+            RecordBatch.setTransactional(plain, false);
+        } else {
+            CommitTimes.stamp(plain, commitTimeMs);
+        }
         return plain;
     }
 

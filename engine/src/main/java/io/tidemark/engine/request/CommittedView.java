@@ -6,8 +6,10 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.runtime.Outcomes;
 import io.tidemark.record.BatchSubset;
+import io.tidemark.record.CommitTimes;
 import io.tidemark.record.Crc;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.record.TransactionMarker;
 import java.nio.ByteBuffer;
 
 /**
@@ -17,8 +19,8 @@ import java.nio.ByteBuffer;
 final class CommittedView {
     private CommittedView() {}
 
-    /** One batch for each of the slice's, in memory of their own. */
-    static ByteString of(LogSlice slice, Outcomes outcomes) {
+    /** One batch for each of the slice's, in memory of their own. With {@code stamps}, committed batches get their {@link CommitTimes}. */
+    static ByteString of(LogSlice slice, Outcomes outcomes, boolean stamps) {
         ByteBuffer out = ByteBuffer.allocate(slice.sizeBytes());
         for (ByteBuffer stored : slice.buffers()) {
             int start = out.position();
@@ -29,7 +31,7 @@ final class CommittedView {
                         RecordBatch.leaderEpoch(stored)));
             } else {
                 out.put(stored.duplicate());
-                clearFlag(out.slice(start, stored.remaining()));
+                clearFlag(out.slice(start, stored.remaining()), stamps ? outcomes : Outcomes.NONE);
             }
         }
         // The budget is charged by the size of the response, which must not keep a larger array alive.
@@ -41,9 +43,14 @@ final class CommittedView {
     }
 
     /** A corrupt batch keeps its checksum, so that the reader notices. */
-    private static void clearFlag(ByteBuffer batch) {
+    private static void clearFlag(ByteBuffer batch, Outcomes commits) {
         if (RecordBatch.isTransactional(batch) && Crc.matches(batch)) {
-            RecordBatch.setTransactional(batch, false);
+            TransactionMarker marker = commits.markerFor(batch);
+            if (marker == null) {
+                RecordBatch.setTransactional(batch, false);
+            } else {
+                CommitTimes.stamp(batch, marker.commitTimeMs());
+            }
         }
     }
 }

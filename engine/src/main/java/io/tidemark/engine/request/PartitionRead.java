@@ -181,11 +181,12 @@ final class PartitionRead {
         if (transfer) {
             transferInfo = keepBatches ? TransferInfos.of(slice, limits) : TransferInfos.at(fetchOffset(), limits);
             transferInfo.setCompactedEndOffset(compactedEndOffset).setBrokerStartedMs(startedMs);
+            transferInfo.setHasTransactions(topics.hasTransactions(key()));
             transferInfo.setMayEndInTransaction(found != null && found.mayEndInTransaction());
         }
         batches = ByteString.EMPTY;
         if (keepBatches) {
-            batches = found == null || isRaw ? SliceBytes.of(slice) : CommittedView.of(slice, found);
+            batches = found == null || isRaw ? SliceBytes.of(slice) : CommittedView.of(slice, found, transfer);
         }
         outcomes = found != null && isRaw && keepBatches ? found : Outcomes.NONE;
         lastStableOffset = limits.lastStableOffset();

@@ -2,6 +2,7 @@
 package io.tidemark.engine.request;
 
 import io.tidemark.engine.runtime.OffsetsTopic;
+import io.tidemark.engine.runtime.TransactionTopic;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.ClusterImage;
@@ -146,6 +147,11 @@ public final class TopicAccess {
             }
         }
         return hint.build();
+    }
+
+    /** Whether the partition may get batches of transactions. */
+    boolean hasTransactions(PartitionKey key) {
+        return image.get().topic(TransactionTopic.NAME) != null;
     }
 
     /** Ids of the brokers in a rack; none for an empty name. */

@@ -6,6 +6,7 @@ import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.replication.MarkerIndex;
 import io.tidemark.engine.replication.MarkerRuns;
+import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.TransactionMarker;
 import java.io.IOException;
@@ -29,10 +30,15 @@ final class AbortedLookup implements AbortedBatches {
     /** Only a marker decides, since a truncation during the pass may have removed an abort that the index lists. */
     @Override
     public boolean contains(ByteBuffer batch) throws IOException {
+        return commitTimeMs(batch) == CommitTimes.NONE;
+    }
+
+    @Override
+    public long commitTimeMs(ByteBuffer batch) throws IOException {
         long offset = RecordBatch.endOffset(batch) - 1;
         if (offset < log.logStartOffset()) {
             // Deleted already, and its marker may be too.
-            return true;
+            return CommitTimes.NONE;
         }
         if (offset < fromOffset || offset >= endOffset) {
             try (LogSlice slice = log.readVerified(offset, WINDOW_BYTES, Long.MAX_VALUE)) {
@@ -46,6 +52,6 @@ final class AbortedLookup implements AbortedBatches {
             throw new IOException(
                     "the transactional batch at offset " + RecordBatch.baseOffset(batch) + " has no marker");
         }
-        return !marker.isCommit();
+        return marker.isCommit() ? Math.max(0, marker.commitTimeMs()) : CommitTimes.NONE;
     }
 }

@@ -135,7 +135,8 @@ final class KafkaFetch {
                     data.logStartOffset(),
                     data.highWatermark(),
                     null,
-                    new ReadSession(generation, leaders.get(index).leaderEpoch(), 0));
+                    new ReadSession(generation, leaders.get(index).leaderEpoch(), 0),
+                    data.lastStableOffset() < 0 ? data.highWatermark() : data.lastStableOffset());
         } catch (CorruptBatchException | KafkaException unreadable) {
             return new SourceRead.Failed(SourceRead.Cause.UNREADABLE, String.valueOf(unreadable.getMessage()));
         }

@@ -110,7 +110,7 @@ final class SourceCheck {
                     "the reversed link copies only if the source's brokers have a file for this cluster in mirror.credentials.dir");
         }
         ReverseMirrorRequest preview =
-                Failback.reversal(target, control, link, topics, control.highWatermarks(topics.affected()), true);
+                Failback.reversal(target, control, link, topics, control.stableEnds(topics.affected()), true);
         Links.require(
                 Reversal.sizeBoundBytes(image, link, preview) < CommandParts.ENTRY_MAX_BYTES,
                 "the mirror has too many topics to reverse in one metadata entry; use several mirrors with fewer topics each");

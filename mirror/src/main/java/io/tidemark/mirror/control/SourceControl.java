@@ -165,8 +165,8 @@ final class SourceControl implements AutoCloseable {
         }
     }
 
-    /** The current high watermarks, by source topic and partition number. */
-    Map<String, List<Long>> highWatermarks(List<TopicDescription> topics) {
+    /** The current ends of the decided records, by source topic and partition number. */
+    Map<String, List<Long>> stableEnds(List<TopicDescription> topics) {
         try (Consumer consumer = Consumer.create(config)) {
             return byTopic(
                     topics,
@@ -177,7 +177,7 @@ final class SourceControl implements AutoCloseable {
 
     /** The final log ends of read-only topics; -1 for a partition whose in-sync replicas have not confirmed one. */
     Map<String, List<Long>> sealedEnds(List<TopicDescription> topics) {
-        Map<String, List<Long>> hints = highWatermarks(topics);
+        Map<String, List<Long>> hints = stableEnds(topics);
         List<ReadPosition> positions = topics.stream()
                 .flatMap(topic -> partitions(topic)
                         .map(each -> new ReadPosition(

@@ -24,7 +24,7 @@ final class Marks {
                 found ? of(first, history, 0) : null,
                 found ? RecordBatch.leaderEpoch(first) : Checkpoint.NO_EPOCH,
                 records.logStartOffset(),
-                records.highWatermark(),
+                records.lastStableOffset(),
                 history == null ? 0 : history.completeUntilMs());
     }
 

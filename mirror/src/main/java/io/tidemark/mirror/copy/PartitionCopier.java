@@ -177,8 +177,7 @@ final class PartitionCopier {
                 return;
             }
             onRecords(records, answered);
-            // An open Kafka transaction withholds records below the high watermark, and needs a long poll too.
-            behind = responseBytes > 0 && queue.endOffset() < records.highWatermark();
+            behind = responseBytes > 0 && queue.endOffset() < records.lastStableOffset();
         }
     }
 
@@ -453,7 +452,10 @@ final class PartitionCopier {
         if (side.message().isEmpty() && unverified > sourceStartOffset) {
             return status(link, side.state(), StopReasons.unverified(unverified));
         }
-        return status(link, side.state(), side.message());
+        return status(
+                link,
+                side.state(),
+                side.message().isEmpty() ? standstill.describe(clock.monotonicMs()) : side.message());
     }
 
     private CopyStatus status(String link, CopyState state, String message) {

@@ -14,14 +14,27 @@ public sealed interface SourceRead {
      * @param batches complete batches in a slice of an array, with the source's leader epochs; neither transactional nor control batches
      * @param history null for a source that does not keep it
      * @param session who served the read; null if unknown, so that the history is compared only at the start and after failures
+     * @param lastStableOffset where an open transaction holds the readable batches back; otherwise the high watermark
      */
     record Records(
             ByteBuffer batches,
             long logStartOffset,
             long highWatermark,
             @Nullable History history,
-            @Nullable ReadSession session)
+            @Nullable ReadSession session,
+            long lastStableOffset)
             implements SourceRead {
+
+        /** Without an open transaction. */
+        public Records(
+                ByteBuffer batches,
+                long logStartOffset,
+                long highWatermark,
+                @Nullable History history,
+                @Nullable ReadSession session) {
+            this(batches, logStartOffset, highWatermark, history, session, highWatermark);
+        }
+
         /** Without a session. */
         public Records(ByteBuffer batches, long logStartOffset, long highWatermark, @Nullable History history) {
             this(batches, logStartOffset, highWatermark, history, null);
@@ -49,9 +62,20 @@ public sealed interface SourceRead {
      * @param approximateEndOffset arrival times below this offset are approximate
      * @param completeUntilMs all later batches arrive after this time; 0 if unknown
      * @param compactedEndOffset values that were replaced or deleted below this offset had been removed before the read
+     * @param hasTransactions whether the partition may get batches with a commit time
      */
     record History(
-            List<Long> arrivalTimesMs, long approximateEndOffset, long completeUntilMs, long compactedEndOffset) {}
+            List<Long> arrivalTimesMs,
+            long approximateEndOffset,
+            long completeUntilMs,
+            long compactedEndOffset,
+            boolean hasTransactions) {
+        /** Of a cluster without transactions. */
+        public History(
+                List<Long> arrivalTimesMs, long approximateEndOffset, long completeUntilMs, long compactedEndOffset) {
+            this(arrivalTimesMs, approximateEndOffset, completeUntilMs, compactedEndOffset, false);
+        }
+    }
 
     /** Why a read failed. */
     enum Cause {

@@ -17,7 +17,7 @@ public final class Drain {
         return sourceEnds.entrySet().stream()
                 .filter(topic -> topic.getValue().contains(-1L))
                 .map(topic -> "the in-sync replicas of source partition " + topic.getKey() + "-"
-                        + topic.getValue().indexOf(-1L) + " to confirm its log end")
+                        + topic.getValue().indexOf(-1L) + " to confirm its log end, or its open transactions to end")
                 .findFirst()
                 .orElse("");
     }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.tidemark;
 
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_OFFSET_OUT_OF_RANGE;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
+
 import io.tidemark.client.transfer.ReadSession;
 import io.tidemark.engine.request.WireIds;
 import io.tidemark.mirror.source.SourceFetch;
@@ -93,7 +96,9 @@ public final class FetchWire {
                         info.getArrivalTimesMsList(),
                         info.getApproximateEndOffset(),
                         info.getCompleteUntilMs(),
-                        info.getCompactedEndOffset()),
-                ReadSession.of(connection, info));
+                        info.getCompactedEndOffset(),
+                        info.getHasTransactions()),
+                ReadSession.of(connection, info),
+                read.hasLastStableOffset() ? read.getLastStableOffset() : read.getHighWatermark());
     }
 }

@@ -119,7 +119,7 @@ final class TidemarkSource implements MirrorSource {
         List<TopicPartition> partitions = IntStream.range(0, topic.partitions())
                 .mapToObj(number -> new TopicPartition(topic.name(), number))
                 .toList();
-        try (Consumer consumer = Consumer.create(config)) {
+        try (Consumer consumer = Consumer.create(config.with("isolation.level", "read_uncommitted"))) {
             Map<TopicPartition, Long> ends = call(() -> consumer.endOffsets(partitions));
             return partitions.stream()
                     .map(partition -> Objects.requireNonNull(ends.get(partition)))

@@ -103,6 +103,27 @@ class CopyLoopTest {
         assertThat(target.completeUntilMs).isGreaterThan(frozenMs + 10_000);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aStuckTransactionShowsInTheRecoveryPointAndTheStatus(boolean keepsHistory) {
+        copy(10);
+        rig.keepsHistory = keepsHistory;
+        source.openOffset = source.end;
+        source.append(5, 10);
+        long openedMs = rig.wallMs();
+        rig.run(12_000);
+
+        assertThat(target.end).isEqualTo(source.openOffset);
+        assertThat(target.completeUntilMs).isLessThanOrEqualTo(openedMs);
+        assertThat(rig.recoveryPointMs()).isGreaterThanOrEqualTo(12_000);
+        assertThat(rig.status().message()).contains("open transaction", "offset " + source.openOffset);
+
+        source.openOffset = Long.MAX_VALUE;
+        rig.run(1_000);
+        rig.assertCopied();
+        assertThat(rig.status().message()).isEmpty();
+    }
+
     @Test
     void aStoppedCopyCountsAsComplete() {
         copy(10);

@@ -120,8 +120,8 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
     @Override
     public void fetch(SourceFetch fetch, Consumer<List<SourceRead>> done) {
         boolean idle = fetch.positions().stream()
-                .allMatch(position ->
-                        position.offset() == sources.get(position.partition().partition()).end);
+                .allMatch(position -> position.offset()
+                        == sources.get(position.partition().partition()).stableOffset());
         if (fetch.leader() != frozenBroker) {
             after(
                     roundTripMs + (idle ? fetch.maxWaitMs() : 0),

@@ -32,6 +32,8 @@ final class ModelLog {
     long completeUntilMs;
     int epoch;
     int restarts;
+    /** Where an open transaction begins. */
+    long openOffset = Long.MAX_VALUE;
 
     void append(int count, int valueBytes) {
         for (int i = 0; i < count; i++) {
@@ -59,6 +61,10 @@ final class ModelLog {
         restarts++;
     }
 
+    long stableOffset() {
+        return Math.min(end, openOffset);
+    }
+
     List<ByteBuffer> live() {
         return batches.stream()
                 .filter(batch -> RecordBatch.endOffset(batch) > start)
@@ -77,7 +83,7 @@ final class ModelLog {
         }
         ByteString found = ByteString.EMPTY;
         for (ByteBuffer batch : batches) {
-            if (RecordBatch.endOffset(batch) > position.offset()) {
+            if (RecordBatch.endOffset(batch) > position.offset() && RecordBatch.baseOffset(batch) < openOffset) {
                 if (found.size() + batch.remaining() > maxBytes && !(first && found.isEmpty())) {
                     break;
                 }
@@ -89,7 +95,8 @@ final class ModelLog {
                 start,
                 end,
                 history,
-                new ReadSession("connection " + restarts, epoch, 0));
+                new ReadSession("connection " + restarts, epoch, 0),
+                stableOffset());
     }
 
     private EpochHistory epochs() {

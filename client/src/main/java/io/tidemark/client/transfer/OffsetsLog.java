@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.client.transfer;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.tidemark.record.BatchRecords;
+import io.tidemark.record.CommitTimes;
+import io.tidemark.record.RecordView;
+import io.tidemark.v1.GroupOffsetKey;
+import io.tidemark.v1.GroupOffsetValue;
+import io.tidemark.v1.GroupPendingValue;
+import io.tidemark.v1.GroupProducerKey;
+import io.tidemark.v1.GroupRecordKey;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads one partition of {@code __consumer_offsets} in order, and tracks the transactions whose offsets are still pending. Their
+ * markers write offsets with a commit time that can be much earlier than their arrival. Not thread-safe.
+ */
+public final class OffsetsLog {
+    private final Map<String, Long> pendingSinceMs;
+
+    /** Receives the offsets of a batch. */
+    @FunctionalInterface
+    public interface Listener {
+        /** A commit, or with a null value a deletion. */
+        void onOffset(GroupOffsetKey key, @Nullable GroupOffsetValue value);
+    }
+
+    /** Continues after the batches that left these {@link #pending} transactions. */
+    public OffsetsLog(Map<String, Long> pending) {
+        this.pendingSinceMs = new TreeMap<>(pending);
+    }
+
+    /** Takes the next batch. Records of other kinds, and malformed ones, are skipped. */
+    public void read(ByteBuffer batch, long arrivalMs, Listener listener) {
+        for (RecordView record : BatchRecords.of(batch.duplicate())) {
+            ByteBuffer key = record.key();
+            if (key != null) {
+                read(key, record.value(), arrivalMs, listener);
+            }
+        }
+    }
+
+    private void read(ByteBuffer keyBytes, @Nullable ByteBuffer value, long arrivalMs, Listener listener) {
+        try {
+            GroupRecordKey key = GroupRecordKey.parseFrom(keyBytes);
+            if (key.hasOffset()) {
+                listener.onOffset(key.getOffset(), value == null ? null : GroupOffsetValue.parseFrom(value));
+            } else if (key.hasPending() && value == null) {
+                pendingSinceMs.remove(nameOf(key.getPending()));
+            } else if (key.hasPending() && value != null) {
+                // Compaction may have removed the transaction's first record.
+                long sinceMs =
+                        Math.min(arrivalMs, GroupPendingValue.parseFrom(value).getSinceMs());
+                pendingSinceMs.put(nameOf(key.getPending()), sinceMs);
+            }
+        } catch (InvalidProtocolBufferException malformed) {
+            // A restore reports it. It must not keep the other groups from being copied.
+        }
+    }
+
+    /** Group ids can be long, and a backup stores these names in every commit. */
+    private static String nameOf(GroupProducerKey key) {
+        return key.getProducerId() + "/"
+                + UUID.nameUUIDFromBytes(key.getGroupIdBytes().toByteArray());
+    }
+
+    /** When each open transaction sent its first offsets, in epoch milliseconds, by an opaque name. */
+    public Map<String, Long> pending() {
+        return new TreeMap<>(pendingSinceMs);
+    }
+
+    /** No pending transaction has a commit time up to this one; {@link Long#MAX_VALUE} if none is pending. */
+    public long decidedUntilMs() {
+        return pendingSinceMs.values().stream()
+                .mapToLong(sinceMs -> sinceMs - 1 - CommitTimes.CLOCK_ERROR_MS)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+}
