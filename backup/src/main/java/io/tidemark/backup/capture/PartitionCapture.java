@@ -4,6 +4,7 @@ package io.tidemark.backup.capture;
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.format.Index;
 import io.tidemark.backup.source.BackupSource;
 import io.tidemark.client.transfer.BatchMark;
@@ -139,9 +140,13 @@ public final class PartitionCapture {
 
     private void onRecords(BackupSource.Records records, long nowMs) {
         if (scanOffset >= 0 || continues(records)) {
-            problem = records.highWatermark() > offset()
+            problem = records.highWatermark()
+                            > records.batches().stream()
+                                    .mapToLong(each -> RecordBatch.endOffset(each.batch()))
+                                    .max()
+                                    .orElse(offset())
                     ? "it is still being copied"
-                    : "its leader has not confirmed that it is complete (a replica or a mirror's source may be down)";
+                    : "its leader has not confirmed that it is complete (a transaction may be open, or a replica down)";
             highWatermark = records.highWatermark() < 0 ? highWatermark : records.highWatermark();
             if (scanOffset >= 0 || mayHaveMissedTombstones(records, nowMs)) {
                 scan(records, nowMs);
@@ -213,6 +218,7 @@ public final class PartitionCapture {
                             .anyMatch(version -> version.settings().isCompacted());
             dateNewHistory(draft, records);
             List<ArrivedBatch> batches = draft.append(records, compacted, nowMs);
+            draft.noteTransactions(batches, topic.name().equals(TopicSettings.GROUP_OFFSETS));
             if (!batches.isEmpty()) {
                 output.store(timeline.id(), batches);
             }

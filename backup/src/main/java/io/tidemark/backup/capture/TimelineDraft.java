@@ -6,11 +6,14 @@ import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.source.BackupSource;
 import io.tidemark.client.transfer.BatchMark;
+import io.tidemark.client.transfer.OffsetsLog;
+import io.tidemark.record.CommitTimes;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A timeline that is being extended. */
@@ -31,6 +34,10 @@ final class TimelineDraft {
     private long baseBytes;
     private long bytes;
     private @Nullable BatchMark lastBatch;
+    private final OffsetsLog offsets;
+
+    /** Negative while no transaction has been seen. */
+    private long latenessMs;
 
     TimelineDraft(Timeline timeline) {
         origin = timeline;
@@ -46,6 +53,9 @@ final class TimelineDraft {
         baseBytes = timeline.resume().baseBytes();
         bytes = timeline.resume().bytes();
         lastBatch = lastBatch(timeline);
+        Timeline.Transactions seen = timeline.resume().transactions();
+        offsets = new OffsetsLog(seen == null ? Map.of() : seen.pendingOffsets());
+        latenessMs = seen == null ? -1 : seen.latenessMs();
     }
 
     /** Release 0.2.0 stored no mark. A response with an exact arrival time is complete until just before that time. */
@@ -128,6 +138,32 @@ final class TimelineDraft {
         return stored;
     }
 
+    /** Takes the result of {@link #append}. Pending offsets may still commit with an earlier time, so they hold the timeline back. */
+    void noteTransactions(List<ArrivedBatch> batches, boolean areGroupOffsets) {
+        for (ArrivedBatch arrived : batches) {
+            // A mirror raises the arrival times of delayed records. A restore reports those as approximate.
+            boolean exact = RecordBatch.baseOffset(arrived.batch()) >= approximateEndOffset;
+            noteCommit(CommitTimes.of(arrived.batch()), exact ? arrived.arrivalMs() : 0);
+            if (areGroupOffsets) {
+                offsets.read(
+                        arrived.batch(),
+                        arrived.arrivalMs(),
+                        (key, value) ->
+                                noteCommit(value == null ? 0 : value.getTransactionCommitMs(), arrived.arrivalMs()));
+            }
+        }
+        if (offsets.decidedUntilMs() != Long.MAX_VALUE) {
+            latenessMs = Math.max(0, latenessMs);
+            completeUntilMs = Math.max(origin.completeUntilMs(), Math.min(completeUntilMs, offsets.decidedUntilMs()));
+        }
+    }
+
+    private void noteCommit(long commitMs, long arrivalMs) {
+        if (commitMs > 0) {
+            latenessMs = Math.max(latenessMs, Math.max(0, arrivalMs - commitMs));
+        }
+    }
+
     /** The reported end of a compaction gap may never be committed. What replaced its records had arrived when it was seen. */
     void closeGapSeenAt(long seenMs) {
         if (completeUntilMs >= seenMs) {
@@ -143,7 +179,8 @@ final class TimelineDraft {
                 origin.resume().openedMs(),
                 baseBytes,
                 bytes,
-                lastBatch);
+                lastBatch,
+                latenessMs < 0 ? null : new Timeline.Transactions(latenessMs, offsets.pending()));
         return new Timeline(
                 origin.id(),
                 origin.topicId(),

@@ -3,6 +3,7 @@ package io.tidemark.backup.catalog;
 
 import io.tidemark.client.transfer.BatchMark;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,7 @@ public record Timeline(
      * @param baseBytes bytes copied when the timeline first caught up, or -1 until then
      * @param bytes batch bytes copied so far
      * @param lastBatch null if there is none, or if release 0.2.0 wrote the timeline
+     * @param transactions null if no transaction has written to the timeline
      */
     public record Resume(
             int leaderEpoch,
@@ -46,7 +48,20 @@ public record Timeline(
             long openedMs,
             long baseBytes,
             long bytes,
-            @Nullable BatchMark lastBatch) {
+            @Nullable BatchMark lastBatch,
+            @Nullable Transactions transactions) {
+        /** Without transactions. */
+        public Resume(
+                int leaderEpoch,
+                long logStartOffset,
+                long cleanedOffset,
+                long openedMs,
+                long baseBytes,
+                long bytes,
+                @Nullable BatchMark lastBatch) {
+            this(leaderEpoch, logStartOffset, cleanedOffset, openedMs, baseBytes, bytes, lastBatch, null);
+        }
+
         /** Without a last batch. */
         public Resume(
                 int leaderEpoch, long logStartOffset, long cleanedOffset, long openedMs, long baseBytes, long bytes) {
@@ -58,8 +73,28 @@ public record Timeline(
         }
     }
 
+    /**
+     * What the backup has seen of a timeline's transactions.
+     *
+     * @param latenessMs the longest time by which a record has arrived after its commit time. Group offsets are written after the
+     *     commit, and other records seem to be if clocks differ.
+     * @param pendingOffsets the open transactions at the end of a timeline of group offsets; see {@code OffsetsLog}
+     */
+    public record Transactions(long latenessMs, Map<String, Long> pendingOffsets) {}
+
     public Timeline {
         gaps = List.copyOf(gaps);
+    }
+
+    /** Whether a transaction has written to it. */
+    public boolean hasTransactions() {
+        return resume.transactions() != null;
+    }
+
+    /** How far a restore must read past its time to find every record that had committed by then. */
+    public long latenessMs() {
+        Transactions seen = resume.transactions();
+        return seen == null ? 0 : seen.latenessMs();
     }
 
     /** The points in time that this timeline restores exactly. */

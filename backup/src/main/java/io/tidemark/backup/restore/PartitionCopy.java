@@ -49,7 +49,7 @@ final class PartitionCopy {
     void add(Chunk chunk, List<ArrivedBatch> batches) {
         int before = waiting.size();
         for (ArrivedBatch arrived : batches) {
-            ByteBuffer batch = range.select(arrived.batch());
+            ByteBuffer batch = range.select(arrived);
             if (batch != null) {
                 expected.add(batch);
                 records += RecordBatch.count(batch);

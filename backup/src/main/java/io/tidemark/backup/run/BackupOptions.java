@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.run;
 
+import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.format.ChunkCompression;
 import java.time.Duration;
 import java.util.List;
@@ -98,8 +99,10 @@ public final class BackupOptions {
     }
 
     boolean selects(String topic) {
-        return topics.isEmpty()
-                || topics.stream().anyMatch(pattern -> pattern.matcher(topic).matches());
+        return !topic.equals(TopicSettings.TRANSACTION_STATE)
+                && (topics.isEmpty()
+                        || topics.stream()
+                                .anyMatch(pattern -> pattern.matcher(topic).matches()));
     }
 
     private BackupOptions copy(Consumer<BackupOptions> change) {

@@ -31,9 +31,11 @@ public interface BackupSource extends AutoCloseable {
      * Committed batches from the position on. There are none if the position is below the log start or at the end, or
      * if the response was full.
      *
+     * @param highWatermark the end of the readable records, which an open transaction holds back
      * @param cleanedEndOffset the records that replaced any that these batches lack lie below this offset
      * @param approximateEndOffset batches below this offset may have approximate arrival times
-     * @param completeUntilMs every record after these batches arrived or will arrive later than this; 0 if unknown
+     * @param completeUntilMs every record after these batches arrives later than this, and so does the commit of its
+     *     transaction; 0 if unknown
      * @param compactedEndOffset how far the leader has compacted this log, under any configuration; 0 if it never has
      * @param session who served the read; null if unknown, so that the history is compared only at the start and after failures
      */

@@ -104,10 +104,10 @@ final class LeaderReads implements AutoCloseable {
         return new BackupSource.Records(
                 batches,
                 result.logStartOffset(),
-                result.highWatermark(),
+                result.lastStableOffset(),
                 result.cleanedEndOffset(),
                 raw.approximateEndOffset(),
-                result.completeUntilMs(),
+                result.committedUntilMs(),
                 result.compactedEndOffset(),
                 result.status() == ReadResult.Status.OK ? result.session() : null);
     }

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Replays the log of group offsets from a snapshot on, and maps the result to the restored topics. Members and leader epochs are dropped. */
@@ -73,15 +74,18 @@ final class GroupReplay {
         for (ArrivedBatch arrived : batches) {
             ByteBuffer batch = range.select(arrived.batch());
             if (batch != null) {
-                BatchRecords.of(batch).forEach(this::replay);
+                BatchRecords.of(batch)
+                        .forEach(record -> replay(
+                                record,
+                                commitMs -> (commitMs > 0 ? commitMs : arrived.arrivalMs()) <= range.untilMs()));
             }
         }
     }
 
-    private void replay(RecordView record) {
+    private void replay(RecordView record, LongPredicate isDue) {
         ByteBuffer key = record.key();
         if (key != null) {
-            replay(key, record.value(), record.offset());
+            replay(key, record.value(), record.offset(), isDue);
         }
     }
 
@@ -91,10 +95,12 @@ final class GroupReplay {
                 .forEach((key, value) -> replay(
                         ByteBuffer.wrap(base64.decode(key)),
                         ByteBuffer.wrap(base64.decode(value)),
-                        part.endOffset() - 1));
+                        part.endOffset() - 1,
+                        commitMs -> true));
     }
 
-    private void replay(ByteBuffer keyBytes, @Nullable ByteBuffer value, long offset) {
+    /** {@code isDue} gets the commit time of the record's transaction, or 0. */
+    private void replay(ByteBuffer keyBytes, @Nullable ByteBuffer value, long offset, LongPredicate isDue) {
         try {
             // Other kinds of record yield the default key, which names no topic.
             GroupOffsetKey key = GroupRecordKey.parseFrom(keyBytes).getOffset();
@@ -102,7 +108,10 @@ final class GroupReplay {
             if (topic != null
                     && key.getPartition() >= 0
                     && key.getPartition() < topic.partitions().size()) {
-                apply(topic, key, value == null ? null : GroupOffsetValue.parseFrom(value));
+                GroupOffsetValue parsed = value == null ? null : GroupOffsetValue.parseFrom(value);
+                if (isDue.test(parsed == null ? 0 : parsed.getTransactionCommitMs())) {
+                    apply(topic, key, parsed);
+                }
             }
         } catch (InvalidProtocolBufferException e) {
             throw new BackupException(

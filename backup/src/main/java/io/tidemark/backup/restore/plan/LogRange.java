@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.restore.plan;
 
+import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.Chunk;
+import io.tidemark.record.CommitTimes;
 import io.tidemark.record.ImportedBatches;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
@@ -13,9 +15,35 @@ import org.jspecify.annotations.Nullable;
  *
  * @param missingChunks how many chunks of the range are in packs that the store has lost
  * @param bytes approximate size
+ * @param untilMs the restored time: later batches, and those of transactions that committed later, are left out
  */
 public record LogRange(
-        int timelineId, long startOffset, long endOffset, long maxTimestampMs, long missingChunks, long bytes) {
+        int timelineId,
+        long startOffset,
+        long endOffset,
+        long maxTimestampMs,
+        long missingChunks,
+        long bytes,
+        long untilMs) {
+
+    /** Without a limit on the times of arrival and commit. */
+    public LogRange(
+            int timelineId, long startOffset, long endOffset, long maxTimestampMs, long missingChunks, long bytes) {
+        this(timelineId, startOffset, endOffset, maxTimestampMs, missingChunks, bytes, Long.MAX_VALUE);
+    }
+
+    /** As {@link #select(ByteBuffer)}, if the batch had taken effect by the restored time. It loses its commit time. */
+    public @Nullable ByteBuffer select(ArrivedBatch arrived) {
+        ByteBuffer selected = effectiveMs(arrived) > untilMs ? null : select(arrived.batch());
+        return selected == null ? null : CommitTimes.without(selected);
+    }
+
+    /** When a batch took effect: at the commit of its transaction, or else on arrival. */
+    static long effectiveMs(ArrivedBatch arrived) {
+        long commitMs = CommitTimes.of(arrived.batch());
+        return commitMs == CommitTimes.NONE ? arrived.arrivalMs() : commitMs;
+    }
+
     /** Whether the chunk has offsets in this range. */
     public boolean overlaps(Chunk chunk) {
         return Math.max(startOffset, chunk.startOffset()) < Math.min(endOffset, chunk.endOffset());

@@ -6,6 +6,7 @@ import io.tidemark.backup.catalog.Chunk;
 import io.tidemark.backup.catalog.Gap;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.catalog.Timeline;
+import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.record.RecordBatch;
@@ -17,7 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Turns a time into exact offsets, with one pass over the index and a read of at most one chunk per partition. */
+/** Turns a time into exact offsets, with one pass over the index and a read of each partition's chunks at that time. */
 final class RangeScan {
     /** A backup lists the topics after reading, so only a wrong clock gives an arrival time much later than that. */
     private static final long CLOCK_SKEW_MS = 60_000;
@@ -68,6 +69,10 @@ final class RangeScan {
         private final Timeline timeline;
         private final TopicPartition partition;
         private final long untilMs;
+
+        /** No batch that arrived later had committed by {@code untilMs}. */
+        private final long scanUntilMs;
+
         private final long startOffset;
         private final long limitOffset;
         private long endOffset;
@@ -83,12 +88,13 @@ final class RangeScan {
             this.timeline = timeline;
             this.partition = new TopicPartition(source.settings().name(), timeline.partition());
             this.untilMs = source.untilMs();
+            this.scanUntilMs = untilMs + timeline.latenessMs();
             this.startOffset = startOffset;
             this.endOffset = startOffset;
             this.limitOffset = options.endOffsets().getOrDefault(partition, Long.MAX_VALUE);
         }
 
-        /** Returns whether the range ends in this chunk, so that its batches have to be read. */
+        /** Returns whether the range may end in this chunk, so that its batches have to be read. */
         boolean addIndexEntry(Pack pack, Chunk chunk, boolean present) {
             if (ended || chunk.endOffset() <= startOffset) {
                 return false;
@@ -101,8 +107,8 @@ final class RangeScan {
             }
             // A hole before the first later chunk may hold records from before the chosen time.
             checkContinues(chunk);
-            ended = chunk.arrival().lastMs() > untilMs || chunk.endOffset() >= limitOffset;
-            if (chunk.arrival().firstMs() > untilMs) {
+            ended = chunk.arrival().lastMs() > scanUntilMs || chunk.endOffset() >= limitOffset;
+            if (chunk.arrival().firstMs() > scanUntilMs) {
                 return false;
             }
             if (!present) {
@@ -111,7 +117,7 @@ final class RangeScan {
                         "Offsets " + chunk.startOffset() + " to " + (chunk.endOffset() - 1) + " of " + partition
                                 + " are lost: " + pack.key() + " is missing from the store",
                         "Recover the object");
-            } else if (ended) {
+            } else if (ended || chunk.arrival().lastMs() > untilMs) {
                 return true;
             } else {
                 bytes += chunk.plainBytes();
@@ -153,12 +159,17 @@ final class RangeScan {
 
         void addBoundary(List<ArrivedBatch> batches) {
             for (ArrivedBatch next : batches) {
-                if (next.arrivalMs() > untilMs || endOffset >= limitOffset) {
+                if (next.arrivalMs() > scanUntilMs || endOffset >= limitOffset) {
                     return;
                 }
-                endOffset = Math.max(endOffset, RecordBatch.endOffset(next.batch()));
-                lastArrivalMs = next.arrivalMs();
-                bytes += next.batch().remaining();
+                // Group offsets have their commit times in their records.
+                if (next.arrivalMs() <= untilMs
+                        || LogRange.effectiveMs(next) <= untilMs
+                        || partition.topic().equals(TopicSettings.GROUP_OFFSETS)) {
+                    endOffset = Math.max(endOffset, RecordBatch.endOffset(next.batch()));
+                    lastArrivalMs = next.arrivalMs();
+                    bytes += next.batch().remaining();
+                }
             }
         }
 
@@ -182,7 +193,13 @@ final class RangeScan {
                 }
             }
             return new LogRange(
-                    timeline.id(), startOffset, endOffset, filtered ? timeMs : Long.MAX_VALUE, missingChunks, bytes);
+                    timeline.id(),
+                    startOffset,
+                    endOffset,
+                    filtered ? timeMs : Long.MAX_VALUE,
+                    missingChunks,
+                    bytes,
+                    timeline.hasTransactions() ? untilMs : Long.MAX_VALUE);
         }
 
         private void applyLimit() {

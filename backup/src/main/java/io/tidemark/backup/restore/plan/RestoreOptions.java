@@ -133,9 +133,10 @@ public final class RestoreOptions {
         return flags.contains(flag);
     }
 
-    /** Whether the topic filter includes this name. It never includes the topic of group offsets. */
+    /** Whether the topic filter includes this name. It never includes an internal topic. */
     public boolean selects(String name) {
         return !name.equals(TopicSettings.GROUP_OFFSETS)
+                && !name.equals(TopicSettings.TRANSACTION_STATE)
                 && (filters.isEmpty()
                         || filters.stream()
                                 .anyMatch(pattern -> pattern.matcher(name).matches()));

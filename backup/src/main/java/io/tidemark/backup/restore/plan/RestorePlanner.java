@@ -6,6 +6,7 @@ import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetAndMetadata;
+import io.tidemark.record.CommitTimes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -64,10 +65,12 @@ public final class RestorePlanner {
             checkNamesInOptions(sources);
         }
         List<Source> all = Stream.concat(sources.stream(), groupLog.stream()).toList();
-        GroupSnapshot snapshot = groupLog.isEmpty() ? GroupSnapshot.EMPTY : backup.groupsAt(timeMs);
+        GroupSnapshot snapshot = groupLog.map(log -> snapshotOf(log, timeMs)).orElse(GroupSnapshot.EMPTY);
+
         BackupContents selected = select(all, timeMs, snapshot);
         Map<Integer, LogRange> ranges = new RangeScan(selected, options, findings, timeMs).run(all);
 
+        new TransactionEdges(backup.catalog(), options, findings).check(sources, timeMs);
         Placement placement = new Placement(target, options, findings);
         List<TopicPlan> topics = new ArrayList<>();
         for (Source source : sources) {
@@ -103,6 +106,12 @@ public final class RestorePlanner {
                 findings.omissions());
     }
 
+    /** By another broker's clock, an offset can have committed after it arrived. */
+    private GroupSnapshot snapshotOf(Source groupLog, long timeMs) {
+        boolean transactional = groupLog.timelines().stream().anyMatch(Timeline::hasTransactions);
+        return backup.groupsAt(transactional ? timeMs - CommitTimes.CLOCK_ERROR_MS : timeMs);
+    }
+
     /** Without a chosen time, later records are included so that those from a clock that was ahead can be reported. */
     private BackupContents select(List<Source> sources, long timeMs, GroupSnapshot snapshot) {
         return backup.select(
@@ -113,7 +122,11 @@ public final class RestorePlanner {
                 timeMs,
                 options.timeMs().isEmpty()
                         ? Long.MAX_VALUE
-                        : sources.stream().mapToLong(Source::untilMs).max().orElse(timeMs),
+                        : sources.stream()
+                                .flatMapToLong(source -> source.timelines().stream()
+                                        .mapToLong(timeline -> source.untilMs() + timeline.latenessMs()))
+                                .max()
+                                .orElse(timeMs),
                 snapshot);
     }
 

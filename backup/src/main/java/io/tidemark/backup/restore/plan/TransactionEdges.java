@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore.plan;
+
+import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.catalog.Timeline;
+import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.backup.restore.plan.SourceSelection.Source;
+import io.tidemark.record.CommitTimes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/** Warns where a restore can keep one part of a transaction without another. */
+record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings findings) {
+    private static final String TORN = "Transactions may be restored in part: ";
+
+    void check(List<Source> sources, long timeMs) {
+        List<Timeline> timelines = sources.stream()
+                .flatMap(source -> source.timelines().stream())
+                .filter(Timeline::hasTransactions)
+                .toList();
+        if (timelines.isEmpty()) {
+            return;
+        }
+        checkOtherTopics(sources, timeMs);
+        if (options.byRecordTime() || !options.endOffsets().isEmpty()) {
+            findings.warning(TORN + (options.byRecordTime() ? "--by record-time" : "--to-offset")
+                    + " selects single records. Use only --to-time to keep them whole.");
+        }
+        if (!findings.omissions().isEmpty()) {
+            findings.warning(TORN + "this restore leaves something out.");
+        }
+        timelines.stream()
+                .filter(timeline ->
+                        timeMs + timeline.latenessMs() > timeline.completeUntilMs() + CommitTimes.CLOCK_ERROR_MS
+                                && timeline.latenessMs() > CommitTimes.CLOCK_ERROR_MS)
+                .findFirst()
+                .ifPresent(
+                        timeline -> findings.warning(
+                                TORN + "records of " + catalog.nameOf(timeline) + " have arrived up to "
+                                        + timeline.latenessMs()
+                                        + " ms after their commit, as when the brokers' clocks differ. Choose a time that much earlier."));
+    }
+
+    private void checkOtherTopics(List<Source> sources, long timeMs) {
+        Set<UUID> restored = sources.stream().map(Source::id).collect(Collectors.toSet());
+        List<String> others = new ArrayList<>();
+        catalog.topicsAt(timeMs).forEach((name, topic) -> {
+            boolean isLeftOut = name.equals(TopicSettings.GROUP_OFFSETS)
+                    ? options.has(RestoreOptions.Flag.SKIP_GROUPS)
+                    : !restored.contains(topic.id());
+            if (isLeftOut && catalog.timelines(topic).stream().anyMatch(Timeline::hasTransactions)) {
+                others.add(name);
+            }
+        });
+        if (!others.isEmpty()) {
+            findings.warning(TORN + "transactions also write to " + others.get(0)
+                    + (others.size() > 1 ? " and " + (others.size() - 1) + " more topics" : "")
+                    + ", which this restore leaves out.");
+        }
+    }
+}

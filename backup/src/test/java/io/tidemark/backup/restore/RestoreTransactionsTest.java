@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.backup.restore.plan.RestoreOptions;
+import io.tidemark.backup.run.BackupOptions;
+import io.tidemark.backup.source.TopicIds;
+import io.tidemark.client.TopicPartition;
+import io.tidemark.record.BatchRecords;
+import io.tidemark.record.CommitTimes;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.v1.GroupOffsetKey;
+import io.tidemark.v1.GroupOffsetValue;
+import io.tidemark.v1.GroupPendingValue;
+import io.tidemark.v1.GroupProducerKey;
+import io.tidemark.v1.GroupRecordKey;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** A restore has exactly the transactions that had committed by its time, in all partitions and in the group offsets. */
+class RestoreTransactionsTest {
+    private static final long SKEW_MS = 15;
+
+    private final SourceModel source = new SourceModel(1);
+    private final SourceModel.Topic debits = source.create("debits", 1);
+    private final SourceModel.Topic credits = source.create("credits", 1);
+
+    /** When each key took effect. */
+    private final Map<String, Long> effectiveMs = new TreeMap<>();
+
+    private record Open(int number, List<ByteBuffer> batches) {}
+
+    @Test
+    void everyMillisecondHasWholeTransactionsWhateverTheCoordinatorsClockSays() {
+        Random random = new Random(1);
+        List<Open> open = new ArrayList<>();
+        TreeMap<Long, Long> offsetsByTime = new TreeMap<>();
+        source.backUp();
+        source.shiftClock(2 * SKEW_MS);
+        long firstMs = writePlain(0);
+        for (int number = 1; number <= 12; number++) {
+            open.add(begin(number));
+            writePlain(number);
+            while (!open.isEmpty() && (random.nextBoolean() || number % 4 == 0)) {
+                long commitMs = source.nowMs() + random.nextLong(-SKEW_MS, SKEW_MS);
+                commit(open.remove(random.nextInt(open.size())), commitMs);
+            }
+            if (number % 4 == 0) {
+                long commitMs = source.nowMs() - random.nextLong(SKEW_MS);
+                commitOffset(number / 4, commitMs);
+                offsetsByTime.put(commitMs, number / 4L);
+                source.backUp();
+            }
+        }
+        source.shiftClock(SKEW_MS);
+        long lastMs = source.backUp();
+
+        for (long timeMs = firstMs; timeMs <= lastMs; timeMs++) {
+            long atMs = timeMs;
+            TargetModel target = restore(RestoreOptions.defaults().withTime(timeMs));
+            assertThat(keys(target))
+                    .as("at %d ms", timeMs - firstMs)
+                    .containsExactlyInAnyOrderElementsOf(effectiveMs.entrySet().stream()
+                            .filter(key -> key.getValue() <= atMs)
+                            .map(Map.Entry::getKey)
+                            .toList());
+            assertThat(offsets(target))
+                    .containsExactlyElementsOf(offsetsByTime.headMap(timeMs, true).descendingMap().values().stream()
+                            .limit(1)
+                            .toList());
+        }
+    }
+
+    @Test
+    void pendingOffsetsHoldTheRecoveryPointBackAcrossRuns() {
+        writePlain(0);
+        source.backUp();
+        source.shiftClock(1_000);
+        long pendingMs = setPending(true);
+        long commitMs = source.nowMs();
+        source.shiftClock(5_000);
+
+        for (int run = 0; run < 2; run++) {
+            assertThatThrownBy(() -> source.backUp(BackupOptions.defaults().withTimeout(Duration.ofMillis(50))))
+                    .hasMessageContaining("made no progress");
+            assertThat(source.repository().catalog().lastRestorableMs().orElseThrow())
+                    .isLessThan(pendingMs);
+        }
+        commitOffset(1, commitMs);
+        setPending(false);
+        source.backUp();
+
+        assertThat(offsets(restore(RestoreOptions.defaults().withTime(commitMs - 1))))
+                .isEmpty();
+        assertThat(offsets(restore(RestoreOptions.defaults().withTime(commitMs))))
+                .containsExactly(1L);
+    }
+
+    @Test
+    void thePlanSaysWhenTransactionsMayBeTorn() {
+        commit(begin(1), source.nowMs());
+        commitOffset(1, source.nowMs());
+        long timeMs = source.backUp();
+        RestoreOptions all = RestoreOptions.defaults();
+
+        assertThat(warnings(all)).isEmpty();
+        assertThat(warnings(all.withTopics(Pattern.compile("debits"))))
+                .singleElement()
+                .asString()
+                .contains("also write to credits");
+        assertThat(warnings(all.with(RestoreOptions.Flag.SKIP_GROUPS)))
+                .singleElement()
+                .asString()
+                .contains(TopicSettings.GROUP_OFFSETS);
+        assertThat(warnings(all.withEndOffset(new TopicPartition("debits", 0), 0)))
+                .singleElement()
+                .asString()
+                .contains("--to-offset");
+        assertThat(warnings(all.withTime(timeMs, RestoreOptions.TimeBasis.RECORD_TIME)))
+                .singleElement()
+                .asString()
+                .contains("--by record-time");
+
+        source.shiftClock(10_000);
+        commit(begin(2), source.nowMs() - 5_000);
+        source.backUp();
+        assertThat(warnings(all)).singleElement().asString().contains("clocks differ");
+        assertThat(warnings(all.withTime(timeMs))).isEmpty();
+    }
+
+    @Test
+    void theCoordinatorsStateIsNotBackedUp() {
+        source.create(TopicSettings.TRANSACTION_STATE, 1).write(0, 1);
+        source.backUp();
+
+        assertThat(source.repository().catalog().topics())
+                .extracting(TopicHistory::name)
+                .doesNotContain(TopicSettings.TRANSACTION_STATE);
+    }
+
+    private long writePlain(int number) {
+        effectiveMs.put(
+                "plain" + number, debits.put(0, ("plain" + number).getBytes(StandardCharsets.UTF_8), new byte[1]));
+        return Objects.requireNonNull(effectiveMs.get("plain" + number));
+    }
+
+    private Open begin(int number) {
+        List<ByteBuffer> batches = new ArrayList<>();
+        for (SourceModel.Topic topic : List.of(debits, credits)) {
+            topic.put(0, (topic.name + number).getBytes(StandardCharsets.UTF_8), new byte[1]);
+            List<ArrivedBatch> log = topic.logs.get(0).batches;
+            batches.add(log.get(log.size() - 1).batch());
+        }
+        return new Open(number, batches);
+    }
+
+    private void commit(Open transaction, long commitMs) {
+        for (ByteBuffer batch : transaction.batches) {
+            RecordBatch.setProducer(batch, transaction.number, (short) 0, 0);
+            CommitTimes.stamp(batch, commitMs);
+        }
+        effectiveMs.put("debits" + transaction.number, commitMs);
+        effectiveMs.put("credits" + transaction.number, commitMs);
+    }
+
+    private void commitOffset(long offset, long commitMs) {
+        GroupOffsetKey.Builder key =
+                GroupOffsetKey.newBuilder().setGroupId("ledger").setTopicId(TopicIds.bytes(debits.id));
+        source.groupLog()
+                .put(
+                        0,
+                        GroupRecordKey.newBuilder().setOffset(key).build().toByteArray(),
+                        GroupOffsetValue.newBuilder()
+                                .setOffset(offset)
+                                .setTransactionCommitMs(commitMs)
+                                .build()
+                                .toByteArray());
+    }
+
+    private long setPending(boolean isPending) {
+        GroupProducerKey.Builder key =
+                GroupProducerKey.newBuilder().setGroupId("ledger").setProducerId(7);
+        return source.groupLog()
+                .put(
+                        0,
+                        GroupRecordKey.newBuilder().setPending(key).build().toByteArray(),
+                        isPending
+                                ? GroupPendingValue.newBuilder()
+                                        .setSinceMs(source.nowMs())
+                                        .build()
+                                        .toByteArray()
+                                : null);
+    }
+
+    private List<String> warnings(RestoreOptions options) {
+        return Restore.prepare(source.repository(), new TargetModel(), options)
+                .plan()
+                .warnings();
+    }
+
+    private TargetModel restore(RestoreOptions options) {
+        TargetModel target = new TargetModel();
+        Restore.prepare(source.repository(), target, options).run();
+        return target;
+    }
+
+    private static List<String> keys(TargetModel target) {
+        List<String> keys = new ArrayList<>();
+        for (TargetModel.Topic topic : target.topics) {
+            for (ArrivedBatch arrived : topic.logs().get(0).batches) {
+                assertThat(CommitTimes.of(arrived.batch())).isEqualTo(CommitTimes.NONE);
+                BatchRecords.of(arrived.batch())
+                        .forEach(record ->
+                                keys.add(new String(Objects.requireNonNull(record.keyCopy()), StandardCharsets.UTF_8)));
+            }
+        }
+        return keys;
+    }
+
+    private static List<Long> offsets(TargetModel target) {
+        return target.topics.stream()
+                .flatMap(topic -> topic.view().offsets().values().stream())
+                .toList();
+    }
+}
