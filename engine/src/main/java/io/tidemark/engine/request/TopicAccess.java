@@ -7,6 +7,7 @@ import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Endpoint;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -50,9 +51,15 @@ public final class TopicAccess {
         }
     }
 
-    /** Whether the brokers maintain this topic themselves. */
+    /** Whether the name is reserved for a topic that the brokers maintain themselves. */
     public static boolean isInternal(String topic) {
-        return topic.equals(OffsetsTopic.NAME);
+        return topic.equals(OffsetsTopic.NAME) || topic.equals(TransactionTopic.NAME);
+    }
+
+    /** Whether the brokers maintain this topic. A user's topic from before transactions stays the user's until it is removed. */
+    public static boolean isInternal(ClusterImage image, String topic) {
+        return topic.equals(OffsetsTopic.NAME)
+                || (topic.equals(TransactionTopic.NAME) && image.featureLevel() >= FeatureLevel.TRANSACTIONS);
     }
 
     /** The refusal for a caller that lacks the permission on the topic, whether or not it exists; null if it has it. */
@@ -89,22 +96,27 @@ public final class TopicAccess {
                     ErrorCode.ERROR_CODE_INCONSISTENT_TOPIC_ID,
                     "topic \"" + name + "\" has id " + topic.topicId() + ", not " + id);
         }
-        return partitionOf(topic, wanted.partition(), permission);
+        return partitionOf(current, topic, wanted.partition(), permission);
     }
 
-    private static Resolved partitionOf(TopicImage topic, int partition, Permission permission) {
+    private static Resolved partitionOf(ClusterImage image, TopicImage topic, int partition, Permission permission) {
         if (partition < 0 || partition >= topic.partitions().size()) {
             return Resolved.refused(
                     ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION,
                     "topic \"" + topic.name() + "\" has no partition " + partition);
         }
-        if (permission == Permission.TOPIC_WRITE && isInternal(topic.name())) {
+        if (permission == Permission.TOPIC_WRITE && isInternal(image, topic.name())) {
+            String kind = topic.name().equals(OffsetsTopic.NAME) ? "group" : "transaction";
             return Resolved.refused(
-                    ErrorCode.ERROR_CODE_INVALID_REQUEST, topic.name() + " is written by group coordinators only");
+                    ErrorCode.ERROR_CODE_INVALID_REQUEST,
+                    topic.name() + " is written by " + kind + " coordinators only");
         }
-        if (permission == Permission.TOPIC_DELETE && isInternal(topic.name())) {
+        if (permission == Permission.TOPIC_DELETE && isInternal(image, topic.name())) {
             return Resolved.refused(
-                    ErrorCode.ERROR_CODE_INVALID_REQUEST, "committed offsets would be lost: delete the groups instead");
+                    ErrorCode.ERROR_CODE_INVALID_REQUEST,
+                    topic.name().equals(OffsetsTopic.NAME)
+                            ? "committed offsets would be lost: delete the groups instead"
+                            : "the outcomes of transactions would be lost; idle transactional ids expire by themselves");
         }
         return new Resolved(topic, new PartitionKey(topic.topicId(), partition), ErrorCode.ERROR_CODE_UNSPECIFIED, "");
     }

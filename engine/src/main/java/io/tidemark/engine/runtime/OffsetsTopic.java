@@ -76,7 +76,9 @@ public final class OffsetsTopic {
         SortedMap<String, GroupTopic> byName = new TreeMap<>();
         image.topicIds().forEach((name, topicId) -> {
             TopicImage topic = image.topics().get(topicId);
-            if (topic != null && !name.equals(NAME)) {
+            if (topic != null
+                    && !name.equals(NAME)
+                    && !(name.equals(TransactionTopic.NAME) && TransactionTopic.of(image) != null)) {
                 byName.put(name, new GroupTopic(topicId, racks(image, topic)));
             }
         });

@@ -86,7 +86,7 @@ final class DeleteRecordsApi {
                 || partition < 0
                 || partition >= topic.partitions().size()) {
             return Errors.UNKNOWN_TOPIC_OR_PARTITION;
-        } else if (TopicAccess.isInternal(name)) {
+        } else if (TopicAccess.isInternal(path.image().get(), name)) {
             return Errors.INVALID_TOPIC_EXCEPTION;
         }
         return settings.isOnlyCompacted(topic) ? Errors.POLICY_VIOLATION : Errors.NONE;

@@ -3,6 +3,7 @@ package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.ClusterCommand.UpgradeFeatures;
 import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
 
@@ -11,6 +12,8 @@ import java.util.List;
  * come back. It is never lowered: what was written since may mean nothing to the older software.
  */
 final class FeatureUpgrade {
+    private static final String TRANSACTION_TOPIC = "__transaction_state";
+
     private FeatureUpgrade() {}
 
     static Decision decide(ClusterDraft cluster, UpgradeFeatures command) {
@@ -29,6 +32,16 @@ final class FeatureUpgrade {
                     ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
                     "brokers " + behind + " do not support feature level " + command.level()
                             + "; upgrade them, or unregister those that are decommissioned");
+        }
+        // A deleted topic counts until it is purged, because it can be restored.
+        if (present < FeatureLevel.TRANSACTIONS
+                && command.level() >= FeatureLevel.TRANSACTIONS
+                && cluster.before().topics().values().stream()
+                        .anyMatch(topic -> topic.name().equals(TRANSACTION_TOPIC))) {
+            return cluster.refused(
+                    ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
+                    "feature level " + FeatureLevel.TRANSACTIONS + " reserves the topic name " + TRANSACTION_TOPIC
+                            + "; rename that topic, or delete it without a grace period");
         }
         cluster.setFeatureLevel(command.level());
         return cluster.done();

@@ -3,6 +3,7 @@ package io.tidemark.metadata.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.FormatCluster;
 import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
 import io.tidemark.metadata.command.ClusterCommand.UnregisterBroker;
@@ -12,6 +13,9 @@ import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.v1.ErrorCode;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class FeatureUpgradeTest {
@@ -60,6 +64,22 @@ class FeatureUpgradeTest {
         cluster.ok(new UnregisterBroker(cluster.life(7)));
         cluster.ok(new UpgradeFeatures(2));
         assertThat(cluster.image.featureLevel()).isEqualTo(2);
+    }
+
+    @Test
+    void aUsersTopicWithTheNameOfTheTransactionTopicBlocksItsLevelUntilItIsPurged() {
+        TestCluster cluster = TestCluster.of(1);
+        UUID id = new UUID(7, 7);
+        cluster.ok(new ClusterCommand.CreateTopic("__transaction_state", id, 1, 1, new TreeMap<>(), List.of()));
+        cluster.ok(new UpgradeFeatures(FeatureLevel.TRANSACTIONS - 1));
+        UpgradeFeatures upgrade = new UpgradeFeatures(FeatureLevel.TRANSACTIONS);
+
+        assertThat(cluster.submit(upgrade).message()).contains("reserves the topic name __transaction_state");
+        cluster.ok(new ClusterCommand.DeleteTopic(id, 60_000L));
+        assertThat(cluster.submit(upgrade).error()).isEqualTo(ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL);
+        cluster.ok(new ClusterCommand.DeleteTopic(id, 0L));
+
+        cluster.ok(upgrade);
     }
 
     @Test

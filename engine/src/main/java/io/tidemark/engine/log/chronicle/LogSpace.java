@@ -5,14 +5,15 @@ import io.tidemark.engine.log.DiskFullException;
 import io.tidemark.engine.log.chronicle.Volume.Purpose;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /** Gives one log disk blocks as far as the {@link Volume} allows for what the log is doing. Thread-safe. */
 final class LogSpace extends ForwardingSpace {
-    /** A consumer group cannot read without writing to this topic. */
-    private static final String OFFSETS_TOPIC = "__consumer_offsets";
+    /** A consumer group cannot read, and a transaction cannot end, without writing to these topics. */
+    private static final Set<String> INTERNAL_TOPICS = Set.of("__consumer_offsets", "__transaction_state");
     /** A directory, a mark and a manifest. */
     private static final long NEW_LOG_BYTES = 12 << 10;
 
@@ -34,7 +35,7 @@ final class LogSpace extends ForwardingSpace {
         super(parts.space());
         this.parts = parts;
         this.volume = parts.volume();
-        this.usual = topic.equals(OFFSETS_TOPIC) ? Purpose.UPKEEP : Purpose.RECORDS;
+        this.usual = INTERNAL_TOPICS.contains(topic) ? Purpose.UPKEEP : Purpose.RECORDS;
     }
 
     void setFollower(boolean isFollower) {

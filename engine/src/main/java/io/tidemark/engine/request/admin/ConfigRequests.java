@@ -6,6 +6,7 @@ import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.TopicAccess;
+import io.tidemark.engine.runtime.TransactionTopic;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.control.Durability;
@@ -187,11 +188,8 @@ public final class ConfigRequests {
             return AdminBackend.noSuchTopic(request.getTopic());
         }
         List<String> problems = new ArrayList<>(values.problems);
-        String policy = TopicConfigs.CLEANUP_POLICY.name();
-        if (TopicAccess.isInternal(request.getTopic())
-                && (request.containsSet(policy) || request.getRemoveList().contains(policy))) {
-            problems.add(
-                    policy + " of " + request.getTopic() + " cannot be changed: committed offsets rely on compaction");
+        if (TopicAccess.isInternal(backend.metadata().image(), request.getTopic())) {
+            problems.addAll(internalTopicProblems(request, values.configs));
         }
         if (!problems.isEmpty()) {
             return refuse(problems);
@@ -201,6 +199,23 @@ public final class ConfigRequests {
         values.configs.forEach((key, value) -> changes.add(new ClusterCommand.ConfigChange(topicId, key, value)));
         request.getRemoveList().forEach(key -> changes.add(new ClusterCommand.ConfigChange(topicId, key, null)));
         return backend.submit(new ClusterCommand.AlterConfigs(changes), validateOnly);
+    }
+
+    private static List<String> internalTopicProblems(AlterConfigsRequest request, Map<String, String> canonical) {
+        List<String> problems = new ArrayList<>();
+        String policy = TopicConfigs.CLEANUP_POLICY.name();
+        if (request.containsSet(policy) || request.getRemoveList().contains(policy)) {
+            problems.add(
+                    policy + " of " + request.getTopic() + " cannot be changed: its coordinators rely on compaction");
+        }
+        String unclean = TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE.name();
+        if (request.getTopic().equals(TransactionTopic.NAME)
+                && ("true".equals(canonical.get(unclean))
+                        || request.getRemoveList().contains(unclean))) {
+            problems.add(unclean + " of " + request.getTopic()
+                    + " must stay false: a lost outcome would tear its transaction");
+        }
+        return problems;
     }
 
     static CompletionStage<CommandAnswer> refuse(List<String> problems) {

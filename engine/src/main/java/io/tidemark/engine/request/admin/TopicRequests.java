@@ -120,7 +120,7 @@ public final class TopicRequests {
         if (TopicAccess.isInternal(request.getName())) {
             return AdminBackend.refuse(
                     ErrorCode.ERROR_CODE_INVALID_TOPIC_NAME,
-                    request.getName() + " is created automatically for the first consumer group");
+                    request.getName() + " is an internal topic, which is created on first use");
         }
         if (!problems.isEmpty()) {
             return ConfigRequests.refuse(problems);
@@ -197,10 +197,10 @@ public final class TopicRequests {
 
     private CompletionStage<CommandAnswer> addPartitions(
             RequestContext context, CreatePartitionsRequest request, boolean validateOnly) {
-        if (TopicAccess.isInternal(request.getTopic())) {
+        if (TopicAccess.isInternal(backend.metadata().image(), request.getTopic())) {
             return AdminBackend.refuse(
                     ErrorCode.ERROR_CODE_INVALID_REQUEST,
-                    "cannot add partitions to " + request.getTopic() + ": groups would lose their offsets");
+                    "cannot add partitions to " + request.getTopic() + ": its coordinators would lose their state");
         }
         ClusterImage image = backend.metadata().image();
         TopicImage topic = image.topic(request.getTopic());
