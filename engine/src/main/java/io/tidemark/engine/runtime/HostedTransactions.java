@@ -10,6 +10,7 @@ import io.tidemark.engine.transaction.TransactionEffect;
 import io.tidemark.engine.transaction.TransactionRequest;
 import io.tidemark.engine.transaction.Transactions;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.v1.TransactionMarker;
 import io.tidemark.v1.TransactionResult;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -165,15 +166,24 @@ final class HostedTransactions extends HostedCoordinator<StateRecord, Transactio
                 loadLater(failure.reason());
             });
         } else if (effect instanceof TransactionEffect.SendMarker send) {
-            int sentIn = generation;
-            caller.deliver(
-                    send.marker(),
-                    () -> generation == sentIn,
-                    () -> guarded(() -> coordinator.onMarkerWritten(
-                            send.transactionalId(), send.marker(), nowMs(), wallMs(), effects::add)));
+            deliver(send.transactionalId(), send.marker());
         } else if (effect instanceof TransactionEffect.Decided decided) {
             counts.onDecided(decided.record());
+            if (decided.record().getForced()) {
+                LOG.info(
+                        "Aborted the transaction of {}: it timed out, its producer restarted, or an operator asked for it",
+                        decided.transactionalId());
+            }
         }
+    }
+
+    private void deliver(String id, TransactionMarker marker) {
+        int sentIn = generation;
+        caller.deliver(
+                marker,
+                () -> generation == sentIn,
+                () -> guarded(() -> coordinator.onMarkerWritten(id, marker, nowMs(), wallMs(), effects::add)),
+                () -> guarded(() -> coordinator.onMarkerDeferred(id, marker, nowMs(), wallMs(), effects::add)));
     }
 
     private void answerAsLeader(long token, TransactionResult result) {

@@ -35,6 +35,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends calls to the broker that must serve them, which may be this one, and repeats them through failovers. The public
@@ -67,6 +68,10 @@ public final class TransactionCaller implements TransactionGrants {
         final BooleanSupplier isWanted;
         final Consumer<TransactionResult> done;
         TransactionResult failure = UNREACHABLE;
+
+        @Nullable
+        Runnable deferred;
+
         int attempts;
         int leader = PartitionImage.NO_LEADER;
         long timeoutMs;
@@ -188,13 +193,20 @@ public final class TransactionCaller implements TransactionGrants {
         }
     }
 
-    /** Repeats a marker for as long as it is wanted. {@code written} runs as a task of its own. */
-    void deliver(TransactionMarker marker, BooleanSupplier isWanted, Runnable written) {
-        start(new Pending(TransactionCall.newBuilder().setMarker(marker).build(), Long.MAX_VALUE, isWanted, result -> {
-            if (Results.isOk(result) && isWanted.getAsBoolean()) {
-                written.run();
-            }
-        }));
+    /**
+     * Repeats a marker for as long as it is wanted. The callbacks run as tasks of their own.
+     *
+     * @param deferred runs once if the topic is deleted and can still be restored
+     */
+    void deliver(TransactionMarker marker, BooleanSupplier isWanted, Runnable written, Runnable deferred) {
+        Pending call = new Pending(
+                TransactionCall.newBuilder().setMarker(marker).build(), Long.MAX_VALUE, isWanted, result -> {
+                    if (Results.isOk(result) && isWanted.getAsBoolean()) {
+                        written.run();
+                    }
+                });
+        call.deferred = deferred;
+        start(call);
     }
 
     private void start(Pending call) {
@@ -239,11 +251,24 @@ public final class TransactionCaller implements TransactionGrants {
         return key != null && !image.topics().containsKey(key.topicId());
     }
 
+    private boolean isRestorable(TransactionParticipant participant) {
+        PartitionKey key = Participants.partition(participant);
+        TopicImage topic = key == null ? null : image.topics().get(key.topicId());
+        return topic != null && topic.isDeleted();
+    }
+
     private void onResult(Pending call, int attempt, TransactionResult result) {
         if (call.call.hasMarker() ? Results.isOk(result) : !Results.isRetriable(result)) {
             finish(call, result);
         } else if (attempt == call.attempts && pending.contains(call)) {
             call.failure = result;
+            Runnable deferred = call.deferred;
+            if (deferred != null
+                    && isRestorable(call.call.getMarker().getParticipant())
+                    && call.isWanted.getAsBoolean()) {
+                call.deferred = null;
+                deferred.run();
+            }
             long pauseMs = attempt > QUICK_ATTEMPTS ? SLOW_PAUSE_MS : Math.min(PAUSE_MS, FIRST_PAUSE_MS * attempt);
             if (result.getError() == ERROR_CODE_CONCURRENT_TRANSACTIONS) {
                 finish(call, result); // The coordinator has waited already.

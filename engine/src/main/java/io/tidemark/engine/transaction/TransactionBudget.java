@@ -71,6 +71,9 @@ public final class TransactionBudget {
         for (TransactionParticipant participant : record.getParticipantsList()) {
             bytes += PARTICIPANT_BYTES + 2L * participant.getGroupId().length();
         }
+        for (TransactionRecord deferred : record.getDeferredList()) {
+            bytes += sizeOf("", deferred);
+        }
         return bytes;
     }
 }

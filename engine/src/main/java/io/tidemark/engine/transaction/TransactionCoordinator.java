@@ -12,7 +12,6 @@ import io.tidemark.v1.TransactionRecord;
 import io.tidemark.v1.TransactionResult;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,7 +43,7 @@ public final class TransactionCoordinator {
     private final TransactionRules rules;
     private final TransactionWrites writes;
     private final OpenTransactions open = new OpenTransactions();
-    private final Map<String, Delivery> deliveries = new HashMap<>();
+    private final Map<Outcome, Delivery> deliveries = new LinkedHashMap<>();
     private final Map<String, List<Parked>> parked = new LinkedHashMap<>();
     private boolean isLoaded;
     private boolean isWritable;
@@ -52,8 +51,10 @@ public final class TransactionCoordinator {
 
     private record Parked(long token, TransactionRequest request, long deadlineMs) {}
 
-    /** The markers of an outcome that are not committed yet. */
-    private record Delivery(long number, Set<TransactionParticipant> missing) {}
+    private record Outcome(String id, long number) {}
+
+    /** The participants that lack an outcome's marker, and those of them that the id's next transaction need not wait for. */
+    private record Delivery(Set<TransactionParticipant> missing, Set<TransactionParticipant> deferred) {}
 
     /**
      * A coordinator that must be loaded first.
@@ -77,7 +78,8 @@ public final class TransactionCoordinator {
     public void onReadable(Transactions read, Consumer<TransactionEffect> out) {
         writes.restart(read);
         isLoaded = true;
-        read.byId().forEach((id, record) -> sendMarkers(id, record, out));
+        read.byId().forEach((id, record) -> Transactions.undelivered(record)
+                .forEach(outcome -> sendMarkers(id, outcome, out)));
     }
 
     /** The state was read: all of it committed, and nothing else can be. */
@@ -85,7 +87,7 @@ public final class TransactionCoordinator {
         onReadable(read, out);
         isWritable = true;
         open.restart(read, nowMs, wallMs);
-        List.copyOf(deliveries.keySet()).forEach(id -> completeIfDelivered(id, nowMs, wallMs, out));
+        List.copyOf(deliveries.keySet()).forEach(outcome -> completeIfDelivered(outcome, nowMs, wallMs, out));
         onTick(nowMs, wallMs, out);
     }
 
@@ -164,7 +166,7 @@ public final class TransactionCoordinator {
         TransactionResult late;
         if (!isLoaded) {
             late = Results.LOADING;
-        } else if (record != null && Transactions.isEnding(record)) {
+        } else if (record != null && !Transactions.undelivered(record).isEmpty()) {
             late = Results.failed(
                     ERROR_CODE_CONCURRENT_TRANSACTIONS,
                     "a partition or group of the previous transaction has not stored its marker yet; retry");
@@ -195,11 +197,11 @@ public final class TransactionCoordinator {
 
     /** Takes a committed record. Returns whether its markers are sent now. */
     private boolean sendMarkers(String id, TransactionRecord record, Consumer<TransactionEffect> out) {
-        Delivery known = deliveries.get(id);
-        if (!Transactions.isEnding(record) || (known != null && known.number() == record.getNumber())) {
+        Outcome outcome = new Outcome(id, record.getNumber());
+        if (!Transactions.isEnding(record) || deliveries.containsKey(outcome)) {
             return false;
         }
-        deliveries.put(id, new Delivery(record.getNumber(), new HashSet<>(record.getParticipantsList())));
+        deliveries.put(outcome, new Delivery(new HashSet<>(record.getParticipantsList()), new HashSet<>()));
         TransactionMarker.Builder marker = TransactionMarker.newBuilder()
                 .setProducer(record.getMarker())
                 .setNumber(record.getNumber())
@@ -215,25 +217,51 @@ public final class TransactionCoordinator {
     /** The participant has committed the marker, or no longer exists. */
     public void onMarkerWritten(
             String id, TransactionMarker marker, long nowMs, long wallMs, Consumer<TransactionEffect> out) {
-        Delivery delivery = deliveries.get(id);
-        if (delivery != null && delivery.number() == marker.getNumber()) {
+        Outcome outcome = new Outcome(id, marker.getNumber());
+        Delivery delivery = deliveries.get(outcome);
+        if (delivery != null) {
             delivery.missing().remove(marker.getParticipant());
-            completeIfDelivered(id, nowMs, wallMs, out);
+            delivery.deferred().remove(marker.getParticipant());
+            completeIfDelivered(outcome, nowMs, wallMs, out);
+            writes.flush(out);
+        }
+    }
+
+    /**
+     * The participant's topic is deleted, but can be restored. The marker is still due, and until it is written only
+     * this participant is closed to the id's later transactions.
+     */
+    public void onMarkerDeferred(
+            String id, TransactionMarker marker, long nowMs, long wallMs, Consumer<TransactionEffect> out) {
+        Outcome outcome = new Outcome(id, marker.getNumber());
+        Delivery delivery = deliveries.get(outcome);
+        if (delivery != null && delivery.missing().contains(marker.getParticipant())) {
+            delivery.deferred().add(marker.getParticipant());
+            completeIfDelivered(outcome, nowMs, wallMs, out);
             writes.flush(out);
         }
     }
 
     /** The completion is written with the next change, so that it does not delay the producer's next transaction. */
-    private void completeIfDelivered(String id, long nowMs, long wallMs, Consumer<TransactionEffect> out) {
-        Delivery delivery = deliveries.get(id);
-        if (!isWritable || delivery == null || !delivery.missing().isEmpty()) {
+    private void completeIfDelivered(Outcome outcome, long nowMs, long wallMs, Consumer<TransactionEffect> out) {
+        Delivery delivery = deliveries.get(outcome);
+        if (!isWritable
+                || delivery == null
+                || delivery.missing().size() > delivery.deferred().size()) {
             return;
         }
-        deliveries.remove(id);
-        TransactionRecord record = writes.latest(id);
-        if (record != null && Transactions.isEnding(record) && record.getNumber() == delivery.number()) {
-            put(id, TransactionRules.completed(record), nowMs, wallMs);
-            unpark(id, nowMs, wallMs, out);
+        if (delivery.missing().isEmpty()) {
+            deliveries.remove(outcome);
+        }
+        TransactionRecord record = writes.latest(outcome.id());
+        if (record != null) {
+            TransactionRecord next = TransactionRules.delivered(record, outcome.number(), delivery.missing());
+            boolean fits = next.getDeferredCount() <= record.getDeferredCount()
+                    || TransactionRules.sizeBytes(outcome.id(), next) <= settings.maxBatchBytes();
+            if (fits && !next.equals(record)) {
+                put(outcome.id(), next, nowMs, wallMs);
+                unpark(outcome.id(), nowMs, wallMs, out);
+            }
         }
     }
 
@@ -291,6 +319,7 @@ public final class TransactionCoordinator {
         return writes.committed().byId().entrySet().stream()
                 .filter(entry -> entry.getValue().getUpdateTimeMs() < wallMs
                         && !Transactions.isUnfinished(entry.getValue())
+                        && entry.getValue().getDeferredCount() == 0
                         && entry.getValue().equals(writes.latest(entry.getKey())))
                 .toList();
     }

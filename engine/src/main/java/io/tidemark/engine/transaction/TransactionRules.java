@@ -21,6 +21,7 @@ import io.tidemark.v1.TransactionParticipant;
 import io.tidemark.v1.TransactionRecord;
 import io.tidemark.v1.TransactionResult;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -135,6 +136,11 @@ final class TransactionRules {
         record.getParticipantsList().forEach(fresh::remove);
         if (isOpen(record) && fresh.isEmpty()) {
             return Step.reply(Results.granted(record.getNumber()));
+        }
+        if (record.getDeferredList().stream()
+                .flatMap(each -> each.getParticipantsList().stream())
+                .anyMatch(fresh::contains)) {
+            return Step.WAIT;
         }
         TransactionRecord.Builder next = record.toBuilder().addAllParticipants(fresh);
         if (!isOpen(record)) {
@@ -269,8 +275,26 @@ final class TransactionRules {
         return record.getParticipantsCount() == 0 ? completed(decided.build()).toBuilder() : decided;
     }
 
-    /** The record after all its markers are committed. */
-    static TransactionRecord completed(TransactionRecord record) {
+    /** The record once only the {@code deferred} participants lack the markers of this transaction number. */
+    static TransactionRecord delivered(TransactionRecord record, long number, Set<TransactionParticipant> deferred) {
+        boolean isLatest = Transactions.isEnding(record) && record.getNumber() == number;
+        TransactionRecord.Builder next =
+                (isLatest ? completed(record) : record).toBuilder().clearDeferred();
+        for (TransactionRecord outcome : Transactions.undelivered(record)) {
+            if (outcome.getNumber() == number && !deferred.isEmpty()) {
+                List<TransactionParticipant> left = outcome.getParticipantsList().stream()
+                        .filter(deferred::contains)
+                        .toList();
+                next.addDeferred(
+                        outcome.toBuilder().clearDeferred().clearParticipants().addAllParticipants(left));
+            } else if (outcome.getNumber() != number && record.getDeferredList().contains(outcome)) {
+                next.addDeferred(outcome);
+            }
+        }
+        return next.build();
+    }
+
+    private static TransactionRecord completed(TransactionRecord record) {
         return record.toBuilder()
                 .setState(isCommitted(record) ? TRANSACTION_STATE_COMPLETE_COMMIT : TRANSACTION_STATE_COMPLETE_ABORT)
                 .clearParticipants()

@@ -5,12 +5,12 @@ import static io.tidemark.v1.TransactionState.TRANSACTION_STATE_ONGOING;
 import static io.tidemark.v1.TransactionState.TRANSACTION_STATE_PREPARE_ABORT;
 import static io.tidemark.v1.TransactionState.TRANSACTION_STATE_PREPARE_COMMIT;
 
-import io.tidemark.v1.ProducerEpoch;
 import io.tidemark.v1.TransactionInfo;
 import io.tidemark.v1.TransactionRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
 /**
@@ -43,6 +43,14 @@ public record Transactions(TreePMap<String, TransactionRecord> byId) {
         return record.getState() == TRANSACTION_STATE_ONGOING || isEnding(record);
     }
 
+    /** The outcomes in a record whose participants may lack their markers: the deferred ones, and the latest. */
+    public static List<TransactionRecord> undelivered(TransactionRecord record) {
+        return isEnding(record)
+                ? Stream.concat(record.getDeferredList().stream(), Stream.of(record))
+                        .toList()
+                : record.getDeferredList();
+    }
+
     /** A record's description, without its participants. */
     public static TransactionInfo.Builder describe(String transactionalId, TransactionRecord record) {
         return TransactionInfo.newBuilder()
@@ -57,9 +65,16 @@ public record Transactions(TreePMap<String, TransactionRecord> byId) {
     public List<TransactionInfo> unfinishedOf(Set<Long> producerIds) {
         List<TransactionInfo> found = new ArrayList<>();
         byId.forEach((id, record) -> {
-            ProducerEpoch writer = isEnding(record) ? record.getMarker() : record.getProducer();
-            if (isUnfinished(record) && producerIds.contains(writer.getProducerId())) {
-                found.add(describe(id, record).setProducer(writer).build());
+            if (record.getState() == TRANSACTION_STATE_ONGOING
+                    && producerIds.contains(record.getProducer().getProducerId())) {
+                found.add(describe(id, record).build());
+            }
+            for (TransactionRecord outcome : undelivered(record)) {
+                if (producerIds.contains(outcome.getMarker().getProducerId())) {
+                    found.add(describe(id, outcome)
+                            .setProducer(outcome.getMarker())
+                            .build());
+                }
             }
         });
         return found;

@@ -11,6 +11,7 @@ import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.transport.EventLoops;
 import io.tidemark.engine.transport.GrpcServer;
 import io.tidemark.metadata.client.MetadataClient;
+import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.ratis.FormattedDirectory;
 import io.tidemark.metadata.ratis.FreePorts;
 import java.io.IOException;
@@ -109,6 +110,11 @@ final class LocalBrokers {
 
     BrokerRole role(int id) {
         return requireNonNull(running.get(id)).role;
+    }
+
+    /** The image that a broker has received. */
+    ClusterImage imageOf(int id) {
+        return requireNonNull(running.get(id)).metadata.image();
     }
 
     int portOf(int id) {

@@ -172,6 +172,13 @@ final class CoordinatorDriver {
         coordinator.onMarkerWritten(send.transactionalId(), send.marker(), nowMs, wallMs, this::take);
     }
 
+    /** Reports the next marker's topic as deleted. Returns the action that writes the marker later. */
+    Runnable deferMarker() {
+        TransactionEffect.SendMarker send = undelivered.remove();
+        coordinator.onMarkerDeferred(send.transactionalId(), send.marker(), nowMs, wallMs, this::take);
+        return () -> undelivered.add(send);
+    }
+
     void settle() {
         commitAppends();
         while (!undelivered.isEmpty()) {

@@ -22,6 +22,7 @@ import io.tidemark.engine.transaction.CoordinatorDriver.Reply;
 import io.tidemark.v1.ProducerEpoch;
 import io.tidemark.v1.TransactionMarker;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -227,6 +228,40 @@ class TransactionCoordinatorTest {
 
         assertThat(open).allMatch(reply -> reply.result().getError() == ERROR_CODE_NOT_COORDINATOR);
         assertThat(driver.budget.usedBytes()).isZero();
+    }
+
+    @Test
+    void aDeletedTopicThatCanBeRestoredKeepsItsMarkerAndBlocksOnlyItself() {
+        List.of(0, 1, 2).forEach(number -> driver.call(grant(producer, partition(number))));
+        driver.send(end(producer, true));
+        driver.commitAppends();
+        driver.deferMarker();
+        driver.deferMarker();
+        assertThat(driver.call(grant(pair(100, 1), partition(2))).getNumber()).isEqualTo(2);
+        driver.call(end(pair(100, 1), false));
+        driver.pass(0);
+        driver.commitAppends();
+        driver.pass(CoordinatorDriver.EXPIRATION_MS + 1);
+        driver.commitAppends();
+        assertThat(driver.stored().unfinishedOf(Set.of(100L))).hasSize(1);
+        List<TransactionMarker> due = List.copyOf(driver.sent.subList(0, 2));
+        driver.sent.clear();
+
+        driver.failOver();
+        Runnable restore = driver.deferMarker();
+        Runnable restoreOther = driver.deferMarker();
+        Reply blocked = driver.send(grant(pair(100, 2), partition(0)));
+        driver.settle();
+        assertThat(blocked.isWaiting()).isTrue();
+        restore.run();
+        driver.settle();
+
+        assertThat(driver.sent).isEqualTo(due);
+        assertThat(blocked.result().getNumber()).isEqualTo(3);
+        restoreOther.run();
+        driver.settle();
+        driver.call(end(pair(100, 2), true));
+        assertThat(driver.record().getDeferredList()).isEmpty();
     }
 
     @Test

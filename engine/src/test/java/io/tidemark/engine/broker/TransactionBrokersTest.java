@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.broker;
+
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_CONFIG;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_PRODUCER_EPOCH;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_TOPIC_NAME;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.engine.log.memory.MemoryLogStore;
+import io.tidemark.engine.runtime.TransactionTopic;
+import io.tidemark.metadata.command.ClusterCommand;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Grants and markers between three brokers, while brokers, topics and the coordinators' state disappear. */
+class TransactionBrokersTest {
+    private static final List<Integer> ALL = List.of(1, 2, 3);
+    private static final Map<String, String> SETTINGS = Map.of(
+            "TIDEMARK_TRANSACTION_STATE_LOG_NUM_PARTITIONS", "2",
+            "TIDEMARK_OFFSETS_TOPIC_NUM_PARTITIONS", "1",
+            "TIDEMARK_TRANSACTION_ORPHAN_CHECK_INTERVAL_MS", "100");
+
+    private static final LocalBrokers BROKERS = new LocalBrokers(30_000);
+    private static final Map<Integer, MemoryLogStore> STORES = new TreeMap<>();
+    private static ClusterClient client = new ClusterClient(Map.of());
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        BROKERS.useDirectory(directory);
+        for (int id : ALL) {
+            STORES.put(id, new MemoryLogStore());
+            startBroker(id);
+        }
+        client = BROKERS.client();
+        BROKERS.awaitReady();
+    }
+
+    private static void startBroker(int id) throws Exception {
+        BROKERS.start(id, Objects.requireNonNull(STORES.get(id)), SETTINGS);
+    }
+
+    @AfterAll
+    static void stop() throws InterruptedException, IOException {
+        client.close();
+        BROKERS.stop();
+        assertThat(BROKERS.faults()).isEmpty();
+    }
+
+    /** Applies a command, and waits until every broker has its result. */
+    private static void decide(ClusterCommand command) {
+        assertThat(BROKERS.quorum().decide(command).isOk()).isTrue();
+        awaitMetadata();
+    }
+
+    private static void awaitMetadata() {
+        long index = BROKERS.quorum().image().index();
+        ClusterClient.await("every broker has the metadata", () -> ALL.stream()
+                .allMatch(id -> BROKERS.imageOf(id).index() >= index));
+    }
+
+    private static UUID create(String topic, int leader) {
+        UUID id = UUID.randomUUID();
+        List<Integer> replicas = List.of(leader, leader % 3 + 1, (leader + 1) % 3 + 1);
+        decide(new ClusterCommand.CreateTopic(topic, id, 1, 3, new TreeMap<>(), List.of(replicas)));
+        return id;
+    }
+
+    private static GroupClient group(String groupId) {
+        GroupClient group =
+                new GroupClient(client, ALL.stream().collect(Collectors.toMap(id -> id, BROKERS::portOf)), groupId);
+        group.coordinator();
+        return group;
+    }
+
+    /** A plain record follows the transactions, so it is readable only once they have all ended. */
+    private static void assertCommitted(TransactionClient any, String topic, String... values) {
+        client.produceSomewhere(ALL, topic, "last");
+        List<String> read = new ArrayList<>();
+        ClusterClient.await("the transactions in " + topic + " have ended", () -> {
+            read.clear();
+            read.addAll(client.values(any.leaderOf(topic), topic));
+            return read.contains("last");
+        });
+        assertThat(read.subList(0, read.indexOf("last"))).containsExactly(values);
+    }
+
+    private static long orphans() {
+        return ALL.stream()
+                .mapToLong(id -> BROKERS.role(id).transactions().host().counts().orphans())
+                .sum();
+    }
+
+    @Test
+    void anOpenTransactionCommitsOnEveryBrokerAfterItsCoordinatorIsLost() throws Exception {
+        List<String> topics = List.of("spread-1", "spread-2", "spread-3");
+        ALL.forEach(id -> create("spread-" + id, id));
+        GroupClient group = group("spread");
+        TransactionClient producer = new TransactionClient(BROKERS, client, "spread");
+        topics.forEach(topic -> producer.write(topic, "aborted"));
+        assertThat(producer.end(false)).isEqualTo(ERROR_CODE_UNSPECIFIED);
+        topics.forEach(topic -> producer.write(topic, "before"));
+        producer.commitOffset("spread", "spread-1", 42);
+
+        awaitInSync();
+        int lost = producer.coordinator();
+        BROKERS.kill(lost);
+        BROKERS.quorum().fence(lost);
+        try {
+            topics.forEach(topic -> producer.write(topic, "after"));
+            assertThat(producer.end(true)).isEqualTo(ERROR_CODE_UNSPECIFIED);
+        } finally {
+            startBroker(lost);
+            BROKERS.awaitReady();
+            awaitInSync();
+        }
+
+        topics.forEach(topic -> assertCommitted(producer, topic, "before", "after"));
+        assertThat(group.committed("spread-1", 0)).isEqualTo(42);
+    }
+
+    private static void awaitInSync() {
+        ClusterClient.await("all replicas are in sync", () -> BROKERS.quorum().image().topics().values().stream()
+                .filter(topic -> !topic.isDeleted())
+                .flatMap(topic -> topic.partitions().stream())
+                .allMatch(partition -> partition.isr().size() == 3));
+        awaitMetadata();
+    }
+
+    @Test
+    void deletedTopicsBlockNoProducerAndARestoredOneGetsItsOutcome() {
+        UUID purged = create("purged", 1);
+        UUID restored = create("restored", 2);
+        create("kept", 3);
+        TransactionClient producer = new TransactionClient(BROKERS, client, "deletions");
+        List.of("purged", "restored", "kept").forEach(topic -> producer.write(topic, "first"));
+        decide(new ClusterCommand.DeleteTopic(purged, 0L));
+        decide(new ClusterCommand.DeleteTopic(restored, 3_600_000L));
+
+        assertThat(producer.end(true)).isEqualTo(ERROR_CODE_UNSPECIFIED);
+        producer.write("kept", "aborted");
+        decide(new ClusterCommand.UndeleteTopic(restored));
+        producer.write("restored", "aborted");
+        assertThat(producer.end(false)).isEqualTo(ERROR_CODE_UNSPECIFIED);
+
+        assertCommitted(producer, "kept", "first");
+        assertCommitted(producer, "restored", "first");
+    }
+
+    @Test
+    void anyBrokerAbortsATransactionByItsProducer() {
+        create("operated", 1);
+        TransactionClient producer = new TransactionClient(BROKERS, client, "operated");
+        producer.write("operated", "aborted");
+        awaitMetadata();
+
+        assertThat(producer.abortAsOperator()).isEqualTo(ERROR_CODE_UNSPECIFIED);
+
+        assertThat(producer.end(true)).isEqualTo(ERROR_CODE_INVALID_PRODUCER_EPOCH);
+        assertCommitted(producer, "operated");
+    }
+
+    @Test
+    void aTransactionThatTheCoordinatorsHaveLostIsAbortedAndAKnownOneIsNot() {
+        create("orphaned", 1);
+        create("known", 1);
+        GroupClient group = group("orphaned");
+        TransactionClient orphan = new TransactionClient(BROKERS, client, "orphan");
+        orphan.write("orphaned", "lost");
+        orphan.commitOffset("orphaned", "orphaned", 7);
+        awaitMetadata();
+        decide(new ClusterCommand.DeleteTopic(
+                Objects.requireNonNull(BROKERS.quorum().image().topic(TransactionTopic.NAME))
+                        .topicId(),
+                0L));
+        TransactionClient known = new TransactionClient(BROKERS, client, "known");
+        known.write("known", "kept");
+
+        assertCommitted(known, "orphaned");
+        assertThat(group.committed("orphaned", 0)).isEqualTo(-1);
+        ClusterClient.await("both are counted", () -> orphans() == 2);
+        assertThat(known.end(true)).isEqualTo(ERROR_CODE_UNSPECIFIED);
+        assertCommitted(known, "known", "kept");
+    }
+
+    @Test
+    void clientsCannotChangeTheStateTopicButCanMakeItMoreDurable() {
+        int node = new TransactionClient(BROKERS, client, "protected").coordinator();
+        String topic = TransactionTopic.NAME;
+        awaitMetadata();
+
+        assertThat(client.produce(node, topic, "forged").getError()).isEqualTo(ERROR_CODE_INVALID_REQUEST);
+        assertThat(client.deleteRecords(node, topic, 1).getError()).isEqualTo(ERROR_CODE_INVALID_REQUEST);
+        assertThatThrownBy(() -> client.deleteTopic(node, topic)).hasMessageContaining("outcomes of transactions");
+        assertThat(client.createTopic(node, topic, 1, 1).getError()).isEqualTo(ERROR_CODE_INVALID_TOPIC_NAME);
+        assertThat(client.alterConfig(node, topic, "cleanup.policy", "delete")).isEqualTo(ERROR_CODE_INVALID_CONFIG);
+        assertThat(client.alterConfig(node, topic, "unclean.leader.election.enable", "true"))
+                .isEqualTo(ERROR_CODE_INVALID_CONFIG);
+        assertThat(client.alterConfig(node, topic, "durability", "flushed")).isEqualTo(ERROR_CODE_UNSPECIFIED);
+    }
+}
