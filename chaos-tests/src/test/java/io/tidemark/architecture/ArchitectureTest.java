@@ -38,6 +38,7 @@ class ArchitectureTest {
             "io.tidemark.record..",
             "io.tidemark.engine.replication..",
             "io.tidemark.engine.group..",
+            "io.tidemark.engine.transaction..",
             "io.tidemark.engine.security.acl..",
             "io.tidemark.engine.quota..",
             "io.tidemark.engine.drill..",
