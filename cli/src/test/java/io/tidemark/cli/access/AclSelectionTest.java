@@ -26,6 +26,16 @@ class AclSelectionTest {
     }
 
     @Test
+    void theProducerShortcutCoversATransactionalId() {
+        assertThat(parse("--user a --producer --topic t --transactional-id app- --prefixed")
+                        .toAcls())
+                .map(Acls::describe)
+                .contains(
+                        "ALLOW User:a WRITE on TRANSACTIONAL_ID PREFIXED \"app-\" from *",
+                        "ALLOW User:a DESCRIBE on TRANSACTIONAL_ID PREFIXED \"app-\" from *");
+    }
+
+    @Test
     void kafkasSpellingsAndDistinguishedNamesWork() {
         assertThat(parse("--principal User:CN=a,O=b --operation AlterConfigs --cluster-resource")
                         .toAcls())
@@ -49,6 +59,7 @@ class AclSelectionTest {
         "--producer --topic t, pass --user",
         "--user a --topic t, pass --operation",
         "--user a --producer --topic t*, use --prefixed",
+        "--user a --producer --topic t --transactional-id app*, use --prefixed",
         "--user a --producer --topic t --group g, no operation for a group",
         "--user a --operation reed --topic t, must be one of",
         "--user a --producer --topic t --host 10.0.0.0/8, one IP address",

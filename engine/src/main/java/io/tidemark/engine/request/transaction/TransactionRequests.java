@@ -57,6 +57,7 @@ public final class TransactionRequests {
     public static final int ID_MAX_CHARS = ControlLimits.TRANSACTIONAL_ID_MAX_CHARS;
 
     private static final String LIMIT = "memory for transactional ids";
+    private static final String PENDING = "pending transaction requests";
 
     private final TransactionHost host;
     private final Supplier<ClusterImage> image;
@@ -102,17 +103,12 @@ public final class TransactionRequests {
         String user = authorizer.shareOf(context);
         ProducerEpoch producer = request.hasProducer() ? request.getProducer() : null;
         return submit(context, new TransactionRequest.Init(id, request.getTransactionTimeoutMs(), producer, user))
-                .thenApply(result -> {
-                    if (result.equals(TransactionBudget.FULL) && !user.equals(FairShare.EXEMPT)) {
-                        authorizer.refusals().add(LIMIT, user);
-                    }
-                    return InitTransactionsResponse.newBuilder()
-                            .setError(result.getError())
-                            .setErrorMessage(result.getErrorMessage())
-                            .setCoordinator(coordinatorOf(context, id))
-                            .setProducer(result.getProducer())
-                            .build();
-                });
+                .thenApply(result -> InitTransactionsResponse.newBuilder()
+                        .setError(result.getError())
+                        .setErrorMessage(result.getErrorMessage())
+                        .setCoordinator(coordinatorOf(context, id))
+                        .setProducer(result.getProducer())
+                        .build());
     }
 
     /** Adds partitions or a group under the rules of protocol version 1. {@code context.peer()} is the connection. */
@@ -251,7 +247,14 @@ public final class TransactionRequests {
 
     private CompletionStage<TransactionResult> submit(RequestContext context, TransactionRequest request) {
         CompletableFuture<TransactionResult> result = new CompletableFuture<>();
-        host.request(authorizer.shareOf(context), request, result::complete);
+        String user = authorizer.shareOf(context);
+        host.request(user, request, answer -> {
+            boolean isFull = answer.equals(TransactionBudget.FULL);
+            if (!user.equals(FairShare.EXEMPT) && (isFull || answer.equals(TransactionHost.TOO_MANY_PENDING))) {
+                authorizer.refusals().add(isFull ? LIMIT : PENDING, user);
+            }
+            result.complete(answer);
+        });
         return result;
     }
 
