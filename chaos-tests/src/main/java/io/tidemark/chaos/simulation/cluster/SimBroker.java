@@ -24,7 +24,9 @@ import io.tidemark.engine.runtime.StopReport;
 import io.tidemark.engine.runtime.TopicDefaults;
 import io.tidemark.engine.runtime.TopicSettings;
 import io.tidemark.engine.runtime.VolumeStamp;
+import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
+import io.tidemark.metadata.command.RequestStop;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Endpoint;
@@ -33,6 +35,7 @@ import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.DeleteRecordsPartition;
 import io.tidemark.v1.DeleteRecordsRequest;
 import io.tidemark.v1.DeleteRecordsResponse;
+import io.tidemark.v1.DiskReport;
 import io.tidemark.v1.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -46,6 +49,7 @@ public final class SimBroker extends SimProcess {
     static final int FETCH_BYTES = 4_096;
     private static final long ROUND_MICROS = 1_500;
     private static final long TICK_MICROS = 50_000;
+    private static final long REPORT_MS = 1_000;
     private static final EngineMetrics METRICS = new EngineMetrics(new CompositeMeterRegistry());
 
     private final Stage stage;
@@ -64,6 +68,7 @@ public final class SimBroker extends SimProcess {
     private @Nullable LifecycleThread life;
     private boolean roundPlanned;
     private boolean leaving;
+    private long nextReportMs;
 
     SimBroker(Stage stage, Machine machine) {
         super(stage.world(), machine.node());
@@ -154,7 +159,32 @@ public final class SimBroker extends SimProcess {
     private void tick() {
         world().after(TICK_MICROS, this, World.TICK, () -> {
             planRound(0);
+            reportDisk();
             tick();
+        });
+    }
+
+    /** The simulated disk has no size, so it always has room. */
+    private void reportDisk() {
+        if (world().nowMs() >= nextReportMs && BalancerCommands.isActive(image())) {
+            nextReportMs = world().nowMs() + REPORT_MS;
+            DiskReport report = DiskReport.newBuilder()
+                    .setBrokerId(node())
+                    .setBrokerEpoch(brokerEpoch())
+                    .build();
+            var unused = metadata.submit(new BalancerCommands.ReportDisk(report), REPORT_MS);
+        }
+    }
+
+    /** Asks the controller for a stop until it is granted or the time is up, and then leaves. */
+    public void leaveSafely(long untilMs, long downMs) {
+        RequestStop request = new RequestStop(node(), brokerEpoch(), 0, List.of(), 0);
+        var unused = metadata.submit(request, REPORT_MS).thenAccept(answer -> {
+            if (answer.isOk() || world().nowMs() >= untilMs) {
+                leave(downMs);
+            } else {
+                world().after(250_000, this, World.TASK, () -> leaveSafely(untilMs, downMs));
+            }
         });
     }
 

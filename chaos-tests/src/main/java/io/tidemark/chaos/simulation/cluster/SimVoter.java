@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation.cluster;
 
+import static java.util.Objects.requireNonNull;
+
 import io.tidemark.metadata.client.Heartbeat;
 import io.tidemark.metadata.client.HeartbeatAnswer;
+import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
 import io.tidemark.metadata.command.ClusterCommand.NoOp;
@@ -15,6 +18,7 @@ import io.tidemark.metadata.control.DutyConfig;
 import io.tidemark.metadata.control.HealthGrade;
 import io.tidemark.metadata.control.HeartbeatVerdict;
 import io.tidemark.metadata.control.LeaseGrant;
+import io.tidemark.metadata.control.balance.BalancerDuty;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ErrorCode;
@@ -41,6 +45,7 @@ public final class SimVoter extends SimProcess {
     private final List<SimMetadataClient> subscribers = new ArrayList<>();
     private ClusterImage image = ClusterImage.EMPTY;
     private @Nullable ControllerDuties duties;
+    private @Nullable BalancerDuty balancer;
     private long activeTerm = -1;
     private long noOpDueMs;
     private boolean handingOver;
@@ -80,6 +85,7 @@ public final class SimVoter extends SimProcess {
                 ROLLBACK_WAIT_MS,
                 image,
                 clock.monotonicMs());
+        balancer = new BalancerDuty(BalancerDuty.DEFAULTS, image, clock.monotonicMs());
         activeTerm = term;
         handingOver = false;
         handover.onActive(clock.monotonicMs());
@@ -122,6 +128,9 @@ public final class SimVoter extends SimProcess {
     void onCommand(ClusterCommand command, Consumer<CommandAnswer> answer) {
         if (duties == null) {
             answer.accept(CommandAnswer.failed(ErrorCode.ERROR_CODE_NOT_CONTROLLER, "", -1));
+        } else if (command instanceof BalancerCommands.ReportDisk disk) {
+            answer.accept(CommandAnswer.failed(
+                    requireNonNull(balancer).onDiskReport(image, disk.report()), "", image.index()));
         } else if (command instanceof ReportRecoveredLogs report) {
             ErrorCode error = duties.onRecoveredLogs(image, report, clock.monotonicMs());
             world().reached("report of recovered logs " + error);
@@ -182,6 +191,7 @@ public final class SimVoter extends SimProcess {
         for (ClusterCommand command : active.due(image, clock.monotonicMs())) {
             propose(command);
         }
+        requireNonNull(balancer).due(image, clock.monotonicMs()).ifPresent(this::propose);
     }
 
     private boolean isHandingOver(ControllerDuties active) {

@@ -82,7 +82,7 @@ final class ConfigChanges {
                     prng.between(FIRST_MS, config.faultsMs()),
                     Fault.Kind.MAINTENANCE,
                     prng.below(config.topics()),
-                    prng.below(Maintenance.Task.values().length),
+                    prng.below(Maintenance.Task.REPAIR.position()),
                     prng.between(50, 2_000)));
         }
         return changes;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation.invariants;
 
+import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.ClusterCommand.ReassignPartitions;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
@@ -15,7 +16,7 @@ final class MovesEndWhole implements Invariant {
 
     @Override
     public @Nullable String onMetadata(MetadataStep step) {
-        if (step.command() instanceof ReassignPartitions) {
+        if (step.command() instanceof ReassignPartitions || step.command() instanceof BalancerCommands.Step) {
             return null;
         }
         for (TopicImage topic : step.after().topics().values()) {

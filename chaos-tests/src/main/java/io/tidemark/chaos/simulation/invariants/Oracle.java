@@ -63,6 +63,7 @@ public final class Oracle implements Witness {
             new ProducersFollowTheLog(),
             new LogsFollowTheirEpoch(),
             new FlushedIsOnDisk(),
+            new SelfRepairIsHarmless(),
             new MovesEndWhole());
     /** What still holds when more was lost than is promised against: nothing is lost without being noticed. */
     private static final List<Invariant> BEYOND_BUDGET =

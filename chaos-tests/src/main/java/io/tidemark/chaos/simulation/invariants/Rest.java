@@ -8,6 +8,8 @@ import io.tidemark.chaos.simulation.cluster.SimBroker;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.runtime.PartitionHost;
+import io.tidemark.metadata.command.BalancerCommands;
+import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
@@ -46,6 +48,9 @@ public final class Rest {
                 if (!partition.adding().isEmpty() || !partition.removing().isEmpty()) {
                     return "L6 " + topic.name() + " still moves: " + partition;
                 }
+                if (mustMove(stage.quorum().image(), partition)) {
+                    return "L6 " + topic.name() + " is still on a decommissioned broker: " + partition;
+                }
                 if (!new TreeSet<>(partition.isr()).equals(new TreeSet<>(partition.replicas()))) {
                     return "L5 " + topic.name() + " is not in sync: " + partition;
                 }
@@ -61,6 +66,14 @@ public final class Rest {
             unrest = unrest == null ? consumer.missing() : unrest;
         }
         return unrest;
+    }
+
+    /** An operator's late reassignment can leave too few brokers for a decommission. */
+    private static boolean mustMove(ClusterImage image, PartitionImage partition) {
+        return partition.replicas().stream().anyMatch(id -> BalancerCommands.isDecommissioned(image, id))
+                && image.brokers().keySet().stream()
+                        .anyMatch(id -> !BalancerCommands.isDecommissioned(image, id)
+                                && !partition.replicas().contains(id));
     }
 
     private static @Nullable String replicas(Stage stage) {
