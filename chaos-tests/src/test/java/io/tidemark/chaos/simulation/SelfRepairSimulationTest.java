@@ -63,7 +63,6 @@ class SelfRepairSimulationTest {
                         violations.put(seed, outcome.violation());
                     }
                 });
-        reached.forEach((what, times) -> System.out.println(times + " " + what));
         assertThat(violations).isEmpty();
         return reached.keySet();
     }

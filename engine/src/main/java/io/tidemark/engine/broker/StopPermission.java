@@ -41,7 +41,8 @@ final class StopPermission {
     /** Blocks for at most {@code controlled.shutdown.safe.wait.ms}, or until {@code stopped} opens. */
     void await(CountDownLatch stopped) throws InterruptedException {
         long waitMs = config.number(ConfigKey.CONTROLLED_SHUTDOWN_SAFE_WAIT_MS);
-        if (waitMs == 0 || (!config.hasQuorumRole() && brokerEpoch.getAsLong() < 0)) {
+        boolean takesPart = config.hasQuorumRole() ? metadata.image().index() >= 0 : brokerEpoch.getAsLong() >= 0;
+        if (waitMs == 0 || !takesPart) {
             return;
         }
         long deadlineMs = clock.monotonicMs() + waitMs;

@@ -3,6 +3,8 @@ package io.tidemark.integration.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.diagnostics.Diagnostics;
+import io.tidemark.diagnostics.FindingCode;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +33,9 @@ class RestartsTest {
                 CompletableFuture<Void> waiting = stopped == 1 ? second : first;
 
                 writes.awaitMore(50);
+                Nodes.await("can-stop agrees", () -> new Diagnostics(nodes.admin())
+                        .stopBlockers(3 - stopped).stream()
+                                .anyMatch(finding -> finding.code() == FindingCode.STOP_BREAKS_MIN_ISR));
                 assertThat(waiting).isNotDone();
                 assertThat(nodes.passes(3 - stopped, "/joined")).isTrue();
 

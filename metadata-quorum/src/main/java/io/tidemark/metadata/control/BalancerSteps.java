@@ -8,6 +8,8 @@ import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.BalancerMoveRecord;
 import io.tidemark.v1.BalancerStatusRecord;
 import io.tidemark.v1.ErrorCode;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Applies a step of the balancer. Steps are numbered, so a plan that did not see the previous step is refused. A move is skipped
@@ -41,6 +43,18 @@ final class BalancerSteps {
                 cluster.remove(BalancerCommands.MOVES, key);
             }
         }
+        freeUnregisteredIds(cluster);
         return cluster.done();
+    }
+
+    /** A broker that was decommissioned after it was unregistered has no later event that would remove its mark. */
+    private static void freeUnregisteredIds(ClusterDraft cluster) {
+        Set<Integer> free =
+                new TreeSet<>(cluster.rows(BalancerCommands.DECOMMISSIONS).keySet());
+        free.removeAll(cluster.before().brokers().keySet());
+        if (!free.isEmpty()) {
+            cluster.forEachPartition((key, partition) -> partition.replicas().forEach(free::remove));
+            free.forEach(id -> cluster.remove(BalancerCommands.DECOMMISSIONS, id));
+        }
     }
 }

@@ -5,11 +5,16 @@ import static io.tidemark.v1.BalancerMode.BALANCER_MODE_BALANCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.command.BalancerCommands;
+import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.v1.BalancerMoveRecord;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -107,25 +112,38 @@ class BalanceTest {
                 assertThat(cluster.usedBytes(id)).isLessThanOrEqualTo(Math.max(usedBefore.get(id), total * 3 / 4)));
     }
 
+    /** Also prints the processor time of a pass, for the manual. */
     @Test
     @Tag("full")
-    void aPassOverTenThousandPartitionsStartsOnlyWhatTheNewBrokerCanTake() {
-        for (int brokers : List.of(3, 30, 100)) {
+    void aPassOverTenThousandPartitionsStartsOnlyWhatTheBrokersCanTake() {
+        for (int brokers : List.of(4, 30, 100)) {
             BalancedCluster cluster = new BalancedCluster(
                     BALANCER_MODE_BALANCE, Collections.nCopies(brokers, "").toArray(String[]::new));
             IntStream.range(0, 10).forEach(topic -> cluster.topic("t" + topic, 1_000, 3));
+            cluster.run(1);
+            assertThat(measure(brokers + " brokers, balanced", cluster)).isEmpty();
             cluster.cluster.start(brokers, "");
-            long[] passMs = new long[21];
-            for (int pass = 0; pass < passMs.length; pass++) {
-                cluster.nowMs += 5_000;
-                long startNs = System.nanoTime();
-                BalancerCommands.Step step =
-                        (BalancerCommands.Step) cluster.due().orElseThrow();
-                passMs[pass] = (System.nanoTime() - startNs) / 1_000_000;
-                assertThat(step.step().getMovesList()).hasSizeBetween(1, 4).allMatch(move -> move.getReplicasList()
-                        .contains(brokers));
-            }
-            System.out.println("Planning passes with " + (brokers + 1) + " brokers, in ms: " + Arrays.toString(passMs));
+            assertThat(measure(brokers + " brokers, one added", cluster))
+                    .hasSizeBetween(1, 4)
+                    .allMatch(move -> move.getReplicasList().contains(brokers));
+            cluster.decommission(0);
+            assertThat(measure(brokers + " brokers, one leaving", cluster)).hasSizeBetween(1, 4 * brokers);
         }
+    }
+
+    private static List<BalancerMoveRecord> measure(String what, BalancedCluster cluster) {
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long[] passMs = new long[15];
+        Optional<ClusterCommand> step = Optional.empty();
+        for (int pass = 0; pass < passMs.length; pass++) {
+            cluster.nowMs += 5_000;
+            long startNs = threads.getCurrentThreadCpuTime();
+            step = cluster.due();
+            passMs[pass] = (threads.getCurrentThreadCpuTime() - startNs) / 1_000_000;
+        }
+        Arrays.sort(passMs);
+        System.out.println("Planning pass, " + what + ": median " + passMs[7] + " ms, at most " + passMs[14] + " ms");
+        return step.map(command -> ((BalancerCommands.Step) command).step().getMovesList())
+                .orElse(List.of());
     }
 }

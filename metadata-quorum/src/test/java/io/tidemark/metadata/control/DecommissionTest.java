@@ -62,6 +62,18 @@ class DecommissionTest {
     }
 
     @Test
+    void aBrokerThatWasUnregisteredFirstIsEmptiedAndItsIdIsFreed() {
+        five.topic("orders", 10, 3);
+        five.cluster.fence(4);
+        five.cluster.ok(new UnregisterBroker(five.cluster.life(4)));
+        assertThat(five.decommission(4).isOk()).isTrue();
+        five.run(10);
+
+        assertThat(five.replicas(4)).isZero();
+        assertThat(five.cluster.image.rows(BalancerCommands.DECOMMISSIONS)).isEmpty();
+    }
+
+    @Test
     void isRefusedAsAWholeIfTooFewBrokersOrRacksWouldRemain() {
         five.topic("orders", 10, 3);
 
