@@ -3,7 +3,6 @@ package io.tidemark.diagnostics;
 
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
-import io.tidemark.text.ControlCharacters;
 import io.tidemark.v1.ListTransactionsRequest;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
@@ -50,7 +49,7 @@ final class TransactionCheckup {
                         FindingCode.TRANSACTION_OPEN_LONG,
                         Resource.topic(STATE_TOPIC),
                         "has " + old.size() + " old unfinished transaction(s): that of "
-                                + ControlCharacters.escape(oldest.getTransactionalId())
+                                + oldest.getTransactionalId().replaceAll("\\p{C}", "?")
                                 + " has held back consumers, backups and mirrors for "
                                 + Duration.ofMillis(nowMs - oldest.getStartTimeMs())
                                         .toMinutes() + " minutes",
