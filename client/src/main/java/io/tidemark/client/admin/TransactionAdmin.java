@@ -12,6 +12,7 @@ import io.tidemark.v1.AbortTransactionResponse;
 import io.tidemark.v1.DescribeTransactionRequest;
 import io.tidemark.v1.DescribeTransactionResponse;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.LeaderHint;
 import io.tidemark.v1.ListTransactionsRequest;
 import io.tidemark.v1.ListTransactionsResponse;
 import io.tidemark.v1.TransactionInfo;
@@ -84,16 +85,21 @@ public final class TransactionAdmin {
      */
     public void abort(TransactionInfo transaction) {
         String what = "abort the transaction of " + transaction.getTransactionalId();
-        AnyNodeCalls.Answer<AbortTransactionResponse> answer = anyNode.ask(
-                new AnyNodeCalls.Question<>(
-                        what,
-                        TransactionServiceGrpc.getAbortTransactionMethod(),
-                        AbortTransactionRequest.newBuilder()
-                                .setTransactionalId(transaction.getTransactionalId())
-                                .setProducer(transaction.getProducer())
-                                .build(),
-                        AbortTransactionResponse::getError),
-                timeoutMs);
+        AbortTransactionRequest request = AbortTransactionRequest.newBuilder()
+                .setTransactionalId(transaction.getTransactionalId())
+                .setProducer(transaction.getProducer())
+                .build();
+        // Any broker would forward it, but only the coordinator is sure to know the id.
+        AnyNodeCalls.Answer<AbortTransactionResponse> answer = CoordinatorCalls.ofTransactionalId(
+                        transaction.getTransactionalId(), metadata, connections)
+                .ask(
+                        new CoordinatorCalls.Question<>(
+                                what,
+                                TransactionServiceGrpc.getAbortTransactionMethod(),
+                                leaderEpoch -> request,
+                                AbortTransactionResponse::getError,
+                                response -> LeaderHint.getDefaultInstance()),
+                        timeoutMs);
         AbortTransactionResponse response = answer.value();
         if (answer.isRepetition() && response.getError() != ErrorCode.ERROR_CODE_UNSPECIFIED) {
             throw new TidemarkException(
