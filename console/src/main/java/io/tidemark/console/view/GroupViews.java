@@ -4,6 +4,7 @@ package io.tidemark.console.view;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.GroupAdmin;
+import io.tidemark.client.admin.GroupLag;
 import io.tidemark.console.http.Query;
 import io.tidemark.console.source.ClusterSource;
 import io.tidemark.console.source.OffsetRange;
@@ -82,17 +83,23 @@ final class GroupViews {
     private Detail detail(GroupAdmin groups, Query query) {
         String id = query.required("name");
         DescribeGroupResponse group = groups.describeGroup(id);
-        var ranges = source.offsets(committed(group).map(GroupViews::partitionOf));
+        var ranges = new HashMap<>(source.offsets(committed(group).map(GroupViews::partitionOf)));
         Page<CommittedOffset> page = Page.of(
                 committed(group)
                         .sorted(Comparator.comparing(GroupViews::partitionOf))
                         .toList(),
                 query);
-        Map<TopicPartition, Long> ages = ages(
+        Map<TopicPartition, GroupLag> lags = lags(
                 groups,
                 page.items().stream()
                         .filter(offset -> ranges.containsKey(partitionOf(offset)))
                         .toList());
+        Map<TopicPartition, Long> ages = new HashMap<>();
+        lags.forEach((partition, lag) -> {
+            lag.lagMs().ifPresent(ms -> ages.put(partition, ms));
+            // This end excludes trailing transaction markers.
+            ranges.put(partition, new OffsetRange(lag.logStartOffset(), lag.endOffset()));
+        });
         return new Detail(
                 row(id, group, ranges),
                 group.getMembersList().stream()
@@ -120,13 +127,11 @@ final class GroupViews {
         }
     }
 
-    /** The age of each oldest unread record. Unlike the lag in records, it needs permission to read the topics. */
-    private static Map<TopicPartition, Long> ages(GroupAdmin groups, List<CommittedOffset> offsets) {
+    /** Includes the age of each oldest unread record, which needs permission to read the topics. */
+    private static Map<TopicPartition, GroupLag> lags(GroupAdmin groups, List<CommittedOffset> offsets) {
         try {
-            Map<TopicPartition, Long> ages = new HashMap<>();
-            groups.lag(DescribeGroupResponse.newBuilder().addAllOffsets(offsets).build())
-                    .forEach((partition, lag) -> lag.lagMs().ifPresent(ms -> ages.put(partition, ms)));
-            return ages;
+            return groups.lag(
+                    DescribeGroupResponse.newBuilder().addAllOffsets(offsets).build());
         } catch (TidemarkException e) {
             return Map.of();
         }

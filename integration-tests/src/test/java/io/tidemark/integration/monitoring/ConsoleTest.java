@@ -9,6 +9,7 @@ import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.client.producer.TransactionalProducer;
 import io.tidemark.console.http.ConsoleServer;
 import io.tidemark.console.source.ClusterSource;
 import io.tidemark.console.view.Routes;
@@ -21,11 +22,13 @@ import java.io.UncheckedIOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -35,7 +38,8 @@ class ConsoleTest {
     private static final int RECORDS = 120;
     private static final long START_MS = System.currentTimeMillis() - 60_000;
     private static final HttpClient HTTP = HttpClient.newHttpClient();
-    private static final EmbeddedCluster CLUSTER = EmbeddedCluster.secure(1);
+    private static final EmbeddedCluster CLUSTER =
+            EmbeddedCluster.secure(1, Map.of("transaction.state.log.num.partitions", "1"));
     private static final Console ADMIN = new Console(CLUSTER.clientConfig());
 
     @BeforeAll
@@ -78,6 +82,22 @@ class ConsoleTest {
         assertThat(offsets("partition=0&from=offset&offset=118")).containsExactly(118, 119);
         assertThat(offsets("partition=0&from=offset&offset=" + Long.MAX_VALUE)).isEmpty();
         assertThat(offsets("from=time&time=" + (START_MS + 237))).containsExactly(118, 119, 119);
+    }
+
+    @Test
+    void anOpenTransactionShowsInTheLastStableOffsetAndNotAmongTheRecords() {
+        ADMIN.source.admin().createTopic("held", 1, 1, Map.of());
+        try (TransactionalProducer producer = TransactionalProducer.create(
+                CLUSTER.clientConfig().with("transactional.id", "held").with("transaction.timeout.ms", "10m"))) {
+            producer.begin();
+            producer.send(ProducerRecord.of("held", null, new byte[1])).join();
+
+            // The console caches the topics.
+            Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
+                            ADMIN.get("partitions?name=held"))
+                    .contains("\"end\":\"1\"", "\"lastStableOffset\":\"0\""));
+            assertThat(ADMIN.get("records?name=held")).contains("\"items\":[]", "\"gaps\":[]");
+        }
     }
 
     @Test
