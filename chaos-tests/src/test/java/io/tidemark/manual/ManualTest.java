@@ -77,6 +77,17 @@ class ManualTest {
     }
 
     @Test
+    void theTransactionsGuideRuns() throws Exception {
+        Page page = page("docs/guide/transactions.md");
+        run(
+                "./tidemark topic create quotes; ./tidemark topic create shouts; printf 'to be\\nor not\\n' | ./tidemark produce quotes");
+
+        runJava(page, "");
+
+        assertThat(run("PATH=$PWD:$PATH\n" + page.commands())).contains("shouter-1", "TO BE", "OR NOT");
+    }
+
+    @Test
     void theTestkitSnippetRunsQuietlyWithTheDocumentedOptions() throws Exception {
         Page page = page("docs/guide/testkit.md");
 

@@ -19,7 +19,8 @@ record Page(String text) {
             "io.tidemark.client.metadata",
             "io.tidemark.client.producer",
             "io.tidemark.client.serialization",
-            "io.tidemark.testkit");
+            "io.tidemark.testkit",
+            "io.tidemark.v1");
 
     /** All code blocks in a language, joined in order. */
     String code(String language) {
