@@ -187,6 +187,23 @@ groups:
           summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind on {{ $labels.topic }}"
           runbook_url: docs/operations/alerts.md#tidemarkconsumerlag
 
+      - alert: TidemarkTransactionOpenLong
+        expr: max by (cluster) (tidemark_transaction_oldest_open_seconds) > 10 * 60
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A transaction has held back its readers for {{ $value | humanizeDuration }}"
+          runbook_url: docs/operations/alerts.md#tidemarktransactionopenlong
+
+      - alert: TidemarkTransactionOrphaned
+        expr: sum by (cluster) (increase(tidemark_transaction_orphans_total[1h])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Brokers aborted a transaction that no coordinator knew"
+          runbook_url: docs/operations/alerts.md#tidemarktransactionorphaned
+
       - alert: TidemarkMirrorBehind
         # A broker reports a link without a recovery point until each of its partitions has caught up once.
         expr: >-

@@ -21,6 +21,7 @@ import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.client.producer.RecordMetadata;
+import io.tidemark.client.producer.TransactionalProducer;
 import io.tidemark.metadata.ratis.FreePorts;
 import io.tidemark.pki.Validity;
 import io.tidemark.testkit.ClusterSecurity;
@@ -135,6 +136,36 @@ class PrometheusAlertsTest {
                 prometheus.await("absent(ALERTS{alertname=~'TidemarkCertificate.*'})");
                 assertDashboardHadData(prometheus, query -> query.matches(".*tidemark_(tls|auth).*"));
             }
+        }
+    }
+
+    @Test
+    void anOldAndAnOrphanedTransactionRaiseTheirAlerts(@TempDir Path directory) throws IOException {
+        int port = FreePorts.take(1).get(0);
+        try (EmbeddedCluster cluster = EmbeddedCluster.of(
+                        1,
+                        Map.of(
+                                "metrics.listener",
+                                "127.0.0.1:" + port,
+                                "transaction.orphan.check.interval.ms",
+                                "500"));
+                Prometheus prometheus = new Prometheus(directory, List.of(port), "");
+                Admin admin = Admin.create(cluster.clientConfig());
+                TransactionalProducer producer = TransactionalProducer.create(cluster.clientConfig()
+                        .with("transactional.id", "stuck")
+                        .with("transaction.timeout.ms", "1h"))) {
+            admin.createTopic("orders", 1, 1, Map.of());
+            prometheus.awaitScraping();
+            producer.begin();
+            producer.send(ProducerRecord.of("orders", null, new byte[1])).join();
+
+            prometheus.awaitFiring("TransactionOpenLong");
+            admin.deleteTopic("__transaction_state");
+            // A new producer creates the state topic again.
+            TransactionalProducer.create(cluster.clientConfig().with("transactional.id", "next"))
+                    .close();
+            prometheus.awaitFiring("TransactionOrphaned");
+            prometheus.await("absent(ALERTS{alertname='TidemarkTransactionOpenLong'})");
         }
     }
 
