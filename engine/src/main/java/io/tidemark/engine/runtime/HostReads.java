@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -189,7 +188,7 @@ final class HostReads {
                 reply.served(effect, read.slice, read.outcomes);
             }
         } catch (UncheckedIOException unreadable) {
-            faults.refuse(Objects.requireNonNull(unreadable.getCause()), reply, effect.leaderEpoch());
+            faults.refuse(unreadable, reply, effect.leaderEpoch());
         }
     }
 

@@ -6,6 +6,8 @@ import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.metadata.image.PartitionKey;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,7 +70,9 @@ final class LogFaults {
     }
 
     /** Rejects a read on the shard thread and notifies the host. */
-    void refuse(Throwable fault, Reply reply, int leaderEpoch) {
+    void refuse(Throwable thrown, Reply reply, int leaderEpoch) {
+        Throwable fault =
+                thrown instanceof UncheckedIOException wrapped ? Objects.requireNonNull(wrapped.getCause()) : thrown;
         if (fault instanceof DamagedLogException found) {
             refuseDamaged(found, reply, leaderEpoch);
             return;

@@ -17,6 +17,7 @@ import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.consumer.GroupConsumer;
+import io.tidemark.client.producer.TransactionalProducer;
 import io.tidemark.integration.kafka.DataClients;
 import io.tidemark.v1.ElectionKind;
 import io.tidemark.v1.MirrorLink;
@@ -180,6 +181,42 @@ class IncrementalFailbackTest {
                 .matches(
                         tail -> tail.getForkOffset() == 0 && tail.getEndOffset() == 2,
                         "lists the record below the fork");
+    }
+
+    @Test
+    void aTopicIsCopiedInFullIfATruncationWouldCutOffAnAbortMarker() {
+        east.create("loans");
+        try (TransactionalProducer first =
+                        TransactionalProducer.create(east.cluster.clientConfig().with("transactional.id", "first"));
+                TransactionalProducer second =
+                        TransactionalProducer.create(east.cluster.clientConfig().with("transactional.id", "second"))) {
+            first.begin();
+            first.send(LinkSite.record("loans", "aborted")).join();
+            east.write("loans", "a");
+            second.begin();
+            second.send(LinkSite.record("loans", "late")).join();
+            first.abort();
+            west.mirrors.create(east.spec("loans").build());
+            eventually(() -> west.topic("loans"));
+            assertThat(readAll(west, "loans", 1)).containsExactly("a");
+            west.pause("loans");
+            second.commit();
+        }
+        failOver("loans", "w");
+
+        assertThat(failBack("loans").getFullCopiesList())
+                .singleElement()
+                .asString()
+                .contains("a transaction may span the fork");
+        eventually(() -> assertThat(east.topics("loans")).contains("loans", "loans.diverged.1"));
+        assertThat(readAll(east, "loans", 2)).containsExactly("a", "w");
+    }
+
+    private static List<String> readAll(LinkSite site, String topic, int count) {
+        try (Consumer consumer = Consumer.create(site.cluster.clientConfig().with("auto.offset.reset", "earliest"))) {
+            consumer.assign(List.of(new TopicPartition(topic, 0)));
+            return read(consumer, count);
+        }
     }
 
     @Test
