@@ -114,7 +114,9 @@ final class LeaderTransactions {
             grants.put(producerId, waiting.claim);
             parked.remove(producerId);
             waiting.inputs.forEach(input -> resume(input, nowMs, out));
-            if (!log.producers().transactionOf(producerId).isOpen()) {
+            if (log.producers().transactionOf(producerId).isOpen()) {
+                log.transactions().onOpened(producerId, number);
+            } else {
                 grants.remove(producerId);
             }
         } else {
@@ -124,7 +126,7 @@ final class LeaderTransactions {
     }
 
     private boolean isAboveLastMarker(long producerId, long number) {
-        return number > log.producers().transactionOf(producerId).markerNumber();
+        return number > log.transactions().lastEndedNumber(producerId);
     }
 
     /** Refuses some of a producer's parked batches. The others start again. */

@@ -166,7 +166,7 @@ final class ReplicaLog {
         long producerId = hasProducer ? RecordBatch.producerId(batch) : RecordBatch.NO_PRODUCER_ID;
         MarkerIndex markers = producers.markers();
         if (isMarker) {
-            transactions.onMarker(producers.transactionOf(producerId), baseOffset);
+            transactions.onMarker(producerId, baseOffset);
         }
         long arrivalMs = ArrivalStamp.timeMs(stamp);
         // A follower that copies old batches must not revive their producers.

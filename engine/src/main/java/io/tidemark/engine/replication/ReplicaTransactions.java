@@ -3,13 +3,18 @@ package io.tidemark.engine.replication;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The transactions in one replica's log, on a leader or a follower. Owned by the replica's thread. */
 public final class ReplicaTransactions {
     private final ReplicaLog log;
     /** In order of their markers. Recovered markers are not listed: they count at once, because an outcome is final. */
     private final Deque<Closing> closing = new ArrayDeque<>();
+
+    /** The numbers of the open transactions that were granted to this replica. They outrank markers that were skipped. */
+    private final Map<Long, Long> granted = new HashMap<>();
 
     private long forkOffset;
 
@@ -40,7 +45,7 @@ public final class ReplicaTransactions {
                         producer.producerId(),
                         producer.producerEpoch(),
                         producer.transaction().openOffset(),
-                        producer.transaction().markerNumber(),
+                        lastEndedNumber(producer.producerId()),
                         producer.lastArrivalMs()))
                 .toList();
     }
@@ -76,7 +81,19 @@ public final class ReplicaTransactions {
         return log.logStartOffset() >= forkOffset ? forkOffset : 0;
     }
 
-    void onMarker(ProducerTransaction ended, long markerOffset) {
+    /** The highest number of the producer that is known to have ended; -1 if there is none. */
+    long lastEndedNumber(long producerId) {
+        return Math.max(
+                log.producers().transactionOf(producerId).markerNumber(), granted.getOrDefault(producerId, 0L) - 1);
+    }
+
+    void onOpened(long producerId, long number) {
+        granted.put(producerId, number);
+    }
+
+    void onMarker(long producerId, long markerOffset) {
+        granted.remove(producerId);
+        ProducerTransaction ended = log.producers().transactionOf(producerId);
         if (ended.isOpen()) {
             closing.addLast(new Closing(ended.openOffset(), markerOffset));
         }
@@ -91,5 +108,6 @@ public final class ReplicaTransactions {
     /** The batches from the offset on have left the log, or never reached it. */
     void onCut(long endOffset) {
         closing.removeIf(transaction -> transaction.markerOffset >= endOffset);
+        granted.keySet().removeIf(id -> !log.producers().transactionOf(id).isOpen());
     }
 }

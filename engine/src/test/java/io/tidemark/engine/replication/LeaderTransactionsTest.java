@@ -161,6 +161,17 @@ class LeaderTransactionsTest {
     }
 
     @Test
+    void aDelayedMarkerThatWasNeverWrittenLeavesTheNextTransactionOpen() {
+        open(0, 5);
+
+        assertThat(leader.marker(91, marker(0, 4, true))).singleElement().isInstanceOf(Effect.CompleteProduce.class);
+
+        assertThat(leader.replica.transactions().open())
+                .map(OpenTransaction::lastMarkerNumber)
+                .containsExactly(4L);
+    }
+
+    @Test
     void aRepeatedMarkerSucceedsAndTheStableOffsetMovesOnlyWhenTheOriginalCommits() {
         open(0, 0);
         append(leader.marker(90, marker(0, 0, true)));
