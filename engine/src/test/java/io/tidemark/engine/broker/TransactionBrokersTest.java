@@ -11,15 +11,29 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.engine.log.memory.MemoryLogStore;
 import io.tidemark.engine.runtime.TransactionTopic;
+import io.tidemark.engine.transaction.Participants;
 import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.v1.AbortTransactionRequest;
+import io.tidemark.v1.ProducerEpoch;
+import io.tidemark.v1.TransactionCall;
+import io.tidemark.v1.TransactionCallBatch;
+import io.tidemark.v1.TransactionGrant;
+import io.tidemark.v1.TransactionLookup;
+import io.tidemark.v1.TransactionMarker;
+import io.tidemark.v1.TransactionParticipant;
+import io.tidemark.v1.TransactionPeerServiceGrpc;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -194,6 +208,76 @@ class TransactionBrokersTest {
         ClusterClient.await("both are counted", () -> orphans() == 2);
         assertThat(known.end(true)).isEqualTo(ERROR_CODE_UNSPECIFIED);
         assertCommitted(known, "known", "kept");
+    }
+
+    @Test
+    void theMetricsShowAnOpenTransactionAndItsOutcome() throws Exception {
+        create("measured", 1);
+        TransactionClient producer = new TransactionClient(BROKERS, client, "measured");
+        String commits = "tidemark_transactions_total{outcome=\"committed\"}";
+        double before = metric(producer.coordinator(), commits);
+        producer.write("measured", "value");
+        assertThat(metric(producer.coordinator(), "tidemark_transactions_unfinished{state=\"open\"}"))
+                .isEqualTo(1);
+        assertThat(metric(producer.coordinator(), "tidemark_transaction_memory_used_ratio"))
+                .isPositive();
+
+        assertThat(producer.end(true)).isEqualTo(ERROR_CODE_UNSPECIFIED);
+
+        assertThat(metric(producer.coordinator(), commits)).isEqualTo(before + 1);
+        assertThat(metric(producer.coordinator(), "tidemark_transactions_unfinished{state=\"open\"}"))
+                .isZero();
+    }
+
+    private static double metric(int broker, String series) throws Exception {
+        StringWriter page = new StringWriter();
+        BROKERS.role(broker).transactions().samples().writeTo(page);
+        String line = page.toString()
+                .lines()
+                .filter(each -> each.startsWith(series + " "))
+                .findFirst()
+                .orElseThrow();
+        return Double.parseDouble(line.substring(series.length() + 1));
+    }
+
+    @Test
+    void malformedCallsBetweenBrokersGetErrorsAndWriteNothing() throws Exception {
+        TransactionParticipant partition = Participants.of(new PartitionKey(create("malformed", 1), 0));
+        new TransactionClient(BROKERS, client, "malformed");
+        awaitMetadata();
+        PartitionKey state = Objects.requireNonNull(
+                TransactionTopic.partitionOf(BROKERS.quorum().image(), "malformed"));
+        TransactionMarker marker =
+                TransactionMarker.newBuilder().setParticipant(partition).build();
+        List<TransactionCall.Builder> calls = List.of(
+                TransactionCall.newBuilder(),
+                TransactionCall.newBuilder().setMarker(TransactionMarker.getDefaultInstance()),
+                TransactionCall.newBuilder().setMarker(marker.toBuilder().setNumber(-1)),
+                TransactionCall.newBuilder()
+                        .setMarker(marker.toBuilder()
+                                .setProducer(ProducerEpoch.newBuilder().setEpoch(1 << 15))),
+                TransactionCall.newBuilder().setMarker(marker.toBuilder().setParticipant(Participants.of(state))),
+                TransactionCall.newBuilder().setGrant(TransactionGrant.getDefaultInstance()),
+                TransactionCall.newBuilder().setAbort(AbortTransactionRequest.getDefaultInstance()),
+                TransactionCall.newBuilder()
+                        .setLookup(TransactionLookup.newBuilder().setPartition(-1)),
+                TransactionCall.newBuilder()
+                        .setLookup(TransactionLookup.newBuilder().addAllProducerIds(Collections.nCopies(1_001, 1L))));
+
+        var stream = TransactionPeerServiceGrpc.newBlockingV2Stub(client.channel(1))
+                .withDeadlineAfter(1, TimeUnit.MINUTES)
+                .exchange();
+        for (TransactionCall.Builder call : calls) {
+            stream.write(TransactionCallBatch.newBuilder().addCalls(call).build());
+            assertThat(stream.read().getResults(0).getError()).as("%s", call).isNotEqualTo(ERROR_CODE_UNSPECIFIED);
+        }
+        stream.write(TransactionCallBatch.newBuilder()
+                .addAllCalls(Collections.nCopies(257, TransactionCall.getDefaultInstance()))
+                .build());
+
+        assertThatThrownBy(stream::read).hasMessageContaining("256 calls");
+        assertThat(client.produceSomewhere(ALL, "malformed", "first").getBaseOffset())
+                .isZero();
     }
 
     @Test

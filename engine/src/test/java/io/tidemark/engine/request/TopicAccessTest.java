@@ -4,6 +4,7 @@ package io.tidemark.engine.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.engine.runtime.TransactionTopic;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
@@ -25,6 +26,10 @@ class TopicAccessTest {
     private final TopicAccess topics = new TopicAccess(TopicAccessTest::image, Authorizer.ALLOW_ALL);
 
     private static ClusterImage image() {
+        return image("orders", FeatureLevel.LATEST);
+    }
+
+    private static ClusterImage image(String name, int featureLevel) {
         PartitionImage partition = new PartitionImage(
                 List.of(1),
                 List.of(),
@@ -39,16 +44,29 @@ class TopicAccessTest {
                 RecoveryState.RECOVERED,
                 -1,
                 PartitionImage.NO_THROTTLE);
-        TopicImage topic = new TopicImage(PRESENT, "orders", List.of(partition), new TreeMap<>());
+        TopicImage topic = new TopicImage(PRESENT, name, List.of(partition), new TreeMap<>());
         return new ClusterImage(
                 1,
                 "test",
                 TreePMap.empty(),
                 TreePMap.singleton(PRESENT, topic),
-                TreePMap.singleton("orders", PRESENT),
+                TreePMap.singleton(name, PRESENT),
                 TreePMap.empty(),
                 0,
-                FeatureLevel.LATEST);
+                featureLevel);
+    }
+
+    @Test
+    void aUsersTopicWithTheNameOfTheTransactionTopicStaysUsableBelowItsLevel() {
+        PartitionRef state = new PartitionRef(TransactionTopic.NAME, ByteString.EMPTY, 0);
+        var before = new TopicAccess(() -> image(state.topic(), FeatureLevel.TRANSACTIONS - 1), Authorizer.ALLOW_ALL);
+        var after = new TopicAccess(() -> image(state.topic(), FeatureLevel.TRANSACTIONS), Authorizer.ALLOW_ALL);
+
+        for (Permission change : List.of(Permission.TOPIC_WRITE, Permission.TOPIC_DELETE)) {
+            assertThat(before.resolve(RequestContext.LOCAL, change, state).key())
+                    .isNotNull();
+            assertThat(after.resolve(RequestContext.LOCAL, change, state).key()).isNull();
+        }
     }
 
     private TopicAccess.Resolved resolve(String name, ByteString id, int partition) {
