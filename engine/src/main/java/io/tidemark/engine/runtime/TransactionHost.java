@@ -228,12 +228,12 @@ public final class TransactionHost implements ImageListener {
             charge.onAnswered();
             done.accept(result);
         };
-        if (!thread.execute(() -> decide(user, request, counted))) {
+        if (!thread.execute(() -> decide(request, counted))) {
             counted.accept(Results.NOT_COORDINATOR);
         }
     }
 
-    private void decide(String user, TransactionRequest request, Consumer<TransactionResult> done) {
+    private void decide(TransactionRequest request, Consumer<TransactionResult> done) {
         follow();
         HostedTransactions coordinator = hostedAt(TransactionTopic.partitionOf(followed, request.transactionalId()));
         if (coordinator == null) {
@@ -243,8 +243,8 @@ public final class TransactionHost implements ImageListener {
                     ERROR_CODE_COORDINATOR_NOT_AVAILABLE, "the coordinator does not know the partition yet; retry"));
         } else {
             coordinator.onRequest(request, result -> {
-                if (result.equals(TransactionBudget.FULL)) {
-                    usersWithoutRoom.add(user);
+                if (request instanceof TransactionRequest.Init init && result.equals(TransactionBudget.FULL)) {
+                    usersWithoutRoom.add(init.user());
                 }
                 done.accept(result);
             });
