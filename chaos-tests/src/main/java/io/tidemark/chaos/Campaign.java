@@ -80,6 +80,9 @@ public final class Campaign implements Callable<Integer> {
     @Option(names = "--backup", description = "back up continuously, then restore and compare with the history")
     private boolean hasBackup;
 
+    @Option(names = "--transactions", description = "also run transactions with the Java client and kafka-clients")
+    private boolean hasTransactions;
+
     @Option(names = "--secure", description = "use TLS, logins and ACLs, and rotate node certificates under load")
     private boolean isSecure;
 
@@ -142,6 +145,7 @@ public final class Campaign implements Callable<Integer> {
         String row = planned.row().name()
                 + (usesKafkaClients ? "-kafka" : "")
                 + (hasBackup ? "-backup" : "")
+                + (hasTransactions ? "-transactions" : "")
                 + (isSecure ? "-secure" : "");
         for (RunResult before : results.read()) {
             boolean isSame = before.isOf(commit, row, planned.seed(), load().toSeconds());
@@ -216,6 +220,9 @@ public final class Campaign implements Callable<Integer> {
         if (hasBackup) {
             words.add("--backup");
         }
+        if (hasTransactions) {
+            words.add("--transactions");
+        }
         if (isSecure) {
             words.add("--secure");
         }
@@ -247,6 +254,7 @@ public final class Campaign implements Callable<Integer> {
                 load(),
                 configs,
                 run.turn(),
-                hasBackup);
+                hasBackup,
+                hasTransactions);
     }
 }

@@ -19,6 +19,7 @@ import io.tidemark.chaos.process.StoppedLogs;
 import io.tidemark.chaos.report.RunFigures;
 import io.tidemark.chaos.report.Verdict;
 import io.tidemark.chaos.security.SecurityWorkload;
+import io.tidemark.chaos.transaction.TransactionWorkload;
 import io.tidemark.chaos.workload.AtRest;
 import io.tidemark.chaos.workload.Conditions;
 import io.tidemark.chaos.workload.FaultRecord;
@@ -73,6 +74,7 @@ public final class ChaosRun implements ObservedRun {
     private final Map<String, List<String>> seen = new TreeMap<>();
     private final List<String> unproven = new ArrayList<>();
     private final MachineStalls stalls = new MachineStalls();
+    private @Nullable TransactionWorkload transactions;
     private Supplier<SoFar> soFar = () -> SoFar.NOTHING;
 
     /**
@@ -119,12 +121,11 @@ public final class ChaosRun implements ObservedRun {
                 CleanupWorkload cleanup = new CleanupWorkload(cluster);
                 SecurityWorkload security = new SecurityWorkload(cluster);
                 BackupWorkload backup = plan.hasBackup() ? new BackupWorkload(cluster) : null;
+                TransactionWorkload transactional = plan.hasTransactions() ? new TransactionWorkload(cluster) : null;
                 HistoryRecorder recorder = new HistoryRecorder(directory.resolve("history.jsonl"))) {
             WorkloadPlan work = workload(cluster);
-            cluster.createTopic(TOPIC, Battlefield.PARTITIONS, plan.topicConfig());
-            cluster.createTopic(work.registerTopic(), 1, Map.of());
-            cluster.createOffsetsTopic(TOPIC, plan.topicConfig());
-            cleanup.start(plan.topicConfig(), plan.seed());
+            transactions = transactional;
+            prepare(cluster, work, cleanup);
             LogWorkload workload = new LogWorkload(work, recorder, new NodesGivenBytes(cluster));
             History history;
             List<NodeSample> samples;
@@ -142,6 +143,7 @@ public final class ChaosRun implements ObservedRun {
                 security.finish(this::note, unproven::add);
                 stop(cleanup);
                 history = stop(workload, recorder);
+                checkTransactions();
                 unproven.addAll(workload.unproven());
                 noteOpenEnds(cluster);
                 members = LastMembers.of(work, TOPICS);
@@ -168,6 +170,26 @@ public final class ChaosRun implements ObservedRun {
                 cluster.forgoData();
             }
             return new Result(record, verdict, RunFigures.of(record), cluster.killCount());
+        }
+    }
+
+    private void prepare(ProcessCluster cluster, WorkloadPlan work, CleanupWorkload cleanup) {
+        cluster.createTopic(TOPIC, Battlefield.PARTITIONS, plan.topicConfig());
+        cluster.createTopic(work.registerTopic(), 1, Map.of());
+        cluster.createOffsetsTopic(TOPIC, plan.topicConfig());
+        cleanup.start(plan.topicConfig(), plan.seed());
+        if (transactions != null) {
+            transactions.start(plan.topicConfig(), plan.seed());
+        }
+    }
+
+    private void checkTransactions() throws IOException, InterruptedException {
+        try {
+            if (transactions != null) {
+                transactions.finish(line -> note(TransactionWorkload.TRANSACTIONS_ARE_ISOLATED, line), unproven::add);
+            }
+        } catch (IllegalStateException e) {
+            late("ClientsGoOn", e + (e.getCause() == null ? "" : ": " + e.getCause()));
         }
     }
 
@@ -296,6 +318,9 @@ public final class ChaosRun implements ObservedRun {
         try {
             field.cluster().awaitWhole(TOPIC, WHOLE);
             cleanup.awaitInSync(WHOLE);
+            if (transactions != null) {
+                transactions.awaitInSync(WHOLE);
+            }
             wholeNanos = recorder.nowNanos();
             recorder.nemesis(nemesis.name(), "whole");
         } catch (IllegalStateException e) {

@@ -3,6 +3,7 @@ package io.tidemark.chaos;
 
 import io.tidemark.chaos.invariant.RunInvariant;
 import io.tidemark.chaos.security.SecurityWorkload;
+import io.tidemark.chaos.transaction.TransactionWorkload;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -45,6 +46,7 @@ final class ExternalEvidence {
         Set<String> names =
                 new TreeSet<>(Set.of(LOGS_CAN_BE_READ, COMPACTION_KEEPS_LATEST_VALUES, RESTORE_EQUALS_HISTORY));
         names.addAll(List.of(SecurityWorkload.ACLS_ARE_ENFORCED, SecurityWorkload.CERTIFICATES_ARE_RELOADED));
+        names.add(TransactionWorkload.TRANSACTIONS_ARE_ISOLATED);
         RunInvariant.all().forEach(invariant -> names.add(invariant.name()));
         return Set.copyOf(names);
     }

@@ -18,6 +18,7 @@ import java.util.Map;
  * @param topicConfig configs of the topic beyond the usual
  * @param turn number of the run among those with the same faults: each goes on in their list where the one before ended
  * @param hasBackup whether a continuous backup runs, and its restore is checked
+ * @param hasTransactions whether transactional clients run too
  */
 public record RunPlan(
         long seed,
@@ -27,7 +28,21 @@ public record RunPlan(
         Duration load,
         Map<String, String> topicConfig,
         long turn,
-        boolean hasBackup) {
+        boolean hasBackup,
+        boolean hasTransactions) {
+    /** Without transactional clients. */
+    public RunPlan(
+            long seed,
+            ClusterSetup setup,
+            boolean isNamespaced,
+            List<Nemesis> nemeses,
+            Duration load,
+            Map<String, String> topicConfig,
+            long turn,
+            boolean hasBackup) {
+        this(seed, setup, isNamespaced, nemeses, load, topicConfig, turn, hasBackup, false);
+    }
+
     /** Of a row whose runs have seeds one after the other. */
     public RunPlan(
             long seed,

@@ -102,6 +102,7 @@ public final class ClusterCredentials {
                 .createAcls(List.of(
                         allowAll(AclResourceType.ACL_RESOURCE_TYPE_TOPIC, Acls.WILDCARD),
                         allowAll(AclResourceType.ACL_RESOURCE_TYPE_GROUP, Acls.WILDCARD),
+                        allowAll(AclResourceType.ACL_RESOURCE_TYPE_TRANSACTIONAL_ID, Acls.WILDCARD),
                         allowAll(AclResourceType.ACL_RESOURCE_TYPE_CLUSTER, Acls.CLUSTER_NAME)));
         admin.security().setPassword(WORKLOAD, password);
         for (NodePlan node : nodes) {

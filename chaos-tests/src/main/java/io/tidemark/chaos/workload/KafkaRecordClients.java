@@ -3,7 +3,6 @@ package io.tidemark.chaos.workload;
 
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +14,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.LongDeserializer;
@@ -24,23 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** kafka-clients, with the workload's timeouts. */
 record KafkaRecordClients(WorkloadPlan plan) implements RecordClients {
     private Map<String, Object> config() {
-        Map<String, Object> config = new HashMap<>(plan.config().values());
-        config.put("bootstrap.servers", plan.kafkaBootstrap());
-        if (config.containsKey("sasl.username")) {
-            config.put("security.protocol", "SASL_SSL");
-            config.put("ssl.truststore.type", "PEM");
-            config.put("ssl.truststore.location", config.remove("ssl.ca.location"));
-            config.put("sasl.mechanism", "SCRAM-SHA-256");
-            config.put(
-                    "sasl.jaas.config",
-                    ScramLoginModule.class.getName() + " required username=\"" + config.remove("sasl.username")
-                            + "\" password=\"" + config.remove("sasl.password") + "\";");
-        } else {
-            // The setup includes the handshake and the login, so secured clients keep the longer defaults.
-            config.put("socket.connection.setup.timeout.ms", "2000");
-            config.put("socket.connection.setup.timeout.max.ms", "3000");
-        }
-        return config;
+        return KafkaConfigs.of(plan.config(), plan.kafkaBootstrap());
     }
 
     /** Connects to every leader once, so that the history does not begin with the class loading of TLS, SASL and the listener. */
