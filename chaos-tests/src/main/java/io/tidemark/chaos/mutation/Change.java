@@ -26,6 +26,9 @@ public sealed interface Change {
     /** The method is as it was; a boolean result that is not the constant is noted under the number, in {@link Reached}. */
     record Noted(int number, boolean constant) implements Change {}
 
+    /** The method and its lambdas use another constant in place of one; both are from -1 to 5, and a boolean is 0 or 1. */
+    record ReplacesInt(int original, int replacement) implements Change {}
+
     /** The method leaves a field of any object as it is. */
     record KeepsField(String field) implements Change {}
 

@@ -52,6 +52,11 @@ final class ChangedCode extends MethodVisitor {
 
     @Override
     public void visitInsn(int opcode) {
+        if (change instanceof Change.ReplacesInt replaces && opcode == Opcodes.ICONST_0 + replaces.original()) {
+            found.run();
+            super.visitInsn(Opcodes.ICONST_0 + replaces.replacement());
+            return;
+        }
         if (opcode == Opcodes.IRETURN && change instanceof Change.Noted noted) {
             found.run();
             mv.visitInsn(Opcodes.DUP);

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MutantHunt {
     private static final String CHECK = "io.tidemark.chaos.simulation.SeedCheck";
+    private static final String TRANSACTION_CHECK = "io.tidemark.chaos.simulation.TransactionSeedCheck";
 
     private final Mutant mutant;
     private final LongFunction<@Nullable String> check;
@@ -27,14 +28,20 @@ public final class MutantHunt {
     /** Loads everything anew for the mutant. */
     public MutantHunt(Mutant mutant) {
         this.mutant = mutant;
-        this.check = load(new MutantClassLoader(mutant));
+        this.check = load(
+                new MutantClassLoader(mutant),
+                mutant.guard().equals(TransactionMutants.GUARD) ? TRANSACTION_CHECK : CHECK);
+    }
+
+    static LongFunction<@Nullable String> load(ClassLoader loader) {
+        return load(loader, CHECK);
     }
 
     // The class implements the interface, which comes from the platform in both loaders.
     @SuppressWarnings("unchecked")
-    static LongFunction<@Nullable String> load(ClassLoader loader) {
+    private static LongFunction<@Nullable String> load(ClassLoader loader, String className) {
         try {
-            return Class.forName(CHECK, true, loader)
+            return Class.forName(className, true, loader)
                     .asSubclass(LongFunction.class)
                     .getConstructor()
                     .newInstance();

@@ -61,7 +61,9 @@ final class MutantRewriter {
                 String @Nullable [] exceptions) {
             MethodVisitor method = super.visitMethod(access, name, descriptor, signature, exceptions);
             for (Site site : sites) {
-                if (site.method().equals(name) && (access & Opcodes.ACC_BRIDGE) == 0) {
+                boolean isItsLambda =
+                        site.change() instanceof Change.ReplacesInt && name.startsWith("lambda$" + site.method() + "$");
+                if ((site.method().equals(name) || isItsLambda) && (access & Opcodes.ACC_BRIDGE) == 0) {
                     method = changed(site, method, access, descriptor);
                 }
             }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,8 @@ public final class MutationMain {
             System.exit(0);
         }
         int survivors = 0;
-        for (Mutant mutant : Mutants.all()) {
+        for (Mutant mutant : Stream.concat(Mutants.all().stream(), TransactionMutants.all().stream())
+                .toList()) {
             if (!left.isEmpty() && left.stream().noneMatch(mutant.name()::startsWith)) {
                 continue;
             }

@@ -15,6 +15,7 @@ final class Campaign {
     private static final int PROGRESS_SEEDS = 100;
 
     private final boolean swarm;
+    private final boolean transactions;
     private final Consumer<String> out;
     private final SortedMap<String, Long> coverage = new TreeMap<>();
     private final SortedMap<Long, Violation> violations = new TreeMap<>();
@@ -24,7 +25,12 @@ final class Campaign {
     private long virtualMs;
 
     Campaign(boolean swarm, Consumer<String> out) {
+        this(swarm, false, out);
+    }
+
+    Campaign(boolean swarm, boolean transactions, Consumer<String> out) {
         this.swarm = swarm;
+        this.transactions = transactions;
         this.out = out;
     }
 
@@ -55,7 +61,7 @@ final class Campaign {
 
     private Simulation.Outcome outcomeOf(long seed) {
         try {
-            return Simulation.run(seed, swarm, false);
+            return Replay.of(seed, swarm, transactions).run(false);
         } catch (RuntimeException | AssertionError thrown) {
             Violation violation = new Violation("no uncaught exception", thrown.toString(), 0, 0);
             return new Simulation.Outcome(seed, 0, 0, 0, violation, new TreeMap<>(), List.of());
@@ -80,7 +86,8 @@ final class Campaign {
     }
 
     private String replay(long seed) {
-        return "chaos-tests/chaos simulate --seed " + seed + (swarm ? " --swarm" : "");
+        return "chaos-tests/chaos simulate --seed " + seed + (swarm ? " --swarm" : "")
+                + (transactions ? " --transactions" : "");
     }
 
     int failures() {
@@ -105,9 +112,10 @@ final class Campaign {
 
     void summary() {
         coverage.forEach((what, times) -> out.accept(String.format(Locale.ROOT, "%12d  %s", times, what)));
-        Coverage.ofAnyCampaign().stream()
-                .filter(what -> !coverage.containsKey(what))
-                .forEach(what -> out.accept("   not reached  " + what));
+        (transactions ? Coverage.OF_TRANSACTIONS : Coverage.ofAnyCampaign())
+                .stream()
+                        .filter(what -> !coverage.containsKey(what))
+                        .forEach(what -> out.accept("   not reached  " + what));
         out.accept(String.format(
                 Locale.ROOT,
                 "%d seeds, %d steps, %d virtual seconds, %.0f steps/s, %d seeds broke an invariant",

@@ -100,17 +100,46 @@ final class Coverage {
             "latest rejected OFFSET_NOT_AVAILABLE",
             "time rejected OFFSET_NOT_AVAILABLE");
 
+    /** What a few hundred seeds with transactions must reach. */
+    static final List<String> OF_TRANSACTIONS = List.of(
+            "transactional history judged",
+            "transaction v1 commit INVALID_PRODUCER_EPOCH",
+            "transaction v2 commit INVALID_PRODUCER_EPOCH",
+            "transaction v1 commit PRODUCER_FENCED",
+            "transaction v2 commit PRODUCER_FENCED",
+            "transaction v1 commit REQUEST_TIMED_OUT",
+            "transaction v2 commit REQUEST_TIMED_OUT",
+            "transaction v1 write INVALID_PRODUCER_EPOCH",
+            "transaction v2 write INVALID_PRODUCER_EPOCH",
+            "transaction v2 commit offset INVALID_PRODUCER_EPOCH",
+            "transaction v2 fetch offset COORDINATOR_LOADING",
+            "transaction v2 repeated commit",
+            "operator's abort UNSPECIFIED",
+            "request arrives after it was repeated",
+            "late copy of a GRANT",
+            "late copy of a MARKER",
+            "late copy of a LOOKUP",
+            "raw stable read at a leader",
+            "raw stable read at a follower",
+            "filtered stable read at a leader",
+            "filtered stable read at a follower",
+            "deletion rejected OFFSET_NOT_AVAILABLE",
+            "follower copies again after missed tombstones",
+            "append refused by a full disk");
+
     private Coverage() {}
 
     /** Every effect, every error of a replica, every election, every fault, and what is rare besides. */
     static List<String> ofAnyCampaign() {
         List<String> all = new ArrayList<>(EVENTS);
         for (Class<?> effect : Effect.class.getPermittedSubclasses()) {
-            all.add("effect " + effect.getSimpleName());
+            if (effect != Effect.RequestGrant.class) {
+                all.add("effect " + effect.getSimpleName());
+            }
         }
         for (ReplicaError error : ReplicaError.values()) {
             // What simulated logs hold does not change behind their backs: only a read of real files finds that.
-            if (error != ReplicaError.CORRUPT_BATCH) {
+            if (error != ReplicaError.CORRUPT_BATCH && error != ReplicaError.INVALID_TRANSACTION_STATE) {
                 all.add("error " + error);
             }
         }

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A run as a file: what it showed in comments, seed, whether its configuration is a random one, and the plan, one fault a
- * line.
+ * A run as a file: what it showed in comments, seed, whether its configuration is a random one, the line {@code transactions}
+ * if it has them, and the plan, one fault a line.
  *
  * <pre>
  * # why it is kept
@@ -18,7 +18,23 @@ import java.util.List;
  * 6400 POWER 2 0 300
  * </pre>
  */
-record Replay(long seed, boolean swarm, FaultPlan plan) {
+record Replay(long seed, boolean swarm, boolean transactions, FaultPlan plan) {
+    private static final String TRANSACTIONS = "transactions";
+
+    Replay(long seed, boolean swarm, FaultPlan plan) {
+        this(seed, swarm, false, plan);
+    }
+
+    /** With the plan that belongs to the seed. */
+    static Replay of(long seed, boolean swarm, boolean transactions) {
+        return new Replay(
+                seed, swarm, transactions, FaultPlan.of(seed, SimulationConfig.of(seed, swarm, transactions)));
+    }
+
+    SimulationConfig config() {
+        return SimulationConfig.of(seed, swarm, transactions);
+    }
+
     static Replay parse(List<String> lines) {
         long seed = 0;
         boolean swarm = false;
@@ -28,20 +44,23 @@ record Replay(long seed, boolean swarm, FaultPlan plan) {
                 seed = Long.parseLong(line.substring("seed ".length()).trim());
             } else if (line.startsWith("swarm ")) {
                 swarm = Boolean.parseBoolean(line.substring("swarm ".length()).trim());
-            } else if (!line.isBlank() && !line.startsWith("#")) {
+            } else if (!line.isBlank() && !line.startsWith("#") && !line.equals(TRANSACTIONS)) {
                 faults.add(Fault.parse(line));
             }
         }
-        return new Replay(seed, swarm, new FaultPlan(List.copyOf(faults)));
+        return new Replay(seed, swarm, lines.contains(TRANSACTIONS), new FaultPlan(List.copyOf(faults)));
     }
 
     List<String> lines() {
         List<String> lines = new ArrayList<>(List.of("seed " + seed, "swarm " + swarm));
+        if (transactions) {
+            lines.add(TRANSACTIONS);
+        }
         lines.addAll(plan.lines());
         return lines;
     }
 
     Simulation.Outcome run(boolean verbose) {
-        return Simulation.run(seed, SimulationConfig.of(seed, swarm), plan, verbose);
+        return Simulation.run(seed, config(), plan, verbose);
     }
 }

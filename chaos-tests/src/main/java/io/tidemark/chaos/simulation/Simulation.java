@@ -68,6 +68,7 @@ public final class Simulation implements Stage, SimQuorum.Cluster {
     private final List<SimProducer> producers = new ArrayList<>();
     private final List<SimConsumer> consumers = new ArrayList<>();
     private @Nullable SimImporter importer;
+    private @Nullable TransactionRun transactions;
     private long nextFullCheck = FULL_CHECK_STEPS;
 
     /**
@@ -103,8 +104,7 @@ public final class Simulation implements Stage, SimQuorum.Cluster {
 
     /** Runs a seed with the plan that belongs to it. */
     static Outcome run(long seed, boolean swarm, boolean verbose) {
-        SimulationConfig config = SimulationConfig.of(seed, swarm);
-        return run(seed, config, FaultPlan.of(seed, config), verbose);
+        return Replay.of(seed, swarm, false).run(verbose);
     }
 
     /** Runs a seed with another plan. */
@@ -135,6 +135,30 @@ public final class Simulation implements Stage, SimQuorum.Cluster {
                 operator.createTopic(topic);
             }
         });
+        if (config.transactions()) {
+            transactions = new TransactionRun(this, oracle.transactions(), operator);
+        } else {
+            startClients();
+        }
+        plan.faults().forEach(actions::plan);
+        runFor(config.faultsMs() + 500);
+        heal();
+        if (transactions != null) {
+            transactions.stop();
+        } else {
+            runFor(QUIET_MS);
+            producers.forEach(SimProducer::stopWriting);
+        }
+        if (!oracle.isBeyondBudget()) {
+            comeToRest();
+            watch();
+        }
+        oracle.checkAll();
+        return new Outcome(
+                seed, world.steps(), world.nowMs(), world.hash(), Violation.in(world), world.coverage(), world.lines());
+    }
+
+    private void startClients() {
         for (int i = 0; i < 2; i++) {
             producers.add(new SimProducer(this, SimNetwork.FIRST_CLIENT + i, writes));
         }
@@ -151,18 +175,6 @@ public final class Simulation implements Stage, SimQuorum.Cluster {
         if (seed % TRANSFER_EVERY == 0) {
             startTransfers();
         }
-        plan.faults().forEach(actions::plan);
-        runFor(config.faultsMs() + 500);
-        heal();
-        runFor(QUIET_MS);
-        producers.forEach(SimProducer::stopWriting);
-        if (!oracle.isBeyondBudget()) {
-            comeToRest();
-            watch();
-        }
-        oracle.checkAll();
-        return new Outcome(
-                seed, world.steps(), world.nowMs(), world.hash(), Violation.in(world), world.coverage(), world.lines());
     }
 
     private void runFor(long ms) {
@@ -208,6 +220,9 @@ public final class Simulation implements Stage, SimQuorum.Cluster {
 
     private @Nullable String unrest() {
         String unrest = Rest.missing(this, producers, consumers);
+        if (unrest == null && transactions != null) {
+            return transactions.missing();
+        }
         return unrest == null && importer != null ? importer.missing() : unrest;
     }
 
@@ -231,7 +246,9 @@ public final class Simulation implements Stage, SimQuorum.Cluster {
             }
             unrest = unrest();
         }
-        if (world.violation() == null) {
+        if (transactions != null) {
+            transactions.finish(this::runFor);
+        } else if (world.violation() == null) {
             Histories.check(this, writes);
         }
     }

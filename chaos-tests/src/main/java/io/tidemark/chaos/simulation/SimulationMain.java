@@ -17,12 +17,13 @@ import java.util.TreeMap;
  * Runs many seeds, {@code [--first N] [--seeds N] [--minutes N] [--threads N] [--swarm]}, or one with a trace, {@code --seed N
  * [--swarm] [--shrink]}, or a kept plan, {@code --replay FILE}. Prints steps per second, what was reached and what was
  * broken; ends with 1 when an invariant was. With {@code --shrink} it prints the smallest plan that still breaks it.
- * Without {@code --first} a campaign starts at a random seed. {@code --mirror} simulates two clusters and a link.
+ * Without {@code --first} a campaign starts at a random seed. {@code --mirror} simulates two clusters and a link,
+ * and {@code --transactions} coordinators and transactional clients.
  */
 public final class SimulationMain {
     private static final int SHRINK_RUNS = 400;
-    private static final List<String> NAMES =
-            List.of("seeds", "minutes", "first", "swarm", "seed", "shrink", "replay", "mirror", "threads");
+    private static final List<String> NAMES = List.of(
+            "seeds", "minutes", "first", "swarm", "seed", "shrink", "replay", "mirror", "threads", "transactions");
 
     private SimulationMain() {}
 
@@ -30,6 +31,7 @@ public final class SimulationMain {
     public static void main(String[] args) throws IOException {
         Map<String, String> options = options(args);
         boolean swarm = options.containsKey("swarm");
+        boolean transactions = options.containsKey("transactions");
         String file = options.get("replay");
         if (file != null) {
             System.exit(one(Replay.parse(Files.readAllLines(Path.of(file))), options.containsKey("shrink")));
@@ -43,8 +45,7 @@ public final class SimulationMain {
         }
         if (options.containsKey("seed")) {
             long seed = Long.parseLong(options.getOrDefault("seed", "1"));
-            FaultPlan plan = FaultPlan.of(seed, SimulationConfig.of(seed, swarm));
-            System.exit(one(new Replay(seed, swarm, plan), options.containsKey("shrink")));
+            System.exit(one(Replay.of(seed, swarm, transactions), options.containsKey("shrink")));
         }
         long first = options.containsKey("first")
                 ? Long.parseLong(options.get("first"))
@@ -55,7 +56,7 @@ public final class SimulationMain {
         if (mirror) {
             System.exit(MirrorSimulation.campaign(first, seeds, minutes * 60_000, swarm, System.out::println) ? 0 : 1);
         }
-        Campaign campaign = new Campaign(swarm, System.out::println);
+        Campaign campaign = new Campaign(swarm, transactions, System.out::println);
         campaign.run(first, seeds, minutes * 60_000, Integer.parseInt(options.getOrDefault("threads", "1")));
         campaign.summary();
         System.exit(campaign.failures() == 0 ? 0 : 1);
@@ -74,11 +75,13 @@ public final class SimulationMain {
                 outcome.hash(),
                 violation == null ? "nothing broken" : violation));
         if (violation != null && shrink) {
-            SimulationConfig config = SimulationConfig.of(replay.seed(), replay.swarm());
+            SimulationConfig config = replay.config();
             FaultPlan small =
                     new Shrinker(replay.seed(), config, violation.invariant()).shrink(replay.plan(), SHRINK_RUNS);
             System.out.println("# breaks " + violation.invariant());
-            new Replay(replay.seed(), replay.swarm(), small).lines().forEach(System.out::println);
+            new Replay(replay.seed(), replay.swarm(), replay.transactions(), small)
+                    .lines()
+                    .forEach(System.out::println);
         }
         return violation == null ? 0 : 1;
     }
@@ -99,6 +102,10 @@ public final class SimulationMain {
         String threads = options.get("threads");
         if (threads != null && (!threads.matches("[1-9][0-9]{0,2}") || options.containsKey("mirror"))) {
             System.err.println("--threads takes a number from 1 to 999, and cannot be combined with --mirror");
+            System.exit(2);
+        }
+        if (options.containsKey("transactions") && options.containsKey("mirror")) {
+            System.err.println("--transactions cannot be combined with --mirror");
             System.exit(2);
         }
         return options;

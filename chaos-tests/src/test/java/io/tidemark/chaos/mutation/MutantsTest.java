@@ -24,6 +24,10 @@ class MutantsTest {
         return Mutants.all().stream();
     }
 
+    static Stream<Mutant> ofTransactions() {
+        return TransactionMutants.all().stream();
+    }
+
     /** All that a process can be made, with replicas that check themselves and with such that do not. */
     static Stream<Mutant> builds() {
         return Stream.concat(mutants(), PlainFaults.all().stream())
@@ -33,7 +37,7 @@ class MutantsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("builds")
+    @MethodSource({"builds", "ofTransactions"})
     void everyMutantFitsTheClassesItChangesAndTheyVerify(Mutant mutant) throws ReflectiveOperationException {
         MutantClassLoader loader = new MutantClassLoader(mutant);
 
@@ -47,7 +51,7 @@ class MutantsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("builds")
+    @MethodSource({"builds", "ofTransactions"})
     void everySiteOfAMutantChangesItsClass(Mutant mutant) throws IOException {
         for (Site site : mutant.sites()) {
             byte[] original = bytesOf(site.className());
@@ -110,6 +114,7 @@ class MutantsTest {
         assertThat(call("asked", new Change.CallReturns("isGuarded", false))).isEqualTo("no");
         assertThat(call("asked", new Change.Jump(0, true))).isEqualTo("no");
         assertThat(call("asked", new Change.Jump(0, false))).isEqualTo("yes");
+        assertThat(call("isGuarded", new Change.ReplacesInt(1, 0))).isEqualTo(false);
         assertThat(call("members", new Change.Returns(Change.EMPTY_LIST))).isEqualTo(List.of());
     }
 

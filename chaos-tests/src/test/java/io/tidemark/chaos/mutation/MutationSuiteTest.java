@@ -59,6 +59,19 @@ class MutationSuiteTest {
                 .isNotNull();
     }
 
+    static Stream<Mutant> ofTransactions() {
+        return TransactionMutants.all().stream();
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @MethodSource("ofTransactions")
+    void theSimulatorFindsAViolationInTransactions(Mutant mutant) {
+        assertThat(new MutantHunt(mutant).run(1, SEARCHED_SEEDS).killedBy())
+                .as("violation caused by %s", mutant.name())
+                .isNotNull();
+    }
+
     private static Mutant mutant(String name) {
         return Objects.requireNonNull(Mutants.named(name), name);
     }

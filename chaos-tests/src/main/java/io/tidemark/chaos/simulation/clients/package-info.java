@@ -6,6 +6,8 @@
  *   <li>{@code SimProducer} writes through one {@code ProducerLane} per partition. {@code Writes} records the history.
  *   <li>{@code SimConsumer} runs the Java client's decisions. {@code SimReader} sends plain fetches, also to followers.
  *   <li>{@code SimImporter} imports an {@code ImportSource}, and {@code SimArchiver} reads as a backup does.
+ *   <li>A {@code SimTransactionalApp} runs {@code SimTransactionalProducer}s, which send {@code TransactionApi} requests through
+ *       {@code Calls}. {@code SimStableReader} reads committed. {@code TransactionJournal} records their history.
  * </ul>
  */
 @NullMarked

@@ -24,6 +24,7 @@ public final class OriginalBatches {
     /** By leader epoch and base offset, which together identify a batch. */
     private final Map<Integer, NavigableMap<Long, ByteBuffer>> batches = new TreeMap<>();
 
+    private final AppendedBatches appended = new AppendedBatches();
     private long compactedEndOffset;
     private long importedMarkEndOffset;
 
@@ -32,7 +33,7 @@ public final class OriginalBatches {
             throws IOException {
         log.scan(0, batch -> {
             if (!isRewritten(batch)) {
-                ofEpoch(batch).put(RecordBatch.baseOffset(batch), batch);
+                ofEpoch(batch).put(RecordBatch.baseOffset(batch), appended.withFlag(batch));
             }
         });
         CompactionReport report = log.compact(policy, nowMs, upperOffset);
@@ -45,7 +46,12 @@ public final class OriginalBatches {
         return compactedEndOffset;
     }
 
+    public AppendedBatches appended() {
+        return appended;
+    }
+
     void onAppended(ByteBuffer batch, long stamp) {
+        appended.add(batch);
         if (ArrivalStamp.isImported(stamp) && CompactedBatches.hasExpiredTombstones(batch)) {
             importedMarkEndOffset = Math.max(importedMarkEndOffset, RecordBatch.endOffset(batch));
         }
@@ -75,7 +81,7 @@ public final class OriginalBatches {
     /** The batches that a stored one stands for. One of unknown origin stands for itself, and so matches nothing. */
     public Collection<ByteBuffer> of(ByteBuffer stored) {
         if (!isRewritten(stored)) {
-            return List.of(stored);
+            return List.of(appended.withFlag(stored));
         }
         NavigableMap<Long, ByteBuffer> ofEpoch = ofEpoch(stored);
         long from = RecordBatch.baseOffset(stored);

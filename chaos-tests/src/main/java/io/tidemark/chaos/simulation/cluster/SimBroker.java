@@ -41,6 +41,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +62,7 @@ public final class SimBroker extends SimProcess {
     private final SimThread logThread;
     private final SimFetches fetches;
     private final SimRequests requests;
+    private final @Nullable SimCoordinators coordinators;
     private final ImageProgress progress = new ImageProgress();
     private final CleanShutdownFile.@Nullable Content lastShutdown;
     private final boolean sameBoot;
@@ -108,6 +110,7 @@ public final class SimBroker extends SimProcess {
                 machine.hintFile(),
                 threads);
         requests = SimRequests.of(engine.directory(), metadata, topics, METRICS, machine.clock());
+        coordinators = config.transactions() ? new SimCoordinators(this, stage.network(), engine.directory()) : null;
     }
 
     /** Recovers the logs once the image is known, then begins the broker's life. */
@@ -137,6 +140,9 @@ public final class SimBroker extends SimProcess {
                         identity, metadata, engine, machine.clock(), this::onFatal, machine::registered),
                 new SimThread(this, () -> machine.prng().between(50, 1_000)));
         life = started;
+        if (coordinators != null) {
+            coordinators.start();
+        }
         started.start(SimHealthChecks.of(stage, this, engine.workers()));
         tick();
     }
@@ -227,6 +233,9 @@ public final class SimBroker extends SimProcess {
         }
         List<RecoveredPartition> ends = null;
         try {
+            if (coordinators != null) {
+                coordinators.stop();
+            }
             ends = engine.stop();
         } catch (IOException | InterruptedException failed) {
             world().violated("process death", "stop failed: " + failed);
@@ -353,6 +362,11 @@ public final class SimBroker extends SimProcess {
 
     public SimRequests requests() {
         return requests;
+    }
+
+    /** Only in a run with transactions. */
+    public SimCoordinators coordinators() {
+        return Objects.requireNonNull(coordinators, "this run has no coordinators");
     }
 
     public static String rackOf(int node) {

@@ -58,7 +58,12 @@ public final class SimDisk implements LogStore {
     public OpenedLog open(String topic, UUID topicId, int partition, LogConfig config) throws IOException {
         OpenedLog opened = store.open(topic, topicId, partition, config);
         PartitionKey key = new PartitionKey(topicId, partition);
-        SimLog log = new SimLog(opened.log(), this, world, oracle.truth(key).originals());
+        SimLog log = new SimLog(
+                opened.log(),
+                this,
+                world,
+                oracle.truth(key).originals(),
+                end -> oracle.onStable(key, end, "compaction"));
         logs.put(key, log);
         boolean damaged = flipped.remove(key) && cutAnywhere(opened.log());
         if (damaged) {

@@ -16,6 +16,7 @@ import io.tidemark.record.ArrivalStamp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A log as one life of a process has it: the stored one, behind the moods of its disk. */
@@ -24,11 +25,13 @@ final class SimLog implements PartitionLog {
     private final SimDisk disk;
     private final World world;
     private final OriginalBatches originals;
+    private final LongConsumer onStable;
     private @Nullable IOException failure;
     private boolean closed;
     private boolean wasAppendedTo;
 
-    SimLog(PartitionLog stored, SimDisk disk, World world, OriginalBatches originals) {
+    SimLog(PartitionLog stored, SimDisk disk, World world, OriginalBatches originals, LongConsumer onStable) {
+        this.onStable = onStable;
         this.originals = originals;
         this.stored = stored;
         this.disk = disk;
@@ -203,6 +206,7 @@ final class SimLog implements PartitionLog {
         if (closed || failure != null || disk.isFull()) {
             return CompactionReport.nothing(stored.compactedEndOffset());
         }
+        onStable.accept(upperOffset);
         return originals.compact(stored, policy, nowMs, upperOffset);
     }
 

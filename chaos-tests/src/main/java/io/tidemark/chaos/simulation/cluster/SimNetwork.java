@@ -166,7 +166,7 @@ public final class SimNetwork {
     }
 
     /** A message arrives after some time, at whoever runs there by then. */
-    void deliverAfter(long micros, int node, Consumer<SimProcess> delivery) {
+    public void deliverAfter(long micros, int node, Consumer<SimProcess> delivery) {
         world.after(micros, null, World.MESSAGE, () -> {
             SimProcess now = process(node);
             if (now != null) {

@@ -85,7 +85,7 @@ final class SimThread extends AbstractExecutorService implements ScheduledExecut
     @Override
     public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, long delay, long period, TimeUnit unit) {
         repeat(task, unit.toMicros(period));
-        return new Repeated();
+        return new Scheduled();
     }
 
     @Override
@@ -104,12 +104,18 @@ final class SimThread extends AbstractExecutorService implements ScheduledExecut
 
     @Override
     public ScheduledFuture<?> schedule(Runnable command, long delay, TimeUnit unit) {
-        throw new UnsupportedOperationException("only repeated tasks are simulated");
+        Scheduled future = new Scheduled();
+        process.world().after(unit.toMicros(delay), process, World.TICK, () -> {
+            if (!stopped && !future.isCancelled()) {
+                command.run();
+            }
+        });
+        return future;
     }
 
     @Override
     public <V> ScheduledFuture<V> schedule(Callable<V> callable, long delay, TimeUnit unit) {
-        throw new UnsupportedOperationException("only repeated tasks are simulated");
+        throw new UnsupportedOperationException("tasks with results are not simulated");
     }
 
     @Override
@@ -144,9 +150,9 @@ final class SimThread extends AbstractExecutorService implements ScheduledExecut
         return true;
     }
 
-    /** Ends only with its thread. */
-    private static final class Repeated extends FutureTask<Void> implements ScheduledFuture<Void> {
-        Repeated() {
+    /** Never completes. Cancelling stops a task that runs once; a repeated one ends only with its thread. */
+    private static final class Scheduled extends FutureTask<Void> implements ScheduledFuture<Void> {
+        Scheduled() {
             super(() -> CompletableFuture.<Void>completedFuture(null).join());
         }
 

@@ -21,6 +21,7 @@ package io.tidemark.chaos.simulation.cluster;
  * @param forgets whether a disk forgets without telling: from then on only that no loss stays unnoticed is asked for
  * @param waits whether the healed cluster is watched until the files of removed replicas are deleted
  * @param swarm whether some kinds of faults are left out and others come often
+ * @param transactions whether the brokers run coordinators, and transactional clients replace the others
  */
 public record SimulationConfig(
         int brokers,
@@ -39,7 +40,48 @@ public record SimulationConfig(
         int requestCapacity,
         boolean forgets,
         boolean waits,
-        boolean swarm) {
+        boolean swarm,
+        boolean transactions) {
+
+    /** Without transactions. */
+    public SimulationConfig(
+            int brokers,
+            int topics,
+            int partitions,
+            int minIsr,
+            boolean flushed,
+            boolean unclean,
+            long lagMaxMs,
+            int leaseMs,
+            long segmentBytes,
+            long retentionMs,
+            long retentionBytes,
+            long faultsMs,
+            int faults,
+            int requestCapacity,
+            boolean forgets,
+            boolean waits,
+            boolean swarm) {
+        this(
+                brokers,
+                topics,
+                partitions,
+                minIsr,
+                flushed,
+                unclean,
+                lagMaxMs,
+                leaseMs,
+                segmentBytes,
+                retentionMs,
+                retentionBytes,
+                faultsMs,
+                faults,
+                requestCapacity,
+                forgets,
+                waits,
+                swarm,
+                false);
+    }
 
     /** The common schedule. */
     public static SimulationConfig of(long seed, boolean swarm) {
@@ -64,5 +106,32 @@ public record SimulationConfig(
                 prng.chance(0.04),
                 prng.chance(0.1),
                 swarm);
+    }
+
+    /** A transaction needs several partitions at once, so these runs have fewer faults per second. They are also shorter. */
+    public static SimulationConfig of(long seed, boolean swarm, boolean transactions) {
+        SimulationConfig common = of(seed, swarm);
+        if (!transactions) {
+            return common;
+        }
+        return new SimulationConfig(
+                common.brokers,
+                common.topics,
+                common.partitions,
+                common.minIsr,
+                common.flushed,
+                common.unclean,
+                common.lagMaxMs,
+                common.leaseMs,
+                common.segmentBytes,
+                common.retentionMs,
+                common.retentionBytes,
+                common.faultsMs / 2,
+                common.faults / (int) new Prng(seed).fork("transactions").between(2, 8),
+                common.requestCapacity,
+                common.forgets,
+                false,
+                common.swarm,
+                true);
     }
 }

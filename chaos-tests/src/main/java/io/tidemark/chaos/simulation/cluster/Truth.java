@@ -6,6 +6,7 @@ import io.tidemark.engine.log.memory.MemoryLog;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,7 @@ public final class Truth {
     private final OriginalBatches originals = new OriginalBatches();
     private final IdentityHashMap<PartitionLog, ScannedLog> scannedLogs = new IdentityHashMap<>();
     private long highWatermark;
+    private long uncertainEndOffset;
     private long unseenFrom;
     private long unseenTo;
     private int lossEpoch = -1;
@@ -48,6 +51,31 @@ public final class Truth {
 
     public long highWatermark() {
         return highWatermark;
+    }
+
+    /** A leader that went offline or was removed reports no high watermark, and may have committed up to its log end. */
+    public void mayHaveCommitted(long endOffset) {
+        uncertainEndOffset = Math.max(uncertainEndOffset, endOffset);
+    }
+
+    /** Whether more may be committed than is known here. */
+    public boolean mayBeBehind() {
+        return highWatermark < uncertainEndOffset;
+    }
+
+    /** Visits the committed batches from an offset on, even deleted ones, and returns where they end. Void after a loss. */
+    public long replay(long fromOffset, Consumer<ByteBuffer> visitor) {
+        long offset = fromOffset;
+        while (offset < highWatermark) {
+            // A batch that was deleted unseen is no newer than the next one that was seen.
+            int index = indexOf(batches, offset);
+            ByteBuffer batch = originals
+                    .appended()
+                    .at(offset, index < batches.size() ? batches.get(index).leaderEpoch() : Integer.MAX_VALUE);
+            visitor.accept(batch.duplicate());
+            offset = RecordBatch.endOffset(batch);
+        }
+        return offset;
     }
 
     /** Leader epoch of the last unclean election that is accounted for; -1 when there was none. */
@@ -146,9 +174,9 @@ public final class Truth {
         return fault[0];
     }
 
-    private @Nullable String sequenceFault(java.nio.ByteBuffer batch) {
+    private @Nullable String sequenceFault(ByteBuffer batch) {
         long producerId = RecordBatch.producerId(batch);
-        if (producerId < 0) {
+        if (producerId < 0 || RecordBatch.isControl(batch)) {
             return null;
         }
         long producer = producerId << 16 | RecordBatch.producerEpoch(batch);

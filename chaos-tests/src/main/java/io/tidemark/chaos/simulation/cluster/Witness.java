@@ -43,4 +43,7 @@ public interface Witness {
 
     /** A reader was told that its position, which it reached by reading, lies above the log. */
     void onReaderOutOfRange(PartitionKey key, long position, Object answer);
+
+    /** A broker treated everything below the offset as committed or aborted, for the given purpose. */
+    void onStable(PartitionKey key, long offset, String purpose);
 }

@@ -22,7 +22,7 @@ public final class World {
     public static final int FAULT = 7;
 
     private static final long HASH_PRIME = 0x100000001B3L;
-    private static final int LINES_KEPT = 400;
+    private static final int LINES_KEPT = Integer.getInteger("simulation.trace.lines", 400);
 
     private final PriorityQueue<Event> queue = new PriorityQueue<>();
     private final Map<String, Long> coverage = new HashMap<>();

@@ -10,6 +10,7 @@
  *   <li>Network: {@code SimNetwork} loses, delays and repeats messages, and {@code SimConnection} is an ordered stream over
  *       it. {@code SimFetches} and {@code SimReplicaStream} carry replication; {@code SimLink} and {@code SimCopier}, a mirror.
  *   <li>Metadata: {@code SimQuorum} is the log, {@code SimVoter} applies it, and {@code SimMetadataClient} follows it.
+ *   <li>Transactions: {@code SimCoordinators} hosts both coordinators, and {@code SimTransactionPeers} carries their calls.
  *   <li>The run: {@code Stage} gives access to all parts, and {@code SimulationConfig} is its shape. Events go to the
  *       {@code Witness}. {@code Truth} holds what a partition ever committed, {@code OriginalBatches} undoes compaction for the
  *       comparison, and {@code ScannedLog} caches what is derived from a log.

@@ -50,7 +50,7 @@ public final class Operator {
         }
     }
 
-    private void act(Fault fault, TopicImage topic) {
+    void act(Fault fault, TopicImage topic) {
         switch (fault.kind()) {
             case MIN_ISR -> set(topic, "min.insync.replicas", Integer.toString(fault.b()));
             case DURABILITY -> set(topic, "durability", fault.b() == 0 ? "replicated" : "flushed");
@@ -191,7 +191,7 @@ public final class Operator {
         submit(new CreateTopic("topic" + number, id, config.partitions(), 3, configs, List.of()));
     }
 
-    private void submit(ClusterCommand command) {
+    void submit(ClusterCommand command) {
         for (int tried = 0; tried < 20; tried++) {
             SimBroker broker = prng.pick(stage.machines()).broker();
             if (broker != null) {

@@ -9,11 +9,18 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.BatchRecords;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordView;
+import io.tidemark.record.TransactionMarker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -69,26 +76,67 @@ final class CompactionKeepsLatestValues implements Invariant {
     }
 
     private static @Nullable String difference(PartitionLog log, Truth truth) {
-        Map<Byte, Long> stored = new TreeMap<>();
-        Map<Byte, Long> expected = new TreeMap<>();
+        Table stored = new Table(truth.highWatermark());
+        Table expected = new Table(truth.highWatermark());
         try {
-            log.scan(0, batch -> replay(batch, truth.highWatermark(), stored));
-            truth.originals().scan(log, 0, batch -> replay(batch, truth.highWatermark(), expected));
+            log.scan(0, stored::replay);
+            truth.originals().scan(log, 0, expected::replay);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
-        return stored.equals(expected) ? null : "the log gives " + stored + " instead of " + expected;
+        return stored.values().equals(expected.values())
+                ? null
+                : "the log gives " + stored.values() + " instead of " + expected.values();
     }
 
-    private static void replay(ByteBuffer batch, long endOffset, Map<Byte, Long> table) {
-        for (RecordView record : BatchRecords.of(batch.duplicate())) {
-            ByteBuffer key = record.key();
-            ByteBuffer value = record.value();
-            if (key != null && record.offset() < endOffset) {
-                table.compute(
-                        key.get(key.position()),
-                        (unused, old) -> value == null ? null : value.getLong(value.position()));
+    /** The latest record of each key. A transaction's records count once its commit marker follows. */
+    private static final class Table {
+        private final long endOffset;
+        private final Map<ByteBuffer, Latest> latest = new HashMap<>();
+        private final Map<Long, List<ByteBuffer>> undecided = new HashMap<>();
+
+        private record Latest(long offset, @Nullable ByteBuffer value) {}
+
+        Table(long endOffset) {
+            this.endOffset = endOffset;
+        }
+
+        void replay(ByteBuffer batch) {
+            if (RecordBatch.isControl(batch)) {
+                List<ByteBuffer> ended = undecided.remove(RecordBatch.producerId(batch));
+                if (ended != null && TransactionMarker.of(batch).isCommit()) {
+                    ended.forEach(this::apply);
+                }
+            } else if (RecordBatch.isTransactional(batch)) {
+                undecided
+                        .computeIfAbsent(RecordBatch.producerId(batch), unused -> new ArrayList<>())
+                        .add(batch.duplicate());
+            } else {
+                apply(batch);
             }
+        }
+
+        private void apply(ByteBuffer batch) {
+            for (RecordView record : BatchRecords.of(batch.duplicate())) {
+                ByteBuffer key = record.key();
+                if (key != null && record.offset() < endOffset) {
+                    latest.merge(
+                            key,
+                            new Latest(record.offset(), record.value()),
+                            (a, b) -> a.offset() > b.offset() ? a : b);
+                }
+            }
+        }
+
+        /** For each key that has a value, its offset and a hash of both. */
+        SortedMap<Long, Integer> values() {
+            SortedMap<Long, Integer> values = new TreeMap<>();
+            latest.forEach((key, record) -> {
+                if (record.value() != null) {
+                    values.put(record.offset(), Objects.hash(key, record.value()));
+                }
+            });
+            return values;
         }
     }
 }

@@ -42,29 +42,8 @@ public final class Oracle implements Witness {
     private final Map<PartitionKey, Long> told = new TreeMap<>();
 
     private final Map<SimWrite, Long> open = new LinkedHashMap<>();
-    private final List<Invariant> invariants = List.of(
-            new NoFaultOfTheCore(),
-            new HighWatermarkMonotone(),
-            new FrozenBelowMinimum(),
-            new NothingTakenBelowMinimum(),
-            new LeaderCompleteness(),
-            new ReadStability(),
-            new LeaderCountsMembers(),
-            new MetadataRules(),
-            new DemotionKeepsAvailability(),
-            new EpochsGrow(),
-            new StaleLivesChangeNothing(),
-            new UncleanRestartsAreOut(),
-            new CandidateCompleteness(),
-            new LogMatching(),
-            new ArrivalTimesMatch(),
-            new CompactionKeepsLatestValues(),
-            new CountedIsHeld(),
-            new ProducersFollowTheLog(),
-            new LogsFollowTheirEpoch(),
-            new FlushedIsOnDisk(),
-            new SelfRepairIsHarmless(),
-            new MovesEndWhole());
+    private final TransactionModel transactions;
+    private final List<Invariant> invariants;
     /** What still holds when more was lost than is promised against: nothing is lost without being noticed. */
     private static final List<Invariant> BEYOND_BUDGET =
             List.of(new HighWatermarkMonotone(), new MetadataRules(), new EpochsGrow(), new StaleLivesChangeNothing());
@@ -78,6 +57,54 @@ public final class Oracle implements Witness {
 
     public Oracle(Stage stage) {
         this.stage = stage;
+        this.transactions = new TransactionModel(stage);
+        this.invariants = all(transactions);
+    }
+
+    private static List<Invariant> all(TransactionModel transactions) {
+        return List.of(
+                new NoFaultOfTheCore(),
+                new HighWatermarkMonotone(),
+                new FrozenBelowMinimum(),
+                new NothingTakenBelowMinimum(),
+                new LeaderCompleteness(),
+                new ReadStability(),
+                new LeaderCountsMembers(),
+                new MetadataRules(),
+                new DemotionKeepsAvailability(),
+                new EpochsGrow(),
+                new StaleLivesChangeNothing(),
+                new UncleanRestartsAreOut(),
+                new CandidateCompleteness(),
+                new LogMatching(),
+                new ArrivalTimesMatch(),
+                new CompactionKeepsLatestValues(),
+                new CountedIsHeld(),
+                new ProducersFollowTheLog(),
+                new LogsFollowTheirEpoch(),
+                new FlushedIsOnDisk(),
+                new SelfRepairIsHarmless(),
+                new MovesEndWhole(),
+                new TransactionsEndOnce(transactions),
+                new NoTransactionHangs(transactions),
+                new NoOffsetHangs(transactions),
+                new StableOffsetFollowsTheLog(transactions));
+    }
+
+    public TransactionModel transactions() {
+        return transactions;
+    }
+
+    @Override
+    public void onStable(PartitionKey key, long offset, String purpose) {
+        CommittedPartition partition = transactions.partition(key);
+        String undecided = partition == null ? null : partition.undecidedBelow(offset);
+        if (undecided != null) {
+            stage.world()
+                    .violated(
+                            "nothing passes the last stable offset",
+                            purpose + " of " + key + " reached " + offset + ", but " + undecided);
+        }
     }
 
     @Override
@@ -153,6 +180,9 @@ public final class Oracle implements Witness {
             PartitionKey key, PartitionLog log, @Nullable ReplicaState before, PartitionImage metadata) {
         boolean wasDeposed = before != null && before.leaderEpoch() < metadata.lastUncleanLeaderEpoch();
         if (!beyondBudget && !wasDeposed) {
+            if (before != null && before.role() == ReplicaState.Role.LEADER) {
+                truth(key).mayHaveCommitted(log.logEndOffset());
+            }
             commitAcknowledged(key, log);
             commitTold(key, log);
         }

@@ -5,6 +5,7 @@ import io.tidemark.chaos.simulation.cluster.Machine;
 import io.tidemark.chaos.simulation.cluster.ScannedLog;
 import io.tidemark.chaos.simulation.cluster.SimBroker;
 import io.tidemark.chaos.simulation.cluster.Stage;
+import io.tidemark.chaos.simulation.cluster.Truth;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.replication.ProducerStates.Batch;
 import io.tidemark.engine.replication.ProducerStates.Snapshot;
@@ -35,7 +36,7 @@ final class ProducersFollowTheLog implements Invariant {
 
     private record Held(int broker, long highWatermark, ScannedLog log) {}
 
-    private record Window(short producerEpoch, List<Batch> batches) {}
+    private record Window(short producerEpoch, List<Batch> batches, long markerNumber) {}
 
     @Override
     public @Nullable String onCluster(Stage stage) {
@@ -57,7 +58,7 @@ final class ProducersFollowTheLog implements Invariant {
                 ScannedLog scanned = stage.oracle().truth(host.key()).scanned(log);
                 List<Snapshot> said = scanned.producers();
                 long compactedEnd = stage.oracle().truth(host.key()).originals().compactedEndOffset();
-                if (!windows(said).equals(windows(host.producers()))) {
+                if (!mayLackMarkers(stage, host.key(), state) && !windows(said).equals(windows(host.producers()))) {
                     return "broker " + machine.node() + " " + host.label() + " knows " + host.producers()
                             + ", its log says " + said;
                 }
@@ -73,6 +74,14 @@ final class ProducersFollowTheLog implements Invariant {
             }
         }
         return null;
+    }
+
+    /** A replica may expire a marker whose successor it has yet to copy, or has lost. */
+    private static boolean mayLackMarkers(Stage stage, PartitionKey key, ReplicaState state) {
+        Truth truth = stage.oracle().truth(key);
+        return stage.config().transactions()
+                && truth.originals().compactedEndOffset() > 0
+                && (state.logEndOffset() < truth.highWatermark() || mayHaveLost(stage, key));
     }
 
     private static boolean mayHaveLost(Stage stage, PartitionKey key) {
@@ -107,7 +116,12 @@ final class ProducersFollowTheLog implements Invariant {
     private static Map<Long, Window> windows(List<Snapshot> producers) {
         Map<Long, Window> windows = new TreeMap<>();
         for (Snapshot producer : producers) {
-            windows.put(producer.producerId(), new Window(producer.producerEpoch(), producer.batches()));
+            windows.put(
+                    producer.producerId(),
+                    new Window(
+                            producer.producerEpoch(),
+                            producer.batches(),
+                            producer.transaction().markerNumber()));
         }
         return windows;
     }

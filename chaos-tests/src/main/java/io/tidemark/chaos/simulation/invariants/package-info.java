@@ -7,6 +7,8 @@
  *       Most classes here are one invariant, named after its property.
  *   <li>{@code Rollbacks} checks the elections after a volume lost data.
  *   <li>After healing, {@code Rest} checks liveness and {@code Histories} checks what the clients saw.
+ *   <li>{@code TransactionModel} derives outcomes and stable offsets from the committed batches, independently of the
+ *       product, with a {@code CommittedPartition} for each partition and the {@code CommittedDecisions} of the coordinators.
  *   <li>{@code MirroredPartition} compares a partition with its mirror.
  *   <li>{@code StepCoverage}, {@code MetadataCoverage} and {@code LeaselessAcks} count the situations that a run reached.
  * </ul>

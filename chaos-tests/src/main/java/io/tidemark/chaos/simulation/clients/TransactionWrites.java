@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.chaos.simulation.clients;
+
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.v1.ErrorCode;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Writes one transaction's batches. Those of a partition are in flight together, and are repeated in order. */
+final class TransactionWrites {
+    private static final int ATTEMPTS = 6;
+
+    private final Calls calls;
+    private final TransactionApi api;
+    private final Consumer<ErrorCode> done;
+    private int lanes;
+    private boolean isOver;
+
+    /** {@code done} runs once: when every batch is acknowledged, or with the first error that ends the transaction. */
+    TransactionWrites(Calls calls, TransactionApi api, Consumer<ErrorCode> done) {
+        this.calls = calls;
+        this.api = api;
+        this.done = done;
+    }
+
+    void start(List<TransactionJournal.Batch> batches) {
+        Map<PartitionKey, List<TransactionJournal.Batch>> byPartition = new LinkedHashMap<>();
+        batches.forEach(batch -> byPartition
+                .computeIfAbsent(batch.key, unused -> new ArrayList<>())
+                .add(batch));
+        lanes = byPartition.size();
+        byPartition.values().forEach(lane -> send(lane, 0));
+    }
+
+    /** Stops repeating. What is in flight may still be written. */
+    void giveUp(ErrorCode error) {
+        if (!isOver) {
+            isOver = true;
+            done.accept(error);
+        }
+    }
+
+    private void send(List<TransactionJournal.Batch> lane, int failures) {
+        if (isOver) {
+            return;
+        }
+        SortedMap<Integer, ErrorCode> errors = new TreeMap<>();
+        int leader = calls.leaderOf(lane.get(0).key);
+        for (int i = 0; i < lane.size(); i++) {
+            int index = i;
+            TransactionJournal.Batch batch = lane.get(index);
+            calls.call(leader, api.write(batch.key, batch.bytes), response -> {
+                ErrorCode error = response == null ? ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT : response.getError();
+                if (response != null && error == ErrorCode.ERROR_CODE_UNSPECIFIED) {
+                    batch.baseOffset = response.getBaseOffset();
+                }
+                api.say(() -> "batch " + RecordBatch.baseSequence(batch.bytes) + "+" + batch.count + " to "
+                        + TransactionJournal.nameOf(batch.key) + " at " + batch.baseOffset + ": " + error);
+                errors.put(index, error);
+                if (errors.size() == lane.size()) {
+                    onRound(lane, List.copyOf(errors.values()), failures);
+                }
+            });
+        }
+    }
+
+    /** Only the first error counts: the batches after it are out of sequence. */
+    private void onRound(List<TransactionJournal.Batch> lane, List<ErrorCode> errors, int failures) {
+        int first = 0;
+        while (first < lane.size() && errors.get(first) == ErrorCode.ERROR_CODE_UNSPECIFIED) {
+            first++;
+        }
+        if (first == lane.size()) {
+            if (--lanes == 0) {
+                giveUp(ErrorCode.ERROR_CODE_UNSPECIFIED);
+            }
+        } else if (Calls.isRetriable(errors.get(first)) && failures + 1 < ATTEMPTS) {
+            List<TransactionJournal.Batch> left = lane.subList(first, lane.size());
+            calls.backOff(failures, () -> send(left, failures + 1));
+        } else {
+            giveUp(errors.get(first));
+        }
+    }
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.chaos.simulation.faults;
+
+import io.tidemark.chaos.simulation.clients.TransactionJournal;
+import io.tidemark.chaos.simulation.cluster.Prng;
+import io.tidemark.chaos.simulation.cluster.Stage;
+import io.tidemark.chaos.simulation.cluster.World;
+import io.tidemark.engine.runtime.OffsetsTopic;
+import io.tidemark.engine.runtime.TransactionTopic;
+import io.tidemark.metadata.command.ClusterCommand.CreateTopic;
+import io.tidemark.metadata.image.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Sets up the topics of a run with transactions. It then keeps moving the coordinators, trimming logs and undeleting topics,
+ * which the common faults do too rarely for a transaction's short life.
+ */
+public final class TransactionOperator {
+    private static final long CREATE_RETRY_MICROS = 150_000;
+    private static final int UNDELETE = List.of(Maintenance.Task.values()).indexOf(Maintenance.Task.UNDELETE);
+
+    private final Stage stage;
+    private final Operator operator;
+    private final Prng prng;
+    private final List<CreateTopic> topics = new ArrayList<>();
+
+    /** An operator that has not started. */
+    public TransactionOperator(Stage stage, Operator operator) {
+        this.stage = stage;
+        this.operator = operator;
+        this.prng = stage.world().prng().fork("transaction operator");
+        topics.add(topic(TransactionTopic.NAME, 1 + prng.below(2), true));
+        topics.add(topic(OffsetsTopic.NAME, 1, true));
+        topics.add(topic(TransactionJournal.LEDGER, 1, prng.chance(0.6)));
+    }
+
+    /** The brokers would draw random ids for the internal topics, so they are created here. */
+    private CreateTopic topic(String name, int partitions, boolean isCompacted) {
+        SortedMap<String, String> configs =
+                new TreeMap<>(Map.of("min.insync.replicas", "2", "unclean.leader.election.enable", "false"));
+        if (isCompacted) {
+            configs.put("cleanup.policy", "compact");
+            configs.put("min.cleanable.dirty.ratio", "0.01");
+            configs.put("segment.ms", prng.pick(List.of("300", "2000")));
+            configs.put("delete.retention.ms", prng.pick(List.of("0", "2000")));
+        }
+        if (prng.chance(0.3)) {
+            configs.put("durability", "flushed");
+        }
+        return new CreateTopic(name, prng.uuid(), partitions, 3, configs, List.of());
+    }
+
+    /** Acts until the faults end. */
+    public void start() {
+        create();
+        long pauseMs = prng.pick(List.of(1_000, 3_000, 10_000));
+        for (long atMs = 1_500 + prng.between(0, pauseMs);
+                atMs < stage.config().faultsMs();
+                atMs += prng.between(0, pauseMs)) {
+            stage.world().after(atMs * 1000, null, World.FAULT, this::act);
+        }
+    }
+
+    private void create() {
+        stage.world().after(CREATE_RETRY_MICROS, null, World.FAULT, () -> {
+            List<CreateTopic> missing = topics.stream()
+                    .filter(topic -> stage.quorum().image().topic(topic.name()) == null)
+                    .toList();
+            missing.forEach(operator::submit);
+            if (!missing.isEmpty()) {
+                create();
+            }
+        });
+    }
+
+    private void act() {
+        List<TopicImage> all = List.copyOf(stage.quorum().image().topics().values());
+        if (all.isEmpty()) {
+            return;
+        }
+        TopicImage topic = prng.pick(all);
+        Fault.Kind kind = prng.chance(0.6) ? Fault.Kind.LEAD : Fault.Kind.MOVE;
+        if (!topic.name().startsWith("__") && prng.chance(0.6)) {
+            boolean mayUndelete = !topic.name().equals(TransactionJournal.LEDGER) && prng.chance(0.3);
+            kind = mayUndelete ? Fault.Kind.MAINTENANCE : Fault.Kind.DELETE;
+        }
+        operator.act(new Fault(stage.world().nowMs(), kind, 0, UNDELETE, prng.between(50, 2_000)), topic);
+    }
+}

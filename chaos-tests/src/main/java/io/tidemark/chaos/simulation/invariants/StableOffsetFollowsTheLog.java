@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.chaos.simulation.invariants;
+
+import io.tidemark.engine.replication.ReplicaState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Every replica derives the last stable offset that the committed batches imply, so replicas agree at equal watermarks. It may
+ * be higher only by markers above the high watermark, whose outcomes are final. No log starts inside an undecided transaction.
+ */
+record StableOffsetFollowsTheLog(TransactionModel model) implements Invariant {
+    @Override
+    public String name() {
+        return "the last stable offset follows from the log";
+    }
+
+    @Override
+    public @Nullable String onReplica(ReplicaStep step) {
+        ReplicaState now = step.now();
+        CommittedPartition partition = now.role() == ReplicaState.Role.OFFLINE ? null : model.partition(step.key());
+        if (partition == null || now.highWatermark() > partition.endOffset()) {
+            return null;
+        }
+        long stable = step.host().replica().transactions().lastStableOffset();
+        long expected = Math.max(now.logStartOffset(), partition.stableOffsetAt(now.highWatermark()));
+        // A copy of a compacted log has the outcome of a transaction before it has the marker.
+        boolean isExact = now.highWatermark() == now.logEndOffset()
+                && expected >= step.truth().originals().compactedEndOffset();
+        if (stable < expected || (stable > expected && isExact)) {
+            return "it is " + stable + " instead of " + expected + ": " + step;
+        }
+        String undecided = partition.undecidedBelow(stable);
+        return undecided == null ? null : "it is " + stable + ", but " + undecided + ": " + step;
+    }
+}

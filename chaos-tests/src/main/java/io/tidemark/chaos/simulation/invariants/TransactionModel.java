@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.chaos.simulation.invariants;
+
+import io.tidemark.chaos.isolation.Findings;
+import io.tidemark.chaos.isolation.IsolationChecker;
+import io.tidemark.chaos.isolation.TransactionHistory;
+import io.tidemark.chaos.simulation.clients.TransactionJournal;
+import io.tidemark.chaos.simulation.cluster.Machine;
+import io.tidemark.chaos.simulation.cluster.SimBroker;
+import io.tidemark.chaos.simulation.cluster.Stage;
+import io.tidemark.engine.replication.OpenTransaction;
+import io.tidemark.engine.runtime.OffsetsTopic;
+import io.tidemark.engine.runtime.PartitionHost;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** What a run's partitions and transaction coordinators have committed, for the invariants of transactions. */
+public final class TransactionModel {
+    private final Stage stage;
+    private final CommittedDecisions decisions;
+    private final Map<PartitionKey, CommittedPartition> partitions = new TreeMap<>();
+
+    TransactionModel(Stage stage) {
+        this.stage = stage;
+        this.decisions = new CommittedDecisions(stage);
+    }
+
+    CommittedDecisions decisions() {
+        return decisions;
+    }
+
+    /** Up to date; null in a run without transactions, and for a partition that is internal, is deleted or may have lost data. */
+    @Nullable
+    CommittedPartition partition(PartitionKey key) {
+        TopicImage topic =
+                stage.config().transactions() ? stage.quorum().image().topics().get(key.topicId()) : null;
+        if (topic == null || topic.name().startsWith("__") || !stage.isIntact(key)) {
+            return null;
+        }
+        return partitions
+                .computeIfAbsent(
+                        key, unused -> new CommittedPartition(stage.oracle().truth(key)))
+                .catchUp();
+    }
+
+    /** The partitions that have a model. */
+    SortedMap<PartitionKey, CommittedPartition> partitions() {
+        SortedMap<PartitionKey, CommittedPartition> all = new TreeMap<>();
+        for (PartitionKey key : TransactionJournal.partitions(stage.quorum().image())) {
+            CommittedPartition partition = partition(key);
+            if (partition != null) {
+                all.put(key, partition);
+            }
+        }
+        return all;
+    }
+
+    /** A transaction that has not ended; null if there is none. With {@code isStrict}, also in partitions that lost data. */
+    public @Nullable String unfinished(boolean isStrict) {
+        for (Machine machine : stage.machines()) {
+            SimBroker broker = machine.broker();
+            for (PartitionHost host : broker == null ? List.<PartitionHost>of() : broker.hosts()) {
+                List<OpenTransaction> open = host.replica().transactions().open();
+                if (!open.isEmpty() && (isStrict || (stage.isIntact(host.key()) && stage.keepsTransactionState()))) {
+                    return host.label() + " on broker " + machine.node() + " has " + open;
+                }
+            }
+        }
+        return isStrict && decisions.catchUp() ? decisions.unfinished() : null;
+    }
+
+    /** Checks the clients' history against the committed records. Nothing is promised once the coordinators have lost state. */
+    public void judge(TransactionJournal journal) {
+        if (!stage.keepsTransactionState()) {
+            return;
+        }
+        Map<String, TransactionHistory.FinalRead> finalReads = new TreeMap<>();
+        partitions()
+                .forEach((key, partition) -> finalReads.put(
+                        TransactionJournal.nameOf(key),
+                        new TransactionHistory.FinalRead(
+                                partition.visible(),
+                                partition.stableOffsetAt(partition.endOffset()),
+                                partition.endOffset())));
+        Findings findings = IsolationChecker.check(journal.history(finalReads, stage.isIntact(OffsetsTopic.NAME)));
+        stage.world().reached("transactional history judged");
+        findings.anomalies()
+                .forEach((anomaly, examples) -> stage.world().violated("history " + anomaly, examples.get(0)));
+    }
+}
