@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.terminal;
 
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +19,7 @@ public final class JavaCommandLine {
 
     private final Home home;
     private final List<String> words = new ArrayList<>();
+    private boolean recording;
 
     private JavaCommandLine(Home home) {
         this.home = home;
@@ -57,6 +62,7 @@ public final class JavaCommandLine {
     /** Writes the classes that the process loaded to an archive when it ends gracefully. */
     public JavaCommandLine recordingClasses(Path archive) {
         words.add("-XX:ArchiveClassesAtExit=" + archive);
+        recording = true;
         silenceArchives();
         return this;
     }
@@ -71,9 +77,27 @@ public final class JavaCommandLine {
     public List<String> running(String... command) {
         words.add("-Dtidemark.home=" + home.directory());
         words.add("-cp");
-        words.add(home.file("lib") + "/*");
+        words.add(classPath());
         words.add("io.tidemark.cli.Main");
         words.addAll(List.of(command));
         return words;
+    }
+
+    /**
+     * An archive is valid only if its class path is a prefix of the current one, and a wildcard's order depends on the file
+     * system. As in the launcher, the command's jar therefore comes first. Its manifest lists the other libraries.
+     */
+    private String classPath() {
+        Path libraries = home.file("lib");
+        List<String> entries = new ArrayList<>();
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(libraries, "tidemark-cli-*.jar")) {
+            jars.forEach(jar -> entries.add(jar.toString()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        if (!recording || entries.isEmpty()) {
+            entries.add(libraries + "/*");
+        }
+        return String.join(File.pathSeparator, entries);
     }
 }
