@@ -1,23 +1,27 @@
-# Builds an image from the distribution archive, which `mvn -B -DskipTests -pl cli -am package` leaves in cli/target:
-#   docker build -f packaging/Dockerfile -t tidemark .
-# A configuration, /etc/tidemark/node.properties, with listeners=0.0.0.0:9092, advertised.listeners as others reach it, and
-# log.dirs=/var/lib/tidemark; its directory formatted once; then the node:
-#   docker run --rm -v tidemark-data:/var/lib/tidemark -v "$PWD/node.properties:/etc/tidemark/node.properties:ro" \
-#     tidemark format --config /etc/tidemark/node.properties
-#   docker run -d --stop-timeout 60 -p 9092:9092 -p 9093:9093 -v tidemark-data:/var/lib/tidemark \
-#     -v "$PWD/node.properties:/etc/tidemark/node.properties:ro" tidemark
-# For TLS, add -v "$PWD/node-certs:/etc/tidemark/certs:ro" to both commands, with files that the image's user can read. Mount the
-# directory: a file that is mounted by itself does not change when a renewal replaces it.
-FROM eclipse-temurin:25-jre
-ADD cli/target/tidemark-*.tar.gz /opt/
-RUN mv /opt/tidemark-* /opt/tidemark \
-    && useradd --system --home-dir /var/lib/tidemark --shell /usr/sbin/nologin tidemark \
-    && install -d -o tidemark -g tidemark /var/lib/tidemark \
-    && /opt/tidemark/tidemark archive-classes
-USER tidemark
+# SPDX-License-Identifier: Apache-2.0
+# See docs/operations/containers.md. build/image runs this file without a Docker engine, on a base of its own.
+#   mvn -B -DskipTests -pl cli -am package
+#   docker build -f packaging/Dockerfile -t localhost/tidemark .
+ARG BASE=docker.io/library/eclipse-temurin:25-jre
+
+FROM scratch AS distribution
+ADD cli/target/tidemark-*.tar.gz /
+
+FROM $BASE
+COPY --from=distribution /tidemark-* /opt/tidemark
+COPY packaging/container.properties /etc/tidemark/node.properties
+ENV PATH=/opt/tidemark:$PATH
+# Any user may fill a new volume, because some platforms assign arbitrary ids.
+RUN useradd --system --uid 999 --gid 0 --home-dir /var/lib/tidemark --shell /usr/sbin/nologin tidemark \
+    && install -d -m 1777 /var/lib/tidemark \
+    && chmod 644 /etc/tidemark/node.properties \
+    && tidemark archive-classes \
+    && rm -rf /tmp/*
+USER 999:0
 WORKDIR /var/lib/tidemark
 EXPOSE 9092 9093 9094
-VOLUME /var/lib/tidemark
+# Native libraries are unpacked in /tmp, also on a read-only root.
+VOLUME /var/lib/tidemark /tmp
 # The launcher becomes the JVM, so signals reach it.
 ENTRYPOINT ["/opt/tidemark/tidemark"]
 CMD ["server", "--config", "/etc/tidemark/node.properties"]
