@@ -26,6 +26,18 @@ public final class Main {
                 return ExitCode.USAGE;
             }
         }
-        return TidemarkCommand.commandLine(session, words).execute(words);
+        try {
+            return TidemarkCommand.commandLine(session, words).execute(words);
+        } catch (UnsatisfiedLinkError unloadable) {
+            session.terminal()
+                    .error(
+                            "cannot load a native library from " + System.getProperty("java.io.tmpdir") + " ("
+                                    + String.valueOf(unloadable.getMessage())
+                                            .lines()
+                                            .findFirst()
+                                            .orElse("")
+                                    + "); set TIDEMARK_JVM_OPTIONS=-Djava.io.tmpdir=DIR to a writable directory that is not mounted noexec");
+            return ExitCode.ERROR;
+        }
     }
 }
