@@ -15,6 +15,7 @@ ENV PATH=/opt/tidemark:$PATH
 RUN useradd --system --uid 999 --gid 0 --home-dir /var/lib/tidemark --shell /usr/sbin/nologin tidemark \
     && install -d -m 1777 /var/lib/tidemark \
     && chmod 644 /etc/tidemark/node.properties \
+    && rm -f /opt/tidemark/lib/netty-*-osx-*.jar /opt/tidemark/lib/netty-*-windows-*.jar \
     && tidemark archive-classes \
     && rm -rf /tmp/*
 USER 999:0
