@@ -1,0 +1,8 @@
+# Turns on every template of the chart, for helm lint.
+image: tidemark
+rackFrom: node
+tls: {enabled: true, certManager: true}
+external: {enabled: true, host: "kafka-{id}.example.com", tlsSecret: public, sourceRanges: [192.0.2.0/24]}
+monitoring: {podMonitor: true, rules: "groups: [{name: none}]", labels: {release: prometheus}}
+backup: {enabled: true, repository: /backup/main, claim: backup, envSecret: backup, serviceAccount: backup}
+console: {enabled: true}

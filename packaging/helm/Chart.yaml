@@ -1,0 +1,6 @@
+apiVersion: v2
+name: tidemark
+description: A Tidemark cluster that serves gRPC and Kafka's protocol, without an operator
+version: 0.3.0-SNAPSHOT
+appVersion: 0.3.0-SNAPSHOT
+kubeVersion: ">=1.27.0-0"

@@ -1,0 +1,65 @@
+{{- /* The rules that values.schema.json cannot express. This file renders no resource. */}}
+{{- $v := .Values }}
+{{- if not $v.image }}
+  {{- fail "image is not set; build one with build/image, push it to your registry and pass --set image=NAME:TAG" }}
+{{- end }}
+{{- if not (regexMatch "^[a-z][a-z0-9-]{0,39}$" .Release.Name) }}
+  {{- fail "the release name becomes a Service name; start it with a letter, and use at most 40 letters, digits and hyphens" }}
+{{- end }}
+{{- if lt (int $v.replicas) (int $v.voters) }}
+  {{- fail (printf "replicas is %v, but the %v voters need a pod each; raise replicas, or install a new cluster with fewer voters" $v.replicas $v.voters) }}
+{{- end }}
+{{- if gt (int $v.replicas) (int $v.maxReplicas) }}
+  {{- fail (printf "replicas is %v, but maxReplicas is %v; raise maxReplicas" $v.replicas $v.maxReplicas) }}
+{{- end }}
+{{- if not (dig "limits" "memory" "" $v.resources) }}
+  {{- fail "resources.limits.memory is not set, so a node would size its heap from the whole host; set it" }}
+{{- end }}
+{{- if and $v.tls.certManager (not $v.tls.enabled) }}
+  {{- fail "tls.certManager has no effect without TLS; set tls.enabled=true" }}
+{{- end }}
+
+{{- if $v.external.enabled }}
+  {{- if not $v.external.host }}
+    {{- fail "external.host is not set; give the name that outside clients dial, such as kafka-{id}.example.com" }}
+  {{- end }}
+  {{- if and (eq $v.external.type "LoadBalancer") (not (contains "{id}" $v.external.host)) }}
+    {{- fail "external.host needs {id}, because each pod has its own load balancer; write it as kafka-{id}.example.com" }}
+  {{- end }}
+  {{- if and $v.external.sourceRanges (ne $v.external.type "LoadBalancer") }}
+    {{- fail "external.sourceRanges cannot restrict a NodePort; remove it and use a firewall" }}
+  {{- end }}
+  {{- if and $v.external.tlsSecret (not $v.tls.enabled) }}
+    {{- fail "external.tlsSecret needs TLS between the nodes too; set tls.enabled=true" }}
+  {{- end }}
+  {{- if not (or $v.tls.enabled $v.external.allowPlaintext) }}
+    {{- fail "external access without TLS gives everyone full access; set tls.enabled=true, or accept that with external.allowPlaintext=true" }}
+  {{- end }}
+{{- end }}
+
+{{- if and $v.backup.enabled (not (regexMatch "^(s3|azure|gs)://." $v.backup.repository)) }}
+  {{- if not (and $v.backup.claim (regexMatch "^/backup(/|$)" (clean $v.backup.repository))) }}
+    {{- fail "backup.repository must outlive its pod; give an s3://, azure:// or gs:// location, or a directory under /backup together with backup.claim" }}
+  {{- end }}
+{{- end }}
+{{- if and $v.monitoring.rules (not (fromYaml $v.monitoring.rules).groups) }}
+  {{- fail "monitoring.rules is not the text of a Prometheus rule file; pass the file with --set-file" }}
+{{- end }}
+
+{{- /* A volume outlives its release, so this also covers a reinstallation. */}}
+{{- $claim := printf "data-%s-0" .Release.Name }}
+{{- $installed := lookup "v1" "PersistentVolumeClaim" .Release.Namespace $claim | dig "metadata" "annotations" dict }}
+{{- range $name, $wanted := dict "voters" (toString $v.voters) "clusterId" (include "tidemark.clusterId" .) }}
+  {{- $present := get $installed (print "tidemark/" $name) }}
+  {{- if and $present (ne $present $wanted) }}
+    {{- fail (printf "%s cannot change to %s, because the volume %s belongs to a cluster with %s=%s; keep that value, or install under another name" $name $wanted $claim $name $present) }}
+  {{- end }}
+{{- end }}
+
+{{- with lookup "v1" "ConfigMap" .Release.Namespace .Release.Name }}
+  {{- $before := get .data (printf "%s-0.properties" $.Release.Name) }}
+  {{- $both := print $before (include "tidemark.properties" (list $ 0)) }}
+  {{- if and $before (ne (contains "\nssl.ca.location=" $before) $v.tls.enabled) (not (contains "\nssl.node.mode=accept" $both)) }}
+    {{- fail "changing tls.enabled in one step would split the cluster; follow docs/operations/securing-a-cluster.md, with its settings under settings" }}
+  {{- end }}
+{{- end }}

@@ -1,0 +1,41 @@
+{{- /* Hooks run before the new ConfigMap exists, so they carry their input as arguments. Kubernetes reads $$ as $. */}}
+{{- $check := list "printf '%s' \"$1\" > /tmp/settings && tidemark config print --config /tmp/settings > /dev/null" "check"
+  (include "tidemark.properties" (list . 0)) }}
+{{- $v := .Values }}
+{{- $scale := list (.Files.Get "files/scale.sh") "scale.sh" }}
+{{- $size := list (int $v.replicas) (int $v.maxReplicas) (int $v.scaleDownSeconds) (include "tidemark.bootstrap" .)
+  .Release.Name .Release.Namespace $v.clusterDomain }}
+{{- $jobs := list
+  (dict "name" "check-settings" "hook" "pre-install,pre-upgrade" "retries" 0 "words" $check)
+  (dict "name" "decommission" "hook" "pre-upgrade,pre-rollback" "retries" 1 "words" (concat $scale (list "before") $size))
+  (dict "name" "unregister" "hook" "post-upgrade,post-rollback" "retries" 3 "words" (concat $scale (list "after") $size)) }}
+{{- range $weight, $job := $jobs }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  {{- include "tidemark.metadata" (list $ "hook" (print $.Release.Name "-" $job.name)) | nindent 2 }}
+  annotations:
+    helm.sh/hook: {{ $job.hook }}
+    helm.sh/hook-weight: {{ quote $weight }}
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: {{ $job.retries }}
+  ttlSecondsAfterFinished: 86400
+  template:
+    metadata:
+      labels:
+        {{- include "tidemark.labels" (list $ "hook") | nindent 8 }}
+    spec:
+      {{- include "tidemark.pod" $ | nindent 6 }}
+      automountServiceAccountToken: false
+      restartPolicy: Never
+      containers:
+        - name: {{ $job.name }}
+          command: [bash, -c]
+          args: {{ toStrings $job.words | toJson | replace "$" "$$" }}
+          {{- include "tidemark.tool" $ | nindent 10 }}
+      volumes:
+        {{- include "tidemark.toolVolumes" $ | nindent 8 }}
+{{- end }}

@@ -1,0 +1,54 @@
+{{- $backup := .Values.backup }}
+{{- $commands := dict }}
+{{- if $backup.enabled }}
+  {{- $run := list "backup" "run" "--follow" "--repo" $backup.repository "--metrics" "0.0.0.0:9400" }}
+  {{- $_ := set $commands "backup" (concat $run $backup.arguments) }}
+{{- end }}
+{{- if .Values.console.enabled }}
+  {{- $_ := set $commands "console" (list "console" "--port" "8080") }}
+{{- end }}
+{{- range $name, $command := $commands }}
+{{- $labels := include "tidemark.labels" (list $ $name) | fromYaml }}
+{{- $own := eq $name "backup" | ternary $backup dict }}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  {{- include "tidemark.metadata" (list $ $name (print $.Release.Name "-" $name)) | nindent 2 }}
+spec:
+  replicas: 1
+  # A repository has one writer.
+  strategy: {type: Recreate}
+  selector:
+    matchLabels: {{ toJson $labels }}
+  template:
+    metadata:
+      labels: {{ toJson $labels }}
+    spec:
+      {{- include "tidemark.pod" $ | nindent 6 }}
+      {{- if $own.serviceAccount }}
+      serviceAccountName: {{ quote $own.serviceAccount }}
+      {{- else }}
+      automountServiceAccountToken: false
+      {{- end }}
+      containers:
+        - name: {{ $name }}
+          args: {{ concat $command (list "--bootstrap-server" (include "tidemark.bootstrap" $)) | toJson }}
+          {{- if $own }}
+          ports:
+            - {name: metrics, containerPort: 9400}
+          {{- end }}
+          {{- with $own.envSecret }}
+          envFrom:
+            - secretRef: {name: {{ quote . }}}
+          {{- end }}
+          {{- include "tidemark.tool" $ | nindent 10 }}
+            {{- if $own.claim }}
+            - {name: backup, mountPath: /backup}
+            {{- end }}
+      volumes:
+        {{- include "tidemark.toolVolumes" $ | nindent 8 }}
+        {{- with $own.claim }}
+        - {name: backup, persistentVolumeClaim: {claimName: {{ quote . }}}}
+        {{- end }}
+{{- end }}

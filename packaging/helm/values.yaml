@@ -1,0 +1,108 @@
+# See docs/operations/kubernetes.md.
+
+# Required. No image is published: build one with build/image and push it to your registry.
+image: ""
+imagePullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# Change it with helm upgrade, which empties brokers before it removes them.
+replicas: 3
+# The first 1, 3 or 5 pods vote on metadata. Fixed at installation.
+voters: 3
+# The limit of replicas. With TLS, changing it restarts the pods.
+maxReplicas: 16
+# Defaults to a hash of the namespace and the release name. Fixed at installation.
+clusterId: ""
+clusterDomain: cluster.local
+
+# Node settings, such as log.retention.ms: 3d. See docs/reference/configuration.md.
+settings: {}
+jvmOptions: ""
+
+# Fixed at installation. Volumes are retained after a scale-down and an uninstallation.
+storage:
+  size: 100Gi
+  className: ""
+
+# A node sizes its heap from the memory limit. A CPU limit would delay heartbeats.
+resources:
+  requests: {cpu: "1", memory: 4Gi}
+  limits: {memory: 4Gi}
+
+# How long a terminating pod keeps serving while its stop would take a partition below min.insync.replicas.
+safeStopSeconds: 120
+# How long a scale-down may take to empty its brokers. Give helm a longer --timeout.
+scaleDownSeconds: 3600
+
+# The source of broker.rack.
+#   pod:  the pod's zone label, which Kubernetes 1.35 and newer copy from its node
+#   node: an init container reads the node's label, which needs a ClusterRole
+#   none: no racks
+rackFrom: pod
+
+# Set it to false on a Kubernetes with fewer nodes than replicas.
+onePodPerHost: true
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+podAnnotations: {}
+# On OpenShift, set fsGroup to null.
+podSecurityContext:
+  runAsNonRoot: true
+  fsGroup: 999
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+
+# Encrypts every port, requires a login and enforces ACLs, with the super user "admin".
+tls:
+  enabled: false
+  # If false, create the Secrets RELEASE-node-ID and RELEASE-admin yourself.
+  certManager: false
+
+# A listener for clients outside Kubernetes, with one Service per pod.
+external:
+  enabled: false
+  # LoadBalancer or NodePort
+  type: LoadBalancer
+  # The name that clients dial. {id} stands for the node id, here and in annotations.
+  host: ""
+  # The port of each load balancer.
+  port: 9095
+  # With NodePort, a pod gets this port plus its id.
+  firstNodePort: 30095
+  annotations: {}
+  sourceRanges: []
+  # A Secret with tls.crt and tls.key for this listener. By default it uses the node's certificate.
+  tlsSecret: ""
+  # Without TLS, anyone who reaches the listener has full access.
+  allowPlaintext: false
+
+# Resources of the Prometheus operator.
+monitoring:
+  # With TLS, this opens /metrics to everyone who reaches a pod.
+  podMonitor: false
+  # --set-file monitoring.rules=packaging/prometheus/tidemark-rules.yml, for one release per Prometheus.
+  rules: ""
+  labels: {}
+
+# A continuous backup. See docs/operations/backup.md.
+backup:
+  enabled: false
+  # An s3://, azure:// or gs:// location, or a directory under /backup.
+  repository: ""
+  # A PersistentVolumeClaim to mount at /backup.
+  claim: ""
+  # A Secret of environment variables: the store's credentials and TIDEMARK_BACKUP_PASSPHRASE.
+  envSecret: ""
+  serviceAccount: ""
+  # Further arguments of "backup run".
+  arguments: []
+
+# The read-only web console, for kubectl port-forward.
+console:
+  enabled: false
+
+# For the backup, the console and the hooks.
+toolResources:
+  requests: {cpu: 100m, memory: 512Mi}
+  limits: {memory: 768Mi}
