@@ -26,6 +26,7 @@
     <module>mirror</module>
     <module>kafka</module>
     <module>testkit</module>
+    <module>testcontainers</module>
     <module>integration-tests</module>
     <module>cli</module>
     <module>charts</module>
@@ -62,6 +63,7 @@
     <snappy.version>1.1.10.8</snappy.version>
     <zstd.version>1.5.7-16</zstd.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <testcontainers.version>2.0.5</testcontainers.version>
     <jspecify.version>1.0.0</jspecify.version>
 
     <!-- Test libraries. -->
