@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.engine.broker.NodeConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What {@code helm template} makes of valid and invalid values. */
+@Tag("full")
+class ChartTest {
+    @BeforeAll
+    static void needsHelm() {
+        Tools.assumeInstalled();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            image=                                                        | image is not set
+            replica=5                                                     | replica
+            replicas=three                                                | want integer
+            voters=2                                                      | must be one of 1, 3, 5
+            replicas=2                                                    | the 3 voters need a pod each
+            replicas=17                                                   | raise maxReplicas
+            storage.size=100GB                                            | /storage/size
+            resources.limits.memory=null                                  | resources.limits.memory is not set
+            settings.node.id=4                                            | the chart sets node.id itself
+            settings.super.users={a,b}                                    | super.users is a list
+            tls.certManager=true                                          | set tls.enabled=true
+            external.enabled=true                                         | external.host is not set
+            external.enabled=true,external.host=k                         | external.host needs {id}
+            external.enabled=true,external.host=k,external.type=NodePort  | gives everyone full access
+            backup.enabled=true,backup.repository=/tmp/b,backup.claim=c   | must outlive its pod
+            monitoring.rules=rules.yml                                    | pass the file with --set-file
+            """)
+    void anInvalidValueIsExplained(String values, String explanation) throws Exception {
+        Tools.Result result = template("--set", values);
+
+        assertThat(result.exitCode()).isNotZero();
+        assertThat(result.output()).contains(explanation);
+    }
+
+    @Test
+    void scalingChangesNeitherThePodsNorTheVoters() throws Exception {
+        String three = render("statefulset", "--set", "tls.enabled=true");
+        String five = render("statefulset", "--set", "tls.enabled=true,replicas=5");
+
+        assertThat(five).isEqualTo(three.replace("replicas: 3", "replicas: 5"));
+        assertThat(properties(2, "--set", "replicas=5")).isEqualTo(properties(2));
+    }
+
+    @Test
+    void settingsReachTheNodeAsTheyWereTyped(@TempDir Path directory) throws Exception {
+        Path values = Files.writeString(directory.resolve("values.yaml"), """
+                replicas: 5
+                external: {enabled: true, allowPlaintext: true, host: "k{id}.example.com"}
+                settings:
+                  log.retention.ms: 2592000000
+                  balancer.mode: off
+                  ssl.principal.mapping.rules: RULE:^CN=(\\w+)$/$1/
+                """);
+
+        String text = properties(4, "--values", values.toString(), "--set", "settings.num.partitions=12");
+        NodeConfig config =
+                NodeConfig.load(Files.writeString(directory.resolve("node.properties"), text), Map.of(), Map.of());
+
+        assertThat(config.nodeId()).isEqualTo(4);
+        assertThat(text.lines())
+                .contains(
+                        "process.roles=broker",
+                        "log.retention.ms=2592000000",
+                        "balancer.mode=off",
+                        "num.partitions=12",
+                        "ssl.principal.mapping.rules=RULE:^CN=(\\\\w+)$/$1/")
+                .anyMatch(line -> line.endsWith(",EXTERNAL://k4.example.com:9095"));
+    }
+
+    @Test
+    void certManagerIsAskedForEachNodesIdentityAndNames() throws Exception {
+        String certificates = render("certificates", "--set", "tls.enabled=true,tls.certManager=true,replicas=4");
+
+        assertThat(certificates.split("---", -1))
+                .filteredOn(resource -> resource.contains("secretName: tm-node-3"))
+                .singleElement()
+                .asString()
+                .contains("tidemark://node/3", Release.host(3), "\"tm.default.svc\"", "issuerRef: {name: tm-node-ca}");
+    }
+
+    @Test
+    void theShippedAlertsBecomeARuleResource() throws Exception {
+        assertThat(render("monitoring", "--set-file", "monitoring.rules=packaging/prometheus/tidemark-rules.yml"))
+                .contains("kind: PrometheusRule", "alert: TidemarkNoActiveController", "{{ $value }}");
+    }
+
+    private static String properties(int id, String... options) throws IOException, InterruptedException {
+        String file = render("configmap", options).split("tm-" + id + ".properties: \\|\n", -1)[1];
+        return String.join(
+                "\n",
+                file.lines()
+                        .takeWhile(line -> line.startsWith("    "))
+                        .map(String::strip)
+                        .toList());
+    }
+
+    private static String render(String file, String... options) throws IOException, InterruptedException {
+        List<String> words = new ArrayList<>(List.of(options));
+        words.add("--show-only=templates/" + file + ".yaml");
+        Tools.Result result = template(words.toArray(String[]::new));
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        return result.output();
+    }
+
+    private static Tools.Result template(String... options) throws IOException, InterruptedException {
+        String helm = Tools.DIRECTORY.resolve("conda/bin/helm").toString();
+        List<String> command = new ArrayList<>(
+                List.of(helm, "template", "tm", "packaging/helm", "--namespace", "default", "--set", "image=tidemark"));
+        command.addAll(List.of(options));
+        return Tools.run(command);
+    }
+}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The chart's optional parts together: TLS from Secrets, node ports, racks from the node, the backup and the console. */
+@Tag("full")
+class SecuredKubernetesTest {
+    private static final String OPTIONS = "--set tls.enabled=true,rackFrom=node,console.enabled=true"
+            + ",external.enabled=true,external.type=NodePort,external.host=10.77.0.1"
+            + ",backup.enabled=true,backup.claim=backup,backup.repository=/backup/tm";
+    private static final List<String> OUTSIDE = List.of("10.77.0.1:30095", "10.77.0.1:30096", "10.77.0.1:30097");
+    private static final String CREDENTIALS = "security.protocol=SSL ssl.truststore.type=PEM ssl.keystore.type=PEM"
+            + " ssl.truststore.location=certs/node-ca.crt ssl.keystore.location=certs/user-admin.pem";
+
+    @Test
+    void certificatesAreRenewedUnderLoadFromOutside(@TempDir Path directory) throws Exception {
+        try (Release release = new Release("secured-kubernetes", directory)) {
+            Sandbox sandbox = release.sandbox;
+            install(release);
+            Workload client = new Workload(sandbox, "java", "kafka " + OUTSIDE.get(0), 3, CREDENTIALS);
+            List<String> containers = release.pods(".status.containerStatuses[0].containerID");
+
+            sandbox.run("tidemark cert renew certs/node-?.pem\n" + Manual.example("kubernetes.md", "create secret"));
+            sandbox.await("""
+                    for id in 0 1 2; do
+                        served=$(openssl s_client -connect 10.77.0.1:$((30095 + id)) < /dev/null | openssl x509 -noout -serial)
+                        [ "$served" = "$(openssl x509 -in certs/node-$id.pem -noout -serial)" ]
+                    done
+                    """);
+            assertThat(release.pods(".status.containerStatuses[0].containerID")).isEqualTo(containers);
+            client.survived("the renewal");
+
+            // The hooks of an upgrade log in too.
+            release.apply("--reuse-values", 3);
+            assertThat(client.verify()).containsExactlyInAnyOrderElementsOf(OUTSIDE);
+            assertThat(sandbox.run("tidemark broker list --client-config-file certs/user-admin.properties"
+                            + " --bootstrap-server " + Release.BOOTSTRAP))
+                    .contains("zone-a");
+            assertThat(sandbox.refused("tidemark topic list --client-config ssl.ca.location=certs/node-ca.crt"
+                            + " --bootstrap-server " + OUTSIDE.get(0)))
+                    .containsIgnoringCase("authenticat");
+            sandbox.await("kubectl exec deployment/tm-backup -- tidemark backup list --repo /backup/tm | grep "
+                    + client.topic);
+            sandbox.start("kubectl port-forward deployment/tm-console 8080");
+            sandbox.await(
+                    "kubectl logs deployment/tm-console | grep 127.0.0.1:8080; curl --fail http://127.0.0.1:8080/");
+        }
+    }
+
+    private static void install(Release release) throws IOException {
+        release.startKubernetes();
+        release.sandbox.run(Manual.example("kubernetes.md", "cert init").replace("kafka.example.com", "10.77.0.1"));
+        release.sandbox.run(Manual.example("kubernetes.md", "create secret"));
+        release.sandbox.run("""
+                kubectl create --filename - <<END
+                apiVersion: v1
+                kind: PersistentVolumeClaim
+                metadata: {name: backup}
+                spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+                END
+                """);
+        release.apply(OPTIONS, 3);
+    }
+}
