@@ -29,13 +29,15 @@ final class TransactionRun {
 
     private final Stage stage;
     private final TransactionModel model;
-    private final TransactionJournal journal = new TransactionJournal();
+    private final TransactionJournal journal;
     private final List<SimTransactionalApp> apps = new ArrayList<>();
     private final SimStableReader reader;
 
     TransactionRun(Stage stage, TransactionModel model, Operator operator) {
         this.stage = stage;
         this.model = model;
+        this.journal =
+                new TransactionJournal(stage.world().prng().fork("tombstones").chance(0.5));
         new TransactionOperator(stage, operator).start();
         for (int i = 0; i < APPS; i++) {
             apps.add(new SimTransactionalApp(stage, SimNetwork.FIRST_CLIENT + i, journal));

@@ -77,7 +77,7 @@ public final class SimStableReader extends SimClient {
         int broker = prng().chance(0.5) ? calls.leaderOf(key) : prng().pick(replicas);
         long position = positions.getOrDefault(key, 0L);
         if (prng().chance(0.15)) {
-            lookUpEnd(key, broker);
+            lookUp(key, broker);
             return;
         }
         long offset = prng().chance(0.7) ? position : prng().between(Math.max(0, position - 100), position);
@@ -203,18 +203,25 @@ public final class SimStableReader extends SimClient {
         return kept;
     }
 
-    private void lookUpEnd(PartitionKey key, int target) {
+    /** Asks for the end, or for the time of a recent value. */
+    private void lookUp(PartitionKey key, int target) {
+        boolean isLatest = prng().chance(0.5);
         ListOffsetsRequest request = ListOffsetsRequest.newBuilder()
                 .addPartitions(ListOffsetsPartition.newBuilder()
                         .setTopicId(WireIds.toWire(key.topicId()))
                         .setPartition(key.partition())
-                        .setSpec(OffsetSpec.OFFSET_SPEC_LATEST))
+                        .setSpec(isLatest ? OffsetSpec.OFFSET_SPEC_LATEST : OffsetSpec.OFFSET_SPEC_TIMESTAMP)
+                        .setTimestampMs(isLatest ? -1 : journal.lastTimestampMs() - prng().below(10)))
                 .build();
         Calls.Service<Boolean> service =
                 (broker, context, respond) -> broker.requests().offsets().list(context, request, responder(response -> {
                     ListedOffset listed = response.getPartitions(0);
                     if (listed.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED) {
-                        stage().oracle().onStable(key, listed.getOffset(), "a lookup at broker " + broker.node());
+                        stage().oracle()
+                                .onStable(
+                                        key,
+                                        listed.getOffset() + (isLatest ? 0 : 1),
+                                        "a lookup at broker " + broker.node());
                     }
                     respond.accept(true);
                 }));

@@ -2,13 +2,16 @@
 package io.tidemark.chaos.simulation.clients;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.tidemark.chaos.simulation.cluster.SimBroker;
 import io.tidemark.chaos.simulation.cluster.SimCoordinators;
 import io.tidemark.chaos.simulation.cluster.SimWrite;
+import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.WireIds;
 import io.tidemark.engine.request.transaction.TransactionRequests;
 import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.engine.runtime.TransactionTopic;
+import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.RecordBatch;
@@ -98,7 +101,24 @@ record TransactionApi(SimClient client, String id, boolean isVersion2) {
                         context,
                         request.setBatch(UnsafeByteOperations.unsafeWrap(SimWrite.copy(batch)))
                                 .build(),
-                        respond);
+                        response -> respond.accept(excused(broker, key, response)));
+    }
+
+    /** A deposed leader checks sequences against a log that is out of date. Only the current one's refusal is a finding. */
+    private ProduceResponse excused(SimBroker broker, PartitionKey key, ProduceResponse response) {
+        ErrorCode error = response.getError();
+        if (error != ErrorCode.ERROR_CODE_OUT_OF_ORDER_SEQUENCE && error != ErrorCode.ERROR_CODE_UNKNOWN_PRODUCER_ID) {
+            return response;
+        }
+        PartitionImage current = client.stage().quorum().image().partition(key);
+        ReplicaState state = broker.stateOf(key);
+        if (current != null && state != null && state.leaderEpoch() == current.leaderEpoch()) {
+            return response;
+        }
+        client.world().reached("deposed leader refuses a sequence");
+        return response.toBuilder()
+                .setError(ErrorCode.ERROR_CODE_NOT_LEADER_OR_FOLLOWER)
+                .build();
     }
 
     /** Commits an offset of the ledger's partition. */

@@ -22,7 +22,7 @@ public final class TransactionJournal {
     /** A topic with one partition that no fault deletes. Groups commit their offsets for it. */
     public static final String LEDGER = "ledger";
 
-    private final Writes values = new Writes(true);
+    private final Writes values;
     private final List<Entry> entries = new ArrayList<>();
     private final List<Read> reads = new ArrayList<>();
     private final Map<String, Long> groupOffsets = new TreeMap<>();
@@ -62,6 +62,11 @@ public final class TransactionJournal {
         }
     }
 
+    /** @param hasTombstones false lets markers expire alone, so that no expired tombstone makes a follower copy the log again */
+    public TransactionJournal(boolean hasTombstones) {
+        this.values = new Writes(true, hasTombstones);
+    }
+
     /** The partition's name in the history. */
     public static String nameOf(PartitionKey key) {
         return Long.toHexString(key.topicId().getMostSignificantBits()) + "-" + key.partition();
@@ -93,6 +98,10 @@ public final class TransactionJournal {
         Batch batch = new Batch(key, first, count, values.encode(first, count));
         entry.batches.add(batch);
         return batch;
+    }
+
+    long lastTimestampMs() {
+        return values.lastTimestampMs();
     }
 
     void add(Read read) {

@@ -23,12 +23,18 @@ public final class Writes {
     private final BatchBuilder builder = new BatchBuilder(Compression.NONE);
     private final Map<PartitionKey, List<Operation>> operations = new TreeMap<>();
     private final boolean keyed;
+    private final double tombstoneChance;
     private long lastValue;
     private long lastProducerId = 1000;
 
     /** @param keyed whether records have keys, with some tombstones and some values above 1 KiB among them */
     public Writes(boolean keyed) {
+        this(keyed, true);
+    }
+
+    Writes(boolean keyed, boolean hasTombstones) {
         this.keyed = keyed;
+        this.tombstoneChance = hasTombstones ? 0.2 : 0;
     }
 
     /** A batch whose outcome is known, or will not be. */
@@ -46,6 +52,10 @@ public final class Writes {
         long first = lastValue + 1;
         lastValue += count;
         return first;
+    }
+
+    long lastTimestampMs() {
+        return TIMESTAMP_MS + lastValue;
     }
 
     /** An id that nobody has; it tells what its writes ask for. */
@@ -71,7 +81,7 @@ public final class Writes {
         Prng prng = new Prng(number);
         byte[] key = {(byte) prng.below(prng.chance(0.7) ? 3 : 100)};
         int valueBytes = keyed && prng.chance(0.01) ? 1_100 : Long.BYTES;
-        byte[] value = keyed && prng.chance(0.2)
+        byte[] value = keyed && prng.chance(tombstoneChance)
                 ? null
                 : ByteBuffer.allocate(valueBytes).putLong(number).array();
         builder.append(TIMESTAMP_MS + number, keyed ? key : null, value, List.of());

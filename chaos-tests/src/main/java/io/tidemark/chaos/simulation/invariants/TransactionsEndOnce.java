@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation.invariants;
 
+import io.tidemark.chaos.simulation.clients.TransactionJournal;
+import io.tidemark.chaos.simulation.cluster.World;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.TransactionMarker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Every marker carries a decision that its coordinator has committed, and no transaction is decided twice. */
@@ -33,6 +36,7 @@ record TransactionsEndOnce(TransactionModel model) implements Invariant {
         String[] fault = {null};
         try {
             step.log().scan(before.logEndOffset(), batch -> {
+                say(step, batch);
                 TransactionMarker marker = RecordBatch.isControl(batch) ? TransactionMarker.of(batch) : null;
                 if (marker != null && !marker.equals(model.decisions().decisionOf(marker))) {
                     fault[0] = step.host().label() + " has " + marker + " at offset " + RecordBatch.baseOffset(batch)
@@ -44,5 +48,17 @@ record TransactionsEndOnce(TransactionModel model) implements Invariant {
             throw new UncheckedIOException(failed);
         }
         return fault[0];
+    }
+
+    private static void say(ReplicaStep step, ByteBuffer batch) {
+        World world = step.stage().world();
+        if (world.isVerbose() && RecordBatch.isTransactional(batch)) {
+            world.say("broker " + step.broker() + " appends to " + TransactionJournal.nameOf(step.key()) + " at "
+                    + RecordBatch.baseOffset(batch) + " for "
+                    + RecordBatch.producerId(batch) + "." + RecordBatch.producerEpoch(batch) + ": "
+                    + (RecordBatch.isControl(batch)
+                            ? TransactionMarker.of(batch)
+                            : "sequence " + RecordBatch.baseSequence(batch)));
+        }
     }
 }
