@@ -61,9 +61,20 @@ class ChaosSelectionTest {
         check(4, Mix.of("mixed", "kill-leader", "partition-isolated-leader"));
     }
 
+    @Test
+    @Tag("full")
+    void keepsTransactionsWholeWhenLeadersAndCoordinatorsDie() throws Exception {
+        check(5, Mix.of("transactions", "kill-leader", "kill-coordinator"), true);
+    }
+
     private static void check(long seed, Mix row) throws Exception {
+        check(seed, row, false);
+    }
+
+    private static void check(long seed, Mix row, boolean hasTransactions) throws Exception {
         String replay = "chaos-tests/chaos campaign --runs 1 --seed " + seed + " --minutes " + LOAD.toSeconds() / 60.0
-                + " --nemesis " + String.join(",", row.nemeses()) + " --dir NEW-FOLDER";
+                + " --nemesis " + String.join(",", row.nemeses()) + (hasTransactions ? " --transactions" : "")
+                + " --dir NEW-FOLDER";
         RunResult result = Attempts.of(ATTEMPTS, () -> {
             RunPlan plan = new RunPlan(
                     seed,
@@ -71,7 +82,10 @@ class ChaosSelectionTest {
                     row.isNamespaced(),
                     row.faults(),
                     LOAD,
-                    row.topicConfig());
+                    row.topicConfig(),
+                    seed,
+                    false,
+                    hasTransactions);
             return new RunFolder(plan, row.name(), replay).run();
         });
         Path failure = Path.of(result.folder(), "failure.txt");
