@@ -57,15 +57,7 @@ final class SingleNode implements AutoCloseable {
             run("format --config " + config);
         }
         Path log = directory.resolve("node.log");
-        ProcessBuilder builder = new ProcessBuilder(
-                "bash",
-                home.resolve("tidemark").toString(),
-                "server",
-                "--config",
-                config.toString(),
-                "--until-input-ends");
-        builder.environment().put("TIDEMARK_JVM_OPTIONS", "-XX:TieredStopAtLevel=1");
-        process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        process = launch(List.of("server", "--config", config.toString(), "--until-input-ends"), log);
         ProcessCluster.await(
                 "the node is ready",
                 LIMIT,
@@ -117,13 +109,18 @@ final class SingleNode implements AutoCloseable {
 
     /** Starts a command in its own process, which the caller ends. */
     Process spawn(String command) throws IOException {
+        return launch(words(command), directory.resolve("command.log"));
+    }
+
+    private Process launch(List<String> words, Path log) throws IOException {
         List<String> line =
                 new ArrayList<>(List.of("bash", home.resolve("tidemark").toString()));
-        line.addAll(words(command));
-        return new ProcessBuilder(line)
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("command.log").toFile())
-                .start();
+        line.addAll(words);
+        ProcessBuilder builder = new ProcessBuilder(line);
+        // A killed JVM does not delete the native libraries that it has unpacked.
+        Path temporary = Files.createDirectories(directory.resolve("tmp"));
+        builder.environment().put("TIDEMARK_JVM_OPTIONS", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + temporary);
+        return builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     }
 
     private List<String> words(String command) {

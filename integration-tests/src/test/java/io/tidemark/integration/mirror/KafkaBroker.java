@@ -86,6 +86,7 @@ public final class KafkaBroker implements AutoCloseable {
                 "-Xmx384m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
+                "-Djava.io.tmpdir=" + config.getParent(),
                 "-Dlog4j2.configurationFile=" + HOME.resolve("log4j2.yaml"),
                 "-cp",
                 HOME.resolve("lib") + "/*"));
