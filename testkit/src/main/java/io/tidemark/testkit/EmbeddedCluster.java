@@ -18,12 +18,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -31,8 +31,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-process cluster for tests. Each node is a real broker and voter on loopback ports, with its logs in a temporary
- * directory that {@link #close} deletes. The JVM must run with {@link #JVM_OPTIONS}. Thread-safe.
+ * An in-process cluster for tests. It runs real nodes on loopback ports, with their logs in a temporary
+ * directory that {@link #close} deletes. Each is a broker and a voter, unless a {@link #builder} separates the roles.
+ * The JVM must run with {@link #JVM_OPTIONS}. Thread-safe.
  *
  * <pre>{@code
  * try (var cluster = EmbeddedCluster.of(3);
@@ -46,14 +47,16 @@ public final class EmbeddedCluster implements AutoCloseable {
     public static final String JVM_OPTIONS = JvmOptions.NEEDED;
 
     private static final Duration READY_LIMIT = Duration.ofSeconds(60);
-    private static final long LOOK_NS = 20_000_000;
+    private static final long POLL_NS = 20_000_000;
 
     /** Clusters that are open at the same time need distinct ids, so that one can mirror another. */
     private static final Map<String, Path> OPEN = new ConcurrentHashMap<>();
 
     private final Path directory;
     private final String clusterId;
-    private final SortedMap<Integer, NodeConfig> configs = new TreeMap<>();
+    private final SortedMap<Integer, NodeConfig> configs = new ConcurrentSkipListMap<>();
+    private final Map<Integer, Map<String, String>> nodeSettings = new TreeMap<>();
+    private final SortedSet<Integer> brokerIds = new TreeSet<>();
     private final SortedMap<Integer, Node> running = new TreeMap<>();
     private final List<String> faults = new CopyOnWriteArrayList<>();
     private volatile @Nullable ClusterSecurity security;
@@ -83,7 +86,7 @@ public final class EmbeddedCluster implements AutoCloseable {
      * @throws IllegalStateException if a setting is invalid or the cluster does not start
      */
     public static EmbeddedCluster of(int nodes, Map<String, String> settings) {
-        return launch(nodes, settings, false);
+        return builder().nodes(nodes).settings(settings).start();
     }
 
     /** Like {@link #of(int)}, with TLS, required authentication and enforced ACLs. See {@link #security}. */
@@ -93,13 +96,101 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     /** Starts a secured cluster with additional settings for every node, which override the generated security settings. */
     public static EmbeddedCluster secure(int nodes, Map<String, String> settings) {
-        return launch(nodes, settings, true);
+        return builder().nodes(nodes).settings(settings).secure().start();
     }
 
-    private static EmbeddedCluster launch(int nodes, Map<String, String> settings, boolean isSecure) {
-        if (nodes < 1) {
-            throw new IllegalArgumentException("a cluster of " + nodes + " nodes is not possible; ask for 1 or more");
+    /** Describes a cluster with separate roles, or with settings that differ between nodes. */
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    /** Describes a cluster. Ids count from 1: first the {@link #nodes}, then the {@link #brokers}, then the {@link #voters}. */
+    public static final class Builder {
+        private final Map<String, String> shared = new TreeMap<>();
+        private final SortedMap<Integer, Map<String, String>> byNode = new TreeMap<>();
+        private int nodes;
+        private int brokers;
+        private int voters;
+        private boolean isSecure;
+
+        private Builder() {}
+
+        /** Sets the number of nodes that are both a broker and a voter; 0 by default. */
+        public Builder nodes(int count) {
+            nodes = count;
+            return this;
         }
+
+        /** Sets the number of nodes that are only a broker; 0 by default. */
+        public Builder brokers(int count) {
+            brokers = count;
+            return this;
+        }
+
+        /** Sets the number of nodes that are only a voter; 0 by default. */
+        public Builder voters(int count) {
+            voters = count;
+            return this;
+        }
+
+        /** Adds a setting for every node. The cluster itself chooses ids, roles, voters, listeners and directories. */
+        public Builder set(String key, String value) {
+            shared.put(key, value);
+            return this;
+        }
+
+        /** Adds a setting for one node. It overrides any other value, including the cluster's choice of {@code log.dirs}. */
+        public Builder set(int nodeId, String key, String value) {
+            byNode.computeIfAbsent(nodeId, id -> new TreeMap<>()).put(key, value);
+            return this;
+        }
+
+        /** Adds several settings for every node; see {@link #set(String, String)}. */
+        public Builder settings(Map<String, String> settings) {
+            shared.putAll(settings);
+            return this;
+        }
+
+        /** Enables TLS, required authentication and ACLs. See {@link EmbeddedCluster#security}. */
+        public Builder secure() {
+            isSecure = true;
+            return this;
+        }
+
+        /**
+         * Starts all nodes and waits until they are ready.
+         *
+         * @throws IllegalArgumentException if there is no broker or no voter, or a setting is for a node that does not exist
+         * @throws IllegalStateException if a setting is invalid or the cluster does not start
+         */
+        public EmbeddedCluster start() {
+            if (nodes < 0 || brokers < 0 || voters < 0 || nodes + brokers < 1 || nodes + voters < 1) {
+                throw new IllegalArgumentException("a cluster of " + nodes + " nodes, " + brokers + " brokers and "
+                        + voters + " voters is not possible; ask for 1 or more nodes, or for both brokers and voters");
+            }
+            for (int nodeId : byNode.keySet()) {
+                if (nodeId < 1 || nodeId > size()) {
+                    throw new IllegalArgumentException(
+                            "there is no node " + nodeId + " to configure, only 1 to " + size());
+                }
+            }
+            return launch(this);
+        }
+
+        private int size() {
+            return nodes + brokers + voters;
+        }
+
+        private boolean isBroker(int nodeId) {
+            return nodeId <= nodes + brokers;
+        }
+
+        private boolean isVoter(int nodeId) {
+            return nodeId <= nodes || !isBroker(nodeId);
+        }
+    }
+
+    private static EmbeddedCluster launch(Builder plan) {
         JvmOptions.require();
         EmbeddedCluster cluster;
         try {
@@ -108,10 +199,10 @@ public final class EmbeddedCluster implements AutoCloseable {
             throw new UncheckedIOException("no directory for a cluster", refused);
         }
         try {
-            if (isSecure) {
-                cluster.security = new ClusterSecurity(cluster, cluster.directory.resolve("certs"), nodes);
+            if (plan.isSecure) {
+                cluster.security = new ClusterSecurity(cluster, cluster.directory.resolve("certs"), plan.size());
             }
-            cluster.format(nodes, settings);
+            cluster.format(plan);
             for (int nodeId : cluster.nodeIds()) {
                 cluster.start(nodeId);
             }
@@ -123,33 +214,61 @@ public final class EmbeddedCluster implements AutoCloseable {
         }
     }
 
-    private void format(int nodes, Map<String, String> settings) {
+    private void format(Builder plan) {
+        int nodes = plan.size();
         List<Integer> ports = FreePorts.take(3 * nodes);
         List<String> voters = new ArrayList<>();
         for (int id = 1; id <= nodes; id++) {
-            voters.add(id + "@127.0.0.1:" + ports.get(2 * id - 2) + ":" + ports.get(2 * id - 1));
+            if (plan.isVoter(id)) {
+                voters.add(id + "@127.0.0.1:" + ports.get(2 * id - 2) + ":" + ports.get(2 * id - 1));
+            }
         }
         for (int id = 1; id <= nodes; id++) {
-            Path home = dataDirectory(id);
-            Map<String, String> all = new TreeMap<>(settings);
+            Map<String, String> all = new TreeMap<>(plan.shared);
             if (security != null) {
                 security.nodeSettings(id).forEach(all::putIfAbsent);
             }
             all.put("node.id", String.valueOf(id));
-            all.put("log.dirs", home.toString());
+            all.put("log.dirs", directory.resolve("node-" + id).toString());
             all.put("listeners", "127.0.0.1:" + ports.get(2 * id - 1));
+            all.put("controller.quorum.voters", String.join(",", voters));
+            if (id > plan.nodes) {
+                all.put("process.roles", plan.isBroker(id) ? "broker" : "quorum");
+            }
             // The nodes share the JVM, so none should size itself for the whole machine.
             all.putIfAbsent("num.shards", "2");
             all.putIfAbsent("group.initial.rebalance.delay.ms", "0");
-            all.putIfAbsent("kafka.listener", "127.0.0.1:" + ports.get(2 * nodes + id - 1));
-            all.put("controller.quorum.voters", String.join(",", voters));
+            if (plan.isBroker(id)) {
+                brokerIds.add(id);
+                all.putIfAbsent("kafka.listener", "127.0.0.1:" + ports.get(2 * nodes + id - 1));
+            }
+            all.putAll(plan.byNode.getOrDefault(id, Map.of()));
+            configure(id, all);
             try {
-                DirectoryFormat.format(home, clusterId, id);
-                configs.put(id, NodeConfig.load(null, Map.of(), all));
-            } catch (IOException | ConfigException refused) {
+                DirectoryFormat.format(dataDirectory(id), clusterId, id);
+            } catch (IOException refused) {
                 throw new IllegalStateException(refused.getMessage(), refused);
             }
         }
+    }
+
+    private synchronized void configure(int nodeId, Map<String, String> changes) {
+        Map<String, String> all = new TreeMap<>(nodeSettings.getOrDefault(nodeId, Map.of()));
+        all.putAll(changes);
+        try {
+            configs.put(nodeId, NodeConfig.load(null, Map.of(), all));
+        } catch (ConfigException refused) {
+            throw new IllegalStateException(refused.getMessage(), refused);
+        }
+        nodeSettings.put(nodeId, all);
+    }
+
+    private NodeConfig config(int nodeId) {
+        NodeConfig config = configs.get(nodeId);
+        if (config == null) {
+            throw new IllegalArgumentException("there is no node " + nodeId);
+        }
+        return config;
     }
 
     /** Ids of all nodes, running or not. */
@@ -162,20 +281,28 @@ public final class EmbeddedCluster implements AutoCloseable {
         return new TreeSet<>(running.keySet());
     }
 
-    /** The addresses of all nodes, as {@code bootstrap.servers} takes them. */
+    /** The addresses of all brokers, as {@code bootstrap.servers} takes them. */
     public String bootstrapServers() {
-        return configs.values().stream()
-                .map(config -> config.listener().toString())
-                .collect(Collectors.joining(","));
+        return brokerIds.stream().map(this::address).collect(Collectors.joining(","));
     }
 
     /** The {@code bootstrap.servers} for Kafka clients of any version; empty if {@code kafka.listener} was set to "". */
     public String kafkaBootstrap() {
-        return configs.values().stream()
-                .map(KafkaSettings::of)
-                .filter(Objects::nonNull)
-                .map(kafka -> kafka.advertisedListener().toString())
+        return brokerIds.stream()
+                .map(this::kafkaAddress)
+                .filter(address -> !address.isEmpty())
                 .collect(Collectors.joining(","));
+    }
+
+    /** One node's {@code HOST:PORT}. */
+    public String address(int nodeId) {
+        return config(nodeId).listener().toString();
+    }
+
+    /** The {@code HOST:PORT} of one node's Kafka listener; empty if it has none. */
+    public String kafkaAddress(int nodeId) {
+        KafkaSettings kafka = KafkaSettings.of(config(nodeId));
+        return kafka == null ? "" : kafka.advertisedListener().toString();
     }
 
     /** Configuration of a client of this cluster; on a secured cluster, of the super user. */
@@ -203,13 +330,22 @@ public final class EmbeddedCluster implements AutoCloseable {
      * @throws IllegalStateException when it does not start; the message says why
      */
     public synchronized void start(int nodeId) {
-        NodeConfig config = configs.get(nodeId);
-        if (config == null || running.containsKey(nodeId)) {
+        start(nodeId, Map.of());
+    }
+
+    /** Like {@link #start(int)}, after changing some of the node's settings. The changes also apply to later starts. */
+    public synchronized void start(int nodeId, Map<String, String> changes) {
+        if (!configs.containsKey(nodeId) || running.containsKey(nodeId)) {
             throw new IllegalArgumentException(
-                    config == null ? "there is no node " + nodeId : "node " + nodeId + " runs already");
+                    running.containsKey(nodeId) ? "node " + nodeId + " runs already" : "there is no node " + nodeId);
+        }
+        if (!changes.isEmpty()) {
+            configure(nodeId, changes);
         }
         try {
-            running.put(nodeId, Node.start(config, (reason, cause) -> faults.add("node " + nodeId + ": " + reason)));
+            running.put(
+                    nodeId,
+                    Node.start(config(nodeId), (reason, cause) -> faults.add("node " + nodeId + ": " + reason)));
         } catch (StartupException refused) {
             throw new IllegalStateException("node " + nodeId + ": " + refused.getMessage(), refused);
         }
@@ -227,7 +363,8 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     /** A node's data directory. While the node is stopped, a test may copy or replace it. */
     public Path dataDirectory(int nodeId) {
-        return directory.resolve("node-" + nodeId);
+        NodeConfig config = configs.get(nodeId);
+        return config == null ? directory.resolve("node-" + nodeId) : config.dataDirectory();
     }
 
     private synchronized Node take(int nodeId) {
@@ -251,9 +388,15 @@ public final class EmbeddedCluster implements AutoCloseable {
                     || Thread.currentThread().isInterrupted()) {
                 throw new IllegalStateException("the cluster is not ready: " + reason);
             }
-            LockSupport.parkNanos(LOOK_NS);
+            LockSupport.parkNanos(POLL_NS);
             reason = notReady();
         }
+    }
+
+    /** Why a node does not serve, as its readiness check reports; empty if it serves. */
+    public synchronized String notReady(int nodeId) {
+        Node node = running.get(nodeId);
+        return node == null ? "it does not run" : node.notReady();
     }
 
     private synchronized String notReady() {

@@ -12,6 +12,7 @@ import io.tidemark.client.consumer.GroupConsumer;
 import io.tidemark.client.consumer.RebalanceListener;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.v1.BrokerDescription;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,6 +97,45 @@ class EmbeddedClusterTest {
             assertThatThrownBy(() -> cluster.start(1)).hasMessageContaining("runs already");
             assertThatThrownBy(() -> cluster.kill(2)).hasMessageContaining("does not run");
             assertThatThrownBy(() -> cluster.start(2)).hasMessageContaining("no node 2");
+        }
+    }
+
+    @Test
+    void theBuilderRefusesClustersThatCannotWork() {
+        assertThatThrownBy(EmbeddedCluster.builder().brokers(2)::start).hasMessageContaining("both brokers and voters");
+        assertThatThrownBy(EmbeddedCluster.builder().voters(1)::start).hasMessageContaining("both brokers and voters");
+        assertThatThrownBy(EmbeddedCluster.builder().nodes(2).brokers(-1)::start)
+                .hasMessageContaining("-1 brokers");
+        assertThatThrownBy(EmbeddedCluster.builder().nodes(1).set(2, "broker.rack", "a")::start)
+                .hasMessageContaining("no node 2");
+    }
+
+    @Test
+    void theBuilderSeparatesRolesAndSettingsSurviveARestart() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.builder()
+                        .brokers(1)
+                        .voters(1)
+                        .set("broker.rack", "shared")
+                        .set(1, "broker.rack", "own")
+                        .start();
+                Admin admin = Admin.create(cluster.clientConfig())) {
+            assertThat(cluster.bootstrapServers()).isEqualTo(cluster.address(1));
+            assertThat(cluster.kafkaAddress(2)).isEmpty();
+            assertThat(cluster.kafkaBootstrap()).isNotEmpty().isEqualTo(cluster.kafkaAddress(1));
+            assertThat(admin.describeCluster().getBrokersList())
+                    .extracting(BrokerDescription::getRack)
+                    .containsExactly("own");
+
+            cluster.stop(1);
+            assertThat(cluster.notReady(1)).isEqualTo("it does not run");
+            assertThatThrownBy(() -> cluster.start(1, Map.of("broker.rakc", "a")))
+                    .hasMessageContaining("broker.rakc");
+            cluster.start(1, Map.of("kafka.listener", ""));
+            assertThat(cluster.kafkaBootstrap()).isEmpty();
+            SplitCluster.await(
+                    "the broker is back in its rack",
+                    () -> cluster.notReady(1).isEmpty()
+                            && admin.describeCluster().getBrokers(0).getRack().equals("own"));
         }
     }
 

@@ -7,7 +7,6 @@ import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.GroupConsumer;
 import io.tidemark.client.consumer.RebalanceListener;
 import io.tidemark.client.producer.Producer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -15,16 +14,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 @Tag("full")
 @Timeout(180)
 class QuorumOutageTest {
     @Test
-    void clientsWriteReadAndCommitWhileTheQuorumIsDown(@TempDir Path directory) throws Exception {
+    void clientsWriteReadAndCommitWhileTheQuorumIsDown() throws Exception {
         try (SplitCluster cluster = new SplitCluster(
-                directory, Map.of("offsets.topic.num.partitions", "1", "offsets.topic.replication.factor", "2"))) {
-            cluster.bootstrap();
+                Map.of("offsets.topic.num.partitions", "1", "offsets.topic.replication.factor", "2"))) {
+            cluster.createTopic();
             try (Producer producer = Producer.create(cluster.clientConfig());
                     GroupConsumer member = GroupConsumer.create(
                             cluster.clientConfig().with("group.id", "readers").with("auto.offset.reset", "earliest"))) {
@@ -32,9 +30,9 @@ class QuorumOutageTest {
                 SplitCluster.write(producer, 0, 100);
                 SplitCluster.assertReads(member, 0, 100);
 
-                cluster.node(SplitCluster.VOTER).abandon();
+                cluster.nodes.kill(SplitCluster.VOTER);
                 SplitCluster.await("both leases are over", () -> Stream.of(1, 2)
-                        .allMatch(id -> cluster.node(id).notReady().contains("lease")));
+                        .allMatch(id -> cluster.nodes.notReady(id).contains("lease")));
 
                 // Each round waits for an empty poll, so that the outage spans several group heartbeats.
                 for (int from = 100; from < 200; from += 10) {
@@ -49,9 +47,8 @@ class QuorumOutageTest {
                             .isEqualTo(200);
                 }
 
-                cluster.start(SplitCluster.VOTER);
-                cluster.awaitReady(1);
-                cluster.awaitReady(2);
+                cluster.nodes.start(SplitCluster.VOTER);
+                cluster.nodes.awaitReady();
                 SplitCluster.write(producer, 200, 300);
                 SplitCluster.assertReads(member, 200, 300);
                 cluster.assertHolds(300);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.producer.Producer;
-import io.tidemark.engine.broker.Node;
 import io.tidemark.v1.PartitionRecord;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,13 +28,13 @@ class RestoredDirectoryTest {
     private final Path backup;
 
     RestoredDirectoryTest(@TempDir Path directory) {
-        cluster = new SplitCluster(directory, Map.of("election.log.comparison.wait.ms", "180000"));
+        cluster = new SplitCluster(Map.of("election.log.comparison.wait.ms", "180000"));
         backup = directory.resolve("backup");
     }
 
     @BeforeEach
     void writeTheFirstHundred() throws Exception {
-        cluster.bootstrap();
+        cluster.createTopic();
         write(0, 100);
     }
 
@@ -46,9 +45,9 @@ class RestoredDirectoryTest {
 
     @Test
     void aRollbackThatLeavesNoTraceLosesTheComparison() throws Exception {
-        backUpAfter(Node::abandon);
+        backUpAfter(cluster.nodes::kill);
         restore("topics");
-        Files.deleteIfExists(cluster.data(1).resolve("high-watermarks"));
+        Files.deleteIfExists(cluster.nodes.dataDirectory(1).resolve("high-watermarks"));
 
         assertThat(startBroker1().getUnverifiedElrList()).containsExactly(1);
         assertNothingIsLost();
@@ -57,7 +56,7 @@ class RestoredDirectoryTest {
     @Test
     @Tag("full")
     void aCopyTakenAfterACrashIsDetected() throws Exception {
-        backUpAfter(Node::abandon);
+        backUpAfter(cluster.nodes::kill);
         restore("");
 
         assertThat(startBroker1().getLastKnownElrList()).containsExactly(1);
@@ -67,7 +66,7 @@ class RestoredDirectoryTest {
     @Test
     @Tag("full")
     void aCopyTakenAfterACleanShutdownIsDetected() throws Exception {
-        backUpAfter(Node::stop);
+        backUpAfter(cluster.nodes::stop);
         restore("");
 
         assertThat(startBroker1().getLastKnownElrList()).containsExactly(1);
@@ -75,25 +74,25 @@ class RestoredDirectoryTest {
     }
 
     /** Backs broker 1 up while it is stopped, writes the second hundred, and kills both brokers. */
-    private void backUpAfter(Consumer<Node> stop) throws Exception {
-        stop.accept(cluster.node(1));
-        copy(cluster.data(1), backup);
-        cluster.start(1);
+    private void backUpAfter(IntConsumer stop) throws Exception {
+        stop.accept(1);
+        copy(cluster.nodes.dataDirectory(1), backup);
+        cluster.nodes.start(1);
         write(100, 200);
-        cluster.node(2).abandon();
-        cluster.node(1).abandon();
+        cluster.nodes.kill(2);
+        cluster.nodes.kill(1);
     }
 
     private PartitionRecord startBroker1() throws Exception {
-        cluster.start(1);
-        cluster.awaitReady(1);
+        cluster.nodes.start(1);
+        cluster.nodes.awaitReady();
         SplitCluster.await("broker 2 is fenced", () -> !partition().getIsrList().contains(2));
         assertThat(partition().getLeader()).isEqualTo(-1);
         return partition();
     }
 
     private void assertNothingIsLost() throws Exception {
-        cluster.start(2);
+        cluster.nodes.start(2);
         write(200, 201);
         cluster.assertHolds(201);
         assertThat(partition().getLastUncleanLeaderEpoch()).isEqualTo(-1);
@@ -112,8 +111,8 @@ class RestoredDirectoryTest {
     }
 
     private void restore(String part) throws IOException {
-        Files.move(cluster.data(1).resolve(part), backup.resolveSibling("replaced"));
-        Files.move(backup.resolve(part), cluster.data(1).resolve(part));
+        Files.move(cluster.nodes.dataDirectory(1).resolve(part), backup.resolveSibling("replaced"));
+        Files.move(backup.resolve(part), cluster.nodes.dataDirectory(1).resolve(part));
     }
 
     private static void copy(Path from, Path to) throws IOException {

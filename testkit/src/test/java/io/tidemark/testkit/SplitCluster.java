@@ -9,19 +9,12 @@ import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
-import io.tidemark.engine.broker.Node;
-import io.tidemark.engine.broker.NodeConfig;
-import io.tidemark.metadata.ratis.DirectoryFormat;
-import io.tidemark.metadata.ratis.FreePorts;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -32,53 +25,24 @@ final class SplitCluster implements AutoCloseable {
     static final int VOTER = 3;
     static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
-    private final Path directory;
-    private final Map<String, String> settings;
-    private final List<Integer> ports = FreePorts.take(4);
-    private final Map<Integer, Node> running = new TreeMap<>();
-    private final List<String> faults = new CopyOnWriteArrayList<>();
+    final EmbeddedCluster nodes;
 
-    SplitCluster(Path directory, Map<String, String> settings) {
-        this.directory = directory;
-        this.settings = settings;
+    SplitCluster(Map<String, String> settings) {
+        nodes = EmbeddedCluster.builder()
+                .brokers(2)
+                .voters(1)
+                .settings(settings)
+                .start();
     }
 
-    void bootstrap() throws Exception {
-        for (int id : List.of(VOTER, 1, 2)) {
-            DirectoryFormat.format(data(id), "split", id);
-            start(id);
-        }
-        awaitReady(1);
-        awaitReady(2);
+    void createTopic() {
         try (Admin admin = Admin.create(clientConfig())) {
             admin.createTopic(ORDERS.topic(), 1, 2, Map.of("min.insync.replicas", "2"));
         }
     }
 
-    Path data(int id) {
-        return directory.resolve("node-" + id);
-    }
-
     ClientConfig clientConfig() {
-        return ClientConfig.of("127.0.0.1:" + ports.get(1) + ",127.0.0.1:" + ports.get(2));
-    }
-
-    void start(int id) throws Exception {
-        Map<String, String> all = new TreeMap<>(settings);
-        all.put("node.id", String.valueOf(id));
-        all.put("process.roles", id == VOTER ? "quorum" : "broker");
-        all.put("log.dirs", data(id).toString());
-        all.put("listeners", "127.0.0.1:" + ports.get(id));
-        all.put("controller.quorum.voters", VOTER + "@127.0.0.1:" + ports.get(0) + ":" + ports.get(VOTER));
-        running.put(id, Node.start(NodeConfig.load(null, Map.of(), all), (reason, cause) -> faults.add(reason)));
-    }
-
-    Node node(int id) {
-        return Objects.requireNonNull(running.get(id));
-    }
-
-    void awaitReady(int id) {
-        await("node " + id + " is ready", () -> node(id).notReady().isEmpty());
+        return nodes.clientConfig();
     }
 
     static void await(String what, BooleanSupplier condition) {
@@ -124,7 +88,7 @@ final class SplitCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        running.values().forEach(Node::abandon);
-        assertThat(faults).isEmpty();
+        nodes.close();
+        assertThat(nodes.faults()).isEmpty();
     }
 }
