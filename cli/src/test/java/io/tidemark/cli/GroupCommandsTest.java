@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli;
 
+import io.tidemark.testkit.EmbeddedCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -43,51 +44,20 @@ import org.junit.jupiter.api.io.TempDir;
 class GroupCommandsTest {
     private static final int PARTITIONS = 4;
 
-    @TempDir
-    private Path directory = Path.of(".");
 
     private String bootstrap = "";
 
     @Test
     void membersShareATopicAndCommandsSeeAndSetWhatTheyCommit() throws Exception {
-        Node node = start();
-        try {
-            await("the node is ready", () -> node.notReady().isEmpty());
+        try (EmbeddedCluster cluster = EmbeddedCluster.of(1, Map.of("offsets.topic.num.partitions", "2"))) {
+            bootstrap = cluster.bootstrapServers();
             createTopic("orders");
             write("orders", 40);
             assertThat(membersReadEverythingOnce()).hasSize(40);
             checkCommands();
-        } finally {
-            node.stop();
         }
     }
 
-    private Node start() throws Exception {
-        int[] ports = new int[2];
-        for (int i = 0; i < ports.length; i++) {
-            try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                ports[i] = free.getLocalPort();
-            }
-        }
-        Path data = directory.resolve("data");
-        Files.createDirectories(data);
-        DirectoryFormat.format(data, "alone", 1);
-        bootstrap = "127.0.0.1:" + ports[0];
-        return Node.start(NodeConfig.load(
-                null,
-                Map.of(),
-                Map.of(
-                        "node.id",
-                        "1",
-                        "log.dirs",
-                        data.toString(),
-                        "listeners",
-                        bootstrap,
-                        "offsets.topic.num.partitions",
-                        "2",
-                        "controller.quorum.voters",
-                        "1@127.0.0.1:" + ports[1] + ":" + ports[0])));
-    }
 
     private void createTopic(String name) {
         try (Admin admin = Admin.create(ClientConfig.of(bootstrap))) {

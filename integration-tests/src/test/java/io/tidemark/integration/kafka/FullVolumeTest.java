@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.integration.kafka;
 
-import static io.tidemark.integration.kafka.DataClients.await;
 import static io.tidemark.integration.kafka.DataClients.consumer;
 import static io.tidemark.integration.kafka.DataClients.producer;
 import static io.tidemark.integration.kafka.DataClients.values;
@@ -21,10 +20,7 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.diagnostics.Diagnostics;
 import io.tidemark.diagnostics.FindingCode;
-import io.tidemark.engine.broker.Node;
-import io.tidemark.engine.broker.NodeConfig;
-import io.tidemark.metadata.ratis.DirectoryFormat;
-import io.tidemark.metadata.ratis.FreePorts;
+import io.tidemark.testkit.EmbeddedCluster;
 import io.tidemark.v1.TopicState;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -33,7 +29,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -51,13 +46,10 @@ class FullVolumeTest {
     private static final String PADDING = "x".repeat(500_000);
     private static final long RESERVE_BYTES = 16 << 20;
 
-    private final List<Integer> ports = FreePorts.take(3);
-    private final String grpc = "127.0.0.1:" + ports.get(0);
-    private final String kafka = "127.0.0.1:" + ports.get(1);
-    private final List<String> faults = new CopyOnWriteArrayList<>();
     private final List<String> acknowledged = new ArrayList<>();
     private Path volume;
-    private Node node;
+    private EmbeddedCluster cluster;
+    private String kafka;
     private Admin admin;
 
     @BeforeEach
@@ -65,9 +57,15 @@ class FullVolumeTest {
     void mountAndStart(@TempDir Path directory) throws Exception {
         assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=64m", "tmpfs", directory.toString()));
         volume = directory;
-        DirectoryFormat.format(volume.resolve("data"), "full", 1);
-        start();
-        admin = Admin.create(ClientConfig.of(grpc));
+        cluster = EmbeddedCluster.builder()
+                .nodes(1)
+                .set(1, "log.dirs", volume.resolve("data").toString())
+                .set("broker.stall.timeout.ms", "0")
+                .set("offsets.topic.num.partitions", "2")
+                .set("log.retention.check.interval.ms", "86400000")
+                .start();
+        kafka = cluster.kafkaBootstrap();
+        admin = Admin.create(cluster.clientConfig());
         admin.createTopic(TOPIC, 1, 1, Map.of());
     }
 
@@ -76,13 +74,13 @@ class FullVolumeTest {
         if (admin != null) {
             admin.close();
         }
-        if (node != null) {
-            node.abandon();
+        if (cluster != null) {
+            cluster.close();
         }
         if (volume != null) {
             assertThat(run("umount", "-l", volume.toString())).isTrue();
         }
-        assertThat(faults).isEmpty();
+        assertThat(cluster == null ? List.of() : cluster.faults()).isEmpty();
     }
 
     static boolean run(String... command) throws InterruptedException {
@@ -98,26 +96,9 @@ class FullVolumeTest {
         }
     }
 
-    private void start() throws Exception {
-        Map<String, String> settings = Map.of(
-                "node.id",
-                "1",
-                "log.dirs",
-                volume.resolve("data").toString(),
-                "listeners",
-                grpc,
-                "kafka.listener",
-                kafka,
-                "broker.stall.timeout.ms",
-                "0",
-                "offsets.topic.num.partitions",
-                "2",
-                "log.retention.check.interval.ms",
-                "86400000",
-                "controller.quorum.voters",
-                "1@127.0.0.1:" + ports.get(2) + ":" + ports.get(0));
-        node = Node.start(NodeConfig.load(null, Map.of(), settings), (reason, cause) -> faults.add(reason));
-        await(() -> node.notReady().isEmpty());
+    private void start() {
+        cluster.start(1);
+        cluster.awaitReady();
     }
 
     @Test
@@ -152,7 +133,7 @@ class FullVolumeTest {
                         return;
                     }
                 }
-                assertThat(faults).isEmpty();
+                assertThat(cluster.faults()).isEmpty();
             }
         }
     }
@@ -185,9 +166,9 @@ class FullVolumeTest {
             assertThat(consumer.committed(consumer.assignment()).values()).doesNotContainNull();
         }
 
-        node.stop();
+        cluster.stop(1);
         start();
-        node.abandon();
+        cluster.kill(1);
         start();
         assertNothingIsLost();
 
@@ -228,7 +209,7 @@ class FullVolumeTest {
     @Tag("full")
     void startsOnAVolumeThatAnotherProgramFilled() throws Exception {
         fill();
-        node.abandon();
+        cluster.kill(1);
         fillByAnotherProgram();
 
         start();
@@ -246,14 +227,14 @@ class FullVolumeTest {
             write(TOPIC);
         }
         MemoryStore store = new MemoryStore();
-        try (Backup backup = Backup.create(ClientConfig.of(grpc), store, BackupOptions.defaults())) {
+        try (Backup backup = Backup.create(cluster.clientConfig(), store, BackupOptions.defaults())) {
             backup.runOnce();
         }
         Repository repository = Repository.open(store, null);
         RestoreOptions options = RestoreOptions.defaults().withRename(TOPIC, "copy");
         Path other = volume.resolve("other");
         ClientConfig impatient =
-                ClientConfig.of(grpc).with("request.timeout.ms", "5000").with("delivery.timeout.ms", "10000");
+                cluster.clientConfig().with("request.timeout.ms", "5000").with("delivery.timeout.ms", "10000");
         try (RestoreTarget target = RestoreTarget.connect(impatient)) {
             Restore restore = Restore.prepare(repository, target, options);
             assertThat(restore.plan().problems()).isEmpty();
@@ -267,7 +248,7 @@ class FullVolumeTest {
                 .isEqualTo(TopicState.TOPIC_STATE_RESTORING);
 
         Files.delete(other);
-        try (RestoreTarget target = RestoreTarget.connect(ClientConfig.of(grpc))) {
+        try (RestoreTarget target = RestoreTarget.connect(cluster.clientConfig())) {
             assertThat(Restore.prepare(repository, target, options).run().records())
                     .isEqualTo(records);
         }

@@ -9,17 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.client.admin.Admin;
-import io.tidemark.client.metadata.ClientConfig;
-import io.tidemark.engine.broker.Node;
-import io.tidemark.engine.broker.NodeConfig;
-import io.tidemark.metadata.ratis.DirectoryFormat;
-import io.tidemark.metadata.ratis.FreePorts;
-import java.nio.file.Path;
-import java.util.HashMap;
+import io.tidemark.testkit.EmbeddedCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.LogTruncationException;
@@ -39,68 +32,37 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Kafka clients on a partition with two replicas, each in its own rack. Node 0 is the quorum and has no broker role. */
+/** Kafka clients on a partition with two replicas, each in its own rack. Node 3 is the quorum and has no broker role. */
 @Tag("full")
 @Timeout(120)
 class KafkaReplicasTest {
     private static final String TOPIC = "t";
 
-    private final List<Integer> ports = FreePorts.take(7);
-    private final Map<Integer, Node> nodes = new HashMap<>();
-    private final List<String> faults = new CopyOnWriteArrayList<>();
-    private final String bootstrap = kafka(1) + "," + kafka(2);
-    private Path directory;
+    private final EmbeddedCluster cluster = EmbeddedCluster.builder()
+            .brokers(2)
+            .voters(1)
+            .set("broker.stall.timeout.ms", "0")
+            .set(1, "broker.rack", "rack-1")
+            .set(2, "broker.rack", "rack-2")
+            .start();
+    private final String bootstrap = cluster.kafkaBootstrap();
     private int leader;
     private int follower;
 
-    private String address(int index) {
-        return "127.0.0.1:" + ports.get(index);
+    private static int port(String address) {
+        return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }
 
-    private String kafka(int nodeId) {
-        return address(3 + nodeId);
-    }
-
-    private void start(int id, String kafkaListener) throws Exception {
-        start(id, kafkaListener, true);
-    }
-
-    private void start(int id, String kafkaListener, boolean onClientPort) throws Exception {
-        Map<String, String> settings = Map.of(
-                "node.id",
-                "" + id,
-                "process.roles",
-                id == 0 ? "quorum" : "broker",
-                "broker.rack",
-                "rack-" + id,
-                "log.dirs",
-                directory.resolve("" + id).toString(),
-                "listeners",
-                address(id),
-                "kafka.listener",
-                kafkaListener,
-                "kafka.client.port.enable",
-                "" + onClientPort,
-                "broker.stall.timeout.ms",
-                "0",
-                "controller.quorum.voters",
-                "0@" + address(6) + ":" + ports.get(0));
-        Node node = Node.start(NodeConfig.load(null, Map.of(), settings), (reason, cause) -> faults.add(reason));
-        nodes.put(id, node);
-        await(() -> node.notReady().isEmpty());
+    private void start(int id, Map<String, String> changes) {
+        cluster.start(id, changes);
+        cluster.awaitReady();
     }
 
     @BeforeEach
     @Timeout(120)
-    void startCluster(@TempDir Path temporary) throws Exception {
-        directory = temporary;
-        for (int id = 0; id < 3; id++) {
-            DirectoryFormat.format(directory.resolve("" + id), "racks", id);
-            start(id, kafka(id));
-        }
-        try (Admin admin = Admin.create(ClientConfig.of(address(1)))) {
+    void createTopic() throws Exception {
+        try (Admin admin = Admin.create(cluster.clientConfig())) {
             leader = admin.createTopic(
                             TOPIC, 1, 2, Map.of("min.insync.replicas", "1", "unclean.leader.election.enable", "true"))
                     .getPartitions(0)
@@ -112,8 +74,8 @@ class KafkaReplicasTest {
 
     @AfterEach
     void stopCluster() {
-        nodes.values().forEach(Node::abandon);
-        assertThat(faults).isEmpty();
+        cluster.close();
+        assertThat(cluster.faults()).isEmpty();
     }
 
     private void write(String value) throws Exception {
@@ -124,8 +86,8 @@ class KafkaReplicasTest {
 
     @Test
     void aFollowerNamesTheLeaderAndServesConsumersOfItsRack() throws Exception {
-        try (KafkaSocket toLeader = new KafkaSocket(kafka(leader));
-                KafkaSocket toFollower = new KafkaSocket(kafka(follower));
+        try (KafkaSocket toLeader = new KafkaSocket(cluster.kafkaAddress(leader));
+                KafkaSocket toFollower = new KafkaSocket(cluster.kafkaAddress(follower));
                 var near = consumer(bootstrap, TOPIC, Map.of("client.rack", "rack-" + follower))) {
             FetchRequestData fetch =
                     KafkaSocket.fetchRequest(TOPIC, toLeader.describe(TOPIC).topicId(), 0);
@@ -134,7 +96,7 @@ class KafkaReplicasTest {
                             .nodeEndpoints()
                             .find(leader)
                             .port())
-                    .isEqualTo(ports.get(3 + leader));
+                    .isEqualTo(port(cluster.kafkaAddress(leader)));
             assertThat(toFollower
                             .produce(
                                     11,
@@ -149,8 +111,8 @@ class KafkaReplicasTest {
             assertThat(toLeader.describe("not-created").errorCode())
                     .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
 
-            nodes.get(follower).stop();
-            start(follower, "");
+            cluster.stop(follower);
+            start(follower, Map.of("kafka.listener", ""));
             await(() -> toLeader.describe(TOPIC).partitions().get(0).isrNodes().size() == 2);
             await(() -> toLeader.call(12, new MetadataRequestData(), new MetadataResponseData())
                             .brokers()
@@ -162,14 +124,14 @@ class KafkaReplicasTest {
 
     @Test
     void theClientPortNamesTheKafkaListenerOfABrokerThatHasNoOther() throws Exception {
-        try (KafkaSocket toFollower = new KafkaSocket(address(follower))) {
+        try (KafkaSocket toFollower = new KafkaSocket(cluster.address(follower))) {
             var batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
             assertThat(toFollower
                             .call(11, KafkaSocket.produceRequest(TOPIC, batch), new ProduceResponseData())
                             .nodeEndpoints()
                             .find(leader)
                             .port())
-                    .isEqualTo(ports.get(leader));
+                    .isEqualTo(port(cluster.address(leader)));
             var fetch =
                     KafkaSocket.fetchRequest(TOPIC, toFollower.describe(TOPIC).topicId(), 0);
             assertThat(toFollower
@@ -177,16 +139,16 @@ class KafkaReplicasTest {
                             .nodeEndpoints()
                             .find(leader)
                             .port())
-                    .isEqualTo(ports.get(leader));
+                    .isEqualTo(port(cluster.address(leader)));
         }
 
-        nodes.get(follower).stop();
-        start(follower, kafka(follower), false);
-        try (KafkaSocket toLeader = new KafkaSocket(address(leader))) {
+        cluster.stop(follower);
+        start(follower, Map.of("kafka.client.port.enable", "false"));
+        try (KafkaSocket toLeader = new KafkaSocket(cluster.address(leader))) {
             await(() -> toLeader.call(12, new MetadataRequestData(), new MetadataResponseData()).brokers().stream()
                     .map(broker -> broker.port())
                     .collect(Collectors.toSet())
-                    .equals(Set.of(ports.get(leader), ports.get(3 + follower))));
+                    .equals(Set.of(port(cluster.address(leader)), port(cluster.kafkaAddress(follower)))));
         }
     }
 
@@ -201,7 +163,7 @@ class KafkaReplicasTest {
                     .map(value -> producer.send(new ProducerRecord<>(TOPIC, value)))
                     .toList();
             sends.get(100).get();
-            nodes.get(leader).abandon();
+            cluster.kill(leader);
             assertThat(values(consumer, expected.size())).isEqualTo(expected);
             assertThat(producer.send(new ProducerRecord<>(TOPIC, "last")).get().offset())
                     .isEqualTo(2_001);
@@ -210,12 +172,12 @@ class KafkaReplicasTest {
 
     @Test
     void aConsumerDetectsTheTruncationOfAnUncleanElection() throws Exception {
-        nodes.get(follower).stop();
+        cluster.stop(follower);
         write("lost");
         try (var consumer = consumer(bootstrap, TOPIC, Map.of("auto.offset.reset", "none"))) {
             assertThat(values(consumer, 2)).containsExactly("first", "lost");
-            nodes.get(leader).stop();
-            start(follower, kafka(follower));
+            cluster.stop(leader);
+            start(follower, Map.of());
             write("other");
             write("history");
             assertThatThrownBy(() -> values(consumer, 1))
