@@ -2,6 +2,7 @@
 package io.tidemark.backup.store;
 
 import io.tidemark.backup.store.StoreException.Kind;
+import io.tidemark.disk.DurableFiles;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -77,7 +78,7 @@ public final class DirectoryStore implements ObjectStore {
                     Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
                 }
                 boolean stored = replaces || publish(temporary, file);
-                fsync(parent(file));
+                DurableFiles.forceDirectory(parent(file));
                 return stored;
             } finally {
                 Files.deleteIfExists(temporary);
@@ -135,7 +136,7 @@ public final class DirectoryStore implements ObjectStore {
         Path file = root.resolve(key);
         try {
             if (Files.deleteIfExists(file)) {
-                fsync(parent(file));
+                DurableFiles.forceDirectory(parent(file));
             }
         } catch (IOException e) {
             throw failure("delete", file, 0, e);
@@ -178,7 +179,7 @@ public final class DirectoryStore implements ObjectStore {
             } else {
                 Files.createDirectories(directory);
             }
-            fsync(parent(directory));
+            DurableFiles.forceDirectory(parent(directory));
         }
     }
 
@@ -204,12 +205,6 @@ public final class DirectoryStore implements ObjectStore {
             done += count;
         }
         return bytes;
-    }
-
-    private static void fsync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory)) {
-            channel.force(true);
-        }
     }
 
     private static Path parent(Path path) {

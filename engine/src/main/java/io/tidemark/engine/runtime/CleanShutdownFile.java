@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.disk.DurableFiles;
 import io.tidemark.metadata.image.PartitionKey;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -64,8 +61,7 @@ public final class CleanShutdownFile {
 
     /** Deletes the file durably, so that a later crash is not mistaken for a clean shutdown (guard G34). */
     private void forget() throws IOException {
-        Files.delete(file);
-        syncDirectory(file);
+        DurableFiles.delete(file);
     }
 
     /** Writes the file durably. */
@@ -82,7 +78,7 @@ public final class CleanShutdownFile {
                     .append(partition.lastEpoch());
         }
         text.append("\nend ").append(partitions.size()).append('\n');
-        writeDurably(file, text.toString());
+        DurableFiles.replace(file, text.toString());
     }
 
     private static Content parse(List<String> lines) {
@@ -106,29 +102,6 @@ public final class CleanShutdownFile {
     private static void require(boolean condition, String fault) {
         if (!condition) {
             throw new IllegalArgumentException(fault);
-        }
-    }
-
-    static void writeDurably(Path file, String text) throws IOException {
-        Path fresh = file.resolveSibling(file.getFileName() + ".tmp");
-        try (FileChannel channel = FileChannel.open(
-                fresh, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        syncDirectory(file);
-    }
-
-    private static void syncDirectory(Path file) throws IOException {
-        Path directory = file.toAbsolutePath().getParent();
-        if (directory != null) {
-            try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-                channel.force(true);
-            }
         }
     }
 }

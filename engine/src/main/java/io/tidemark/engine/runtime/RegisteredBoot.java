@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.disk.DurableFiles;
 import io.tidemark.engine.log.BootId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,6 +34,6 @@ public final class RegisteredBoot {
     /** Stores the current boot id. Call after registering. */
     public void registered() throws IOException {
         String now = BootId.read(kernel);
-        CleanShutdownFile.writeDurably(file, now == null ? "" : now);
+        DurableFiles.replace(file, now == null ? "" : now);
     }
 }

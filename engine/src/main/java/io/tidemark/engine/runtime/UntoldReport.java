@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.disk.DurableFiles;
 import io.tidemark.metadata.image.PartitionKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +41,7 @@ public final class UntoldReport {
             text.append('\n').append(key.topicId()).append(' ').append(key.partition());
         }
         text.append("\nend ").append(whole.uncleanPartitions().size()).append('\n');
-        CleanShutdownFile.writeDurably(file, text.toString());
+        DurableFiles.replace(file, text.toString());
         return whole;
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.disk.DurableFiles;
 import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
@@ -111,7 +112,7 @@ public final class VolumeStamp {
     /** This process is registered: later starts compare with the volume as it is now. */
     public void registered() throws IOException {
         if (!Files.exists(marker)) {
-            CleanShutdownFile.writeDurably(marker, "");
+            DurableFiles.replace(marker, "");
         }
         write(VolumeIdentity.of(marker, sysfs), List.of(incarnationId));
     }
@@ -133,6 +134,6 @@ public final class VolumeStamp {
     private void write(VolumeIdentity identity, List<UUID> incarnations) throws IOException {
         List<String> lines = new ArrayList<>(List.of(HEADER, identity.inode(), identity.mount()));
         incarnations.forEach(incarnation -> lines.add(incarnation.toString()));
-        CleanShutdownFile.writeDurably(file, String.join("\n", lines) + "\n");
+        DurableFiles.replace(file, String.join("\n", lines) + "\n");
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.metadata.ratis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tidemark.disk.DurableFiles;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;

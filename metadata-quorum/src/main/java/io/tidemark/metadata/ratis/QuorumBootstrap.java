@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
 
+import io.tidemark.disk.DurableFiles;
 import io.tidemark.metadata.image.ClusterImage;
 import java.io.IOException;
 import java.nio.file.Files;

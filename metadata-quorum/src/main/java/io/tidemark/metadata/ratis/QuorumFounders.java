@@ -3,6 +3,7 @@ package io.tidemark.metadata.ratis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tidemark.disk.DurableFiles;
 import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.remote.QuorumMember;

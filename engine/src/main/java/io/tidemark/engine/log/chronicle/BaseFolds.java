@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
+import io.tidemark.disk.DurableFiles;
 import io.tidemark.engine.log.DiskFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -36,7 +37,7 @@ final class BaseFolds {
         Path path = place.files().base(offset);
         if (saved == null) {
             if (Files.deleteIfExists(path)) {
-                SegmentFiles.forceDirectory(place.files().directory());
+                DurableFiles.forceDirectory(place.files().directory());
             }
             return;
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
+import io.tidemark.disk.DurableFiles;
 import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.DiskFullException;
 import io.tidemark.engine.log.LogConfig;
@@ -252,7 +253,7 @@ public final class ChronicleLogStore implements LogStore {
         if (path != null) {
             String name = LogDirectory.strayName(path.getFileName().toString());
             Files.move(path, path.resolveSibling(name), StandardCopyOption.ATOMIC_MOVE);
-            SegmentFiles.forceDirectory(directory);
+            DurableFiles.forceDirectory(directory);
         }
     }
 

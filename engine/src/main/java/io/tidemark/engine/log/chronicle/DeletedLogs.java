@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
+import io.tidemark.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ final class DeletedLogs {
             if (number > forced) {
                 // One fsync covers all renames so far: a topic may have thousands of partitions.
                 long covered = renamed.get();
-                SegmentFiles.forceDirectory(directory);
+                DurableFiles.forceDirectory(directory);
                 forced = covered;
             }
             try (var files = Files.newDirectoryStream(aside)) {

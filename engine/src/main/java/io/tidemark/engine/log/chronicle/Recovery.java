@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
+import io.tidemark.disk.DurableFiles;
 import io.tidemark.engine.log.BootId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,7 +67,7 @@ record Recovery(
             manifest = found;
         }
         if (isNew) {
-            SegmentFiles.forceDirectory(parent(files.directory()));
+            DurableFiles.forceDirectory(parent(files.directory()));
         }
         setAside(scanned.leftovers());
         files.deleteOrphans();

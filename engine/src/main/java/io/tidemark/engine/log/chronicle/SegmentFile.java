@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
+import io.tidemark.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
@@ -91,7 +92,7 @@ final class SegmentFile {
             }
         }
         if (first) {
-            SegmentFiles.forceDirectory(parent());
+            DurableFiles.forceDirectory(parent());
             nameForced = true;
         }
     }

@@ -2,11 +2,9 @@
 package io.tidemark.engine.log.chronicle;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -169,12 +167,5 @@ record SegmentFiles(Path directory) {
             target = path.resolveSibling(path.getFileName() + "." + why + "-" + i);
         }
         return Files.move(path, target, StandardCopyOption.ATOMIC_MOVE);
-    }
-
-    /** Makes creations, renames and deletions in a directory survive a power cut. */
-    static void forceDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
     }
 }

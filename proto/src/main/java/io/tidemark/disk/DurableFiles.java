@@ -1,20 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.metadata.ratis;
+package io.tidemark.disk;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /** File operations whose content and directory entry are fsynced on return. */
-final class DurableFiles {
+public final class DurableFiles {
     private DurableFiles() {}
 
     /** Writes a file under a temporary name, fsyncs it, and renames it into place. */
-    static void replace(Path target, byte[] content) throws IOException {
+    public static void replace(Path target, byte[] content) throws IOException {
         Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
         try (FileChannel channel = FileChannel.open(
                 temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
@@ -28,15 +29,20 @@ final class DurableFiles {
         forceParent(target);
     }
 
+    /** Like {@link #replace(Path, byte[])}, for text in UTF-8. */
+    public static void replace(Path target, String text) throws IOException {
+        replace(target, text.getBytes(StandardCharsets.UTF_8));
+    }
+
     /** Deletes a file if it is there. */
-    static void delete(Path file) throws IOException {
+    public static void delete(Path file) throws IOException {
         if (Files.deleteIfExists(file)) {
             forceParent(file);
         }
     }
 
-    /** Fsyncs a directory. */
-    static void forceDirectory(Path directory) throws IOException {
+    /** Fsyncs a directory, which makes the creations, renames and deletions in it durable. */
+    public static void forceDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
