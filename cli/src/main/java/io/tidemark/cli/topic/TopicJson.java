@@ -5,15 +5,14 @@ import com.google.protobuf.ByteString;
 import io.tidemark.cli.terminal.Json;
 import io.tidemark.diagnostics.ReplicaReasons;
 import io.tidemark.metadata.image.TopicStates;
+import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicListing;
 import io.tidemark.v1.TopicStatus;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON form of a topic. */
@@ -93,10 +92,6 @@ record TopicJson(
     }
 
     private static String uuid(ByteString bytes) {
-        if (bytes.size() != 16) {
-            return "";
-        }
-        ByteBuffer buffer = bytes.asReadOnlyByteBuffer();
-        return new UUID(buffer.getLong(), buffer.getLong()).toString();
+        return Uuids.isId(bytes) ? Uuids.of(bytes).toString() : "";
     }
 }

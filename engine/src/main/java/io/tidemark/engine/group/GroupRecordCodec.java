@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.CoordinatorKey;
 import io.tidemark.v1.CoordinatorValue;
 import io.tidemark.v1.GroupCurrentValue;
@@ -19,7 +20,6 @@ import io.tidemark.v1.GroupRecordKey;
 import io.tidemark.v1.GroupTargetValue;
 import io.tidemark.v1.GroupUserValue;
 import io.tidemark.v1.KafkaMemberValue;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -50,7 +50,7 @@ public final class GroupRecordCodec {
         } else if (record instanceof GroupRecord.Offset it) {
             key.setOffset(GroupOffsetKey.newBuilder()
                     .setGroupId(it.groupId())
-                    .setTopicId(toWire(it.key().topicId()))
+                    .setTopicId(Uuids.toBytes(it.key().topicId()))
                     .setPartition(it.key().partition()));
         } else if (record instanceof GroupRecord.User it) {
             key.setUser(GroupEpochKey.newBuilder().setGroupId(it.groupId()));
@@ -273,7 +273,7 @@ public final class GroupRecordCodec {
         SortedMap<UUID, GroupPartitions.Builder> byTopic = new TreeMap<>();
         for (PartitionKey key : partitions) {
             byTopic.computeIfAbsent(
-                            key.topicId(), id -> GroupPartitions.newBuilder().setTopicId(toWire(id)))
+                            key.topicId(), id -> GroupPartitions.newBuilder().setTopicId(Uuids.toBytes(id)))
                     .addPartitions(key.partition());
         }
         return byTopic.values().stream().map(GroupPartitions.Builder::build).toList();
@@ -288,19 +288,10 @@ public final class GroupRecordCodec {
         return partitions;
     }
 
-    static ByteString toWire(UUID id) {
-        ByteBuffer bytes = ByteBuffer.allocate(16);
-        bytes.putLong(id.getMostSignificantBits())
-                .putLong(id.getLeastSignificantBits())
-                .flip();
-        return ByteString.copyFrom(bytes);
-    }
-
     static UUID fromWire(ByteString bytes) {
-        if (bytes.size() != 16) {
+        if (!Uuids.isId(bytes)) {
             throw new IllegalArgumentException("a topic id must have 16 bytes, not " + bytes.size());
         }
-        ByteBuffer buffer = bytes.asReadOnlyByteBuffer();
-        return new UUID(buffer.getLong(), buffer.getLong());
+        return Uuids.of(bytes);
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.engine.group;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.GroupMarkerValue;
 import io.tidemark.v1.GroupPendingOffset;
 import io.tidemark.v1.GroupPendingValue;
@@ -29,7 +30,7 @@ final class PendingRecordCodec {
                 .setSinceMs(pending.sinceMs());
         pending.offsets()
                 .forEach((key, entry) -> value.addOffsets(GroupPendingOffset.newBuilder()
-                        .setTopicId(GroupRecordCodec.toWire(key.topicId()))
+                        .setTopicId(Uuids.toBytes(key.topicId()))
                         .setPartition(key.partition())
                         .setOffset(GroupRecordCodec.toWire(entry.offset()))
                         .setOrder(entry.order())));

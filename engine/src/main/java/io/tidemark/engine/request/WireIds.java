@@ -2,7 +2,7 @@
 package io.tidemark.engine.request;
 
 import com.google.protobuf.ByteString;
-import java.nio.ByteBuffer;
+import io.tidemark.metadata.image.Uuids;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -12,19 +12,11 @@ public final class WireIds {
 
     /** The 16 bytes of an id. */
     public static ByteString toWire(UUID id) {
-        ByteBuffer bytes = ByteBuffer.allocate(16)
-                .putLong(id.getMostSignificantBits())
-                .putLong(id.getLeastSignificantBits())
-                .flip();
-        return ByteString.copyFrom(bytes);
+        return Uuids.toBytes(id);
     }
 
     /** Null when there are not 16 bytes. */
     public static @Nullable UUID fromWire(ByteString bytes) {
-        if (bytes.size() != 16) {
-            return null;
-        }
-        ByteBuffer buffer = bytes.asReadOnlyByteBuffer();
-        return new UUID(buffer.getLong(), buffer.getLong());
+        return Uuids.isId(bytes) ? Uuids.of(bytes) : null;
     }
 }

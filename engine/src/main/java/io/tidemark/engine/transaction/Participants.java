@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.transaction;
 
-import com.google.protobuf.ByteString;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.TransactionParticipant;
-import java.nio.ByteBuffer;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between partitions, groups and {@link TransactionParticipant}s. */
@@ -14,12 +12,8 @@ public final class Participants {
 
     /** A partition as a participant. */
     public static TransactionParticipant of(PartitionKey key) {
-        ByteBuffer id = ByteBuffer.allocate(16)
-                .putLong(key.topicId().getMostSignificantBits())
-                .putLong(key.topicId().getLeastSignificantBits())
-                .flip();
         return TransactionParticipant.newBuilder()
-                .setTopicId(ByteString.copyFrom(id))
+                .setTopicId(Uuids.toBytes(key.topicId()))
                 .setPartition(key.partition())
                 .build();
     }
@@ -31,10 +25,9 @@ public final class Participants {
 
     /** The participant's partition; null for a group or a malformed topic id. */
     public static @Nullable PartitionKey partition(TransactionParticipant participant) {
-        if (participant.hasGroupId() || participant.getTopicId().size() != 16) {
+        if (participant.hasGroupId() || !Uuids.isId(participant.getTopicId())) {
             return null;
         }
-        ByteBuffer id = participant.getTopicId().asReadOnlyByteBuffer();
-        return new PartitionKey(new UUID(id.getLong(), id.getLong()), participant.getPartition());
+        return new PartitionKey(Uuids.of(participant.getTopicId()), participant.getPartition());
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.kafka.source;
 
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.client.transfer.ReadSession;
+import io.tidemark.kafka.api.KafkaIds;
 import io.tidemark.mirror.source.SourceFetch;
 import io.tidemark.mirror.source.SourcePartition;
 import io.tidemark.mirror.source.SourceRead;
@@ -60,7 +61,7 @@ final class KafkaFetch {
             wanted.put(
                     name(i),
                     new FetchRequest.PartitionData(
-                            KafkaRoutes.id(position.partition().topicId()),
+                            KafkaIds.toKafka(position.partition().topicId()),
                             position.offset(),
                             FetchRequest.INVALID_LOG_START_OFFSET,
                             fetch.partitionMaxBytes(),
@@ -94,7 +95,7 @@ final class KafkaFetch {
         Map<Uuid, String> names = new HashMap<>();
         fetch.positions()
                 .forEach(position -> names.put(
-                        KafkaRoutes.id(position.partition().topicId()),
+                        KafkaIds.toKafka(position.partition().topicId()),
                         position.partition().topic()));
         Map<TopicPartition, PartitionData> found = response.responseData(names, MIN_VERSION);
         Map<TopicPartition, ListOffsetsPartition> lookups = new HashMap<>();

@@ -2,6 +2,7 @@
 package io.tidemark.kafka.source;
 
 import io.tidemark.client.metadata.NodeAddress;
+import io.tidemark.kafka.api.KafkaIds;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.SourceRoutes;
 import java.util.ArrayList;
@@ -12,10 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
@@ -35,14 +34,6 @@ final class KafkaRoutes {
         this.network = network;
         this.bootstrap = bootstrap;
         this.clusterId = clusterId;
-    }
-
-    static UUID id(Uuid id) {
-        return new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits());
-    }
-
-    static Uuid id(UUID id) {
-        return new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits());
     }
 
     SourceRoutes lookUp(Set<String> topics) {
@@ -93,7 +84,7 @@ final class KafkaRoutes {
                 }
             }
             if (error == Errors.NONE) {
-                found.put(topic.name(), new SourceRoutes.Topic(id(topic.topicId()), leaders));
+                found.put(topic.name(), new SourceRoutes.Topic(KafkaIds.fromKafka(topic.topicId()), leaders));
             } else if (error != Errors.UNKNOWN_TOPIC_OR_PARTITION) {
                 problem = "cannot describe Kafka topic " + topic.name() + ": " + error.message();
             }

@@ -2,6 +2,7 @@
 package io.tidemark.kafka.source;
 
 import io.tidemark.client.metadata.NodeAddress;
+import io.tidemark.kafka.api.KafkaIds;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.SourceOffset;
@@ -72,7 +73,7 @@ final class KafkaSource implements MirrorSource {
         }
         return new SourceTopic(
                 topic.name(),
-                KafkaRoutes.id(topic.topicId()),
+                KafkaIds.fromKafka(topic.topicId()),
                 topic.partitions().size(),
                 List.of());
     }

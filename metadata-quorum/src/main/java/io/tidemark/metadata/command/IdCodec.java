@@ -3,7 +3,7 @@ package io.tidemark.metadata.command;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.metadata.image.PartitionKey;
-import java.nio.ByteBuffer;
+import io.tidemark.metadata.image.Uuids;
 import java.util.Arrays;
 import java.util.UUID;
 
@@ -14,18 +14,14 @@ final class IdCodec {
     private IdCodec() {}
 
     static ByteString write(UUID id) {
-        ByteBuffer bytes = ByteBuffer.allocate(ID_SIZE_BYTES);
-        bytes.putLong(id.getMostSignificantBits());
-        bytes.putLong(id.getLeastSignificantBits());
-        return ByteString.copyFrom(bytes.flip());
+        return Uuids.toBytes(id);
     }
 
     static UUID read(ByteString bytes, String what) throws MetadataFormatException {
         if (bytes.size() != ID_SIZE_BYTES) {
             throw new MetadataFormatException("a " + what + " has " + bytes.size() + " bytes, not " + ID_SIZE_BYTES);
         }
-        ByteBuffer buffer = bytes.asReadOnlyByteBuffer();
-        return new UUID(buffer.getLong(), buffer.getLong());
+        return Uuids.of(bytes);
     }
 
     static PartitionKey key(ByteString topicId, int partition) throws MetadataFormatException {
@@ -34,7 +30,6 @@ final class IdCodec {
 
     /** Never fails, because a table must be able to index any row. */
     static UUID rowKey(ByteString bytes) {
-        ByteBuffer id = ByteBuffer.wrap(Arrays.copyOf(bytes.toByteArray(), ID_SIZE_BYTES));
-        return new UUID(id.getLong(), id.getLong());
+        return Uuids.of(ByteString.copyFrom(Arrays.copyOf(bytes.toByteArray(), ID_SIZE_BYTES)));
     }
 }

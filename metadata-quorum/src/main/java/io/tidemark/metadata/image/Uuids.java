@@ -22,7 +22,15 @@ public final class Uuids {
 
     /** Decodes an id; returns {@link #NONE} unless there are 16 bytes. */
     public static UUID of(ByteString bytes) {
+        if (!isId(bytes)) {
+            return NONE;
+        }
         ByteBuffer buffer = bytes.asReadOnlyByteBuffer();
-        return bytes.size() == 16 ? new UUID(buffer.getLong(), buffer.getLong()) : NONE;
+        return new UUID(buffer.getLong(), buffer.getLong());
+    }
+
+    /** Whether there are 16 bytes. */
+    public static boolean isId(ByteString bytes) {
+        return bytes.size() == 16;
     }
 }

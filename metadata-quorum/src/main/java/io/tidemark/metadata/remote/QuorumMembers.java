@@ -1,47 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.remote;
 
-import com.google.protobuf.ByteString;
 import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.image.Endpoint;
+import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.DescribeQuorumResponse;
 import io.tidemark.v1.QuorumVoter;
-import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.UUID;
 
 /** Voters to and from the wire. */
 public final class QuorumMembers {
-    private static final int ID_SIZE_BYTES = 16;
 
     private QuorumMembers() {}
 
     static QuorumVoter write(QuorumMember member) {
-        ByteBuffer id = ByteBuffer.allocate(ID_SIZE_BYTES);
-        id.putLong(member.directoryId().getMostSignificantBits())
-                .putLong(member.directoryId().getLeastSignificantBits());
         return QuorumVoter.newBuilder()
                 .setNodeId(member.nodeId())
                 .setRaftAddress(member.address().raft().toString())
                 .setAddress(member.address().grpc().toString())
-                .setDirectoryId(ByteString.copyFrom(id.flip()))
+                .setDirectoryId(Uuids.toBytes(member.directoryId()))
                 .build();
     }
 
     /**
-     * A voter as told.
+     * Decodes a voter.
      *
      * @throws IllegalArgumentException with a one-line message when the message makes no sense
      */
     public static QuorumMember read(QuorumVoter message) {
-        if (message.getDirectoryId().size() != ID_SIZE_BYTES) {
+        if (!Uuids.isId(message.getDirectoryId())) {
             throw new IllegalArgumentException("voter " + message.getNodeId() + " has no directory id");
         }
-        ByteBuffer id = message.getDirectoryId().asReadOnlyByteBuffer();
         return new QuorumMember(
                 new VoterAddress(
                         message.getNodeId(), endpoint(message.getRaftAddress()), endpoint(message.getAddress())),
-                new UUID(id.getLong(), id.getLong()));
+                Uuids.of(message.getDirectoryId()));
     }
 
     /** The voters that a node names. */
