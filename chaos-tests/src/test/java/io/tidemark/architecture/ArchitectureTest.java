@@ -32,6 +32,7 @@ class ArchitectureTest {
     private static final String GENERATED = "io.tidemark.v1..";
     private static final DescribedPredicate<JavaClass> PURE = resideInAnyPackage(
             "io.tidemark.config..",
+            "io.tidemark.rate..",
             "io.tidemark.backup.capture..",
             "io.tidemark.backup.catalog..",
             "io.tidemark.backup.restore.plan..",

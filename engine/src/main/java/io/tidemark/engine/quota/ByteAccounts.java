@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.quota;
 
+import io.tidemark.rate.TokenBucket;
 import io.tidemark.security.FairShare;
 import java.util.HashMap;
 import java.util.Map;
@@ -22,16 +23,11 @@ public final class ByteAccounts {
     private long nextSweepMs = Long.MIN_VALUE;
 
     private static final class Account {
-        double usedBytes;
-        long rate;
-        long atMs;
+        /** Has no capacity, so its balance is minus the bytes in use, and 0 for an idle user. */
+        final TokenBucket bucket = new TokenBucket();
 
         @Nullable
         String opener;
-
-        double usedAt(long nowMs) {
-            return Math.max(0, usedBytes - (nowMs - atMs) / 1e3 * rate);
-        }
     }
 
     /** Keeps separate accounts for at most this many users at a time. */
@@ -58,10 +54,9 @@ public final class ByteAccounts {
     }
 
     private static int charge(Account account, long rate, long bytes, long nowMs) {
-        account.usedBytes = Math.max(0, account.usedAt(nowMs) + bytes);
-        account.rate = rate;
-        account.atMs = nowMs;
-        return (int) Math.ceil(Math.max(0, account.usedBytes - rate) * 1e3 / rate);
+        account.bucket.setRate(rate, 0, nowMs);
+        account.bucket.take(bytes, nowMs);
+        return (int) Math.ceil(account.bucket.msUntil((double) -rate, nowMs));
     }
 
     private Account accountOf(String name, @Nullable String opener, long nowMs) {
@@ -89,7 +84,7 @@ public final class ByteAccounts {
     }
 
     private void sweep(long nowMs) {
-        accounts.values().removeIf(account -> account.usedAt(nowMs) == 0);
+        accounts.values().removeIf(account -> account.bucket.balance(nowMs) == 0);
         openedBy.clear();
         accounts.values().forEach(this::countOpener);
     }
