@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,9 +102,8 @@ class DemoInterruptTest {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        Awaitility.await(what)
-                .dontCatchUncaughtExceptions()
-                .pollInSameThread()
+        Polling.await()
+                .alias(what)
                 .pollInterval(Duration.ofMillis(20))
                 .atMost(Duration.ofSeconds(LIMIT_SECONDS))
                 .until(condition::getAsBoolean);

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -110,9 +109,7 @@ class NodeExampleTest {
     }
 
     private static void awaitText(Path log, String text) throws IOException {
-        Awaitility.await()
-                .dontCatchUncaughtExceptions()
-                .pollInSameThread()
+        Polling.await()
                 .pollInterval(Duration.ofMillis(20))
                 .atMost(Duration.ofSeconds(FETCH_LIMIT_SECONDS))
                 .untilAsserted(() -> assertThat(Distribution.text(log)).contains(text));

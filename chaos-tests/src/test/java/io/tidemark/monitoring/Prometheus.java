@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.contentOf;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.tidemark.chaos.process.ProcessCluster;
+import io.tidemark.command.Polling;
 import io.tidemark.metadata.ratis.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -21,7 +22,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.awaitility.Awaitility;
 
 /** Debian's Prometheus on loopback with the shipped configuration and rules, in which a minute is shortened to three seconds. */
 final class Prometheus implements AutoCloseable {
@@ -92,14 +92,9 @@ final class Prometheus implements AutoCloseable {
 
     /** Waits until the query returns a series. */
     void await(String query) {
-        Awaitility.await()
-                .dontCatchUncaughtExceptions()
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(250))
-                .atMost(LIMIT)
-                .untilAsserted(() -> assertThat(query(query))
-                        .as(() -> query + "; alerts: " + query("ALERTS"))
-                        .isNotEmpty());
+        Polling.await().pollInterval(Duration.ofMillis(250)).atMost(LIMIT).untilAsserted(() -> assertThat(query(query))
+                .as(() -> query + "; alerts: " + query("ALERTS"))
+                .isNotEmpty());
     }
 
     void awaitFiring(String... alerts) {

@@ -3,6 +3,7 @@ package io.tidemark.programs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.command.Polling;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.TerminalFailureException;
 import org.awaitility.core.ThrowingRunnable;
@@ -36,11 +36,9 @@ final class Program implements AutoCloseable {
     /** Repeats a check until it throws nothing. The program must keep running meanwhile. */
     void await(ThrowingRunnable check) throws IOException {
         try {
-            Awaitility.await()
+            Polling.await()
                     .atMost(LIMIT)
                     .pollInterval(PAUSE)
-                    .pollInSameThread()
-                    .dontCatchUncaughtExceptions()
                     .ignoreExceptions()
                     .failFast("the program exited", () -> !process.isAlive())
                     .untilAsserted(check);

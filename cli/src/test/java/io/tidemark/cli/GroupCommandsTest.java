@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli;
 
-import io.tidemark.testkit.EmbeddedCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -17,15 +16,9 @@ import io.tidemark.client.consumer.RebalanceListener;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
-import io.tidemark.engine.broker.Node;
-import io.tidemark.engine.broker.NodeConfig;
-import io.tidemark.metadata.ratis.DirectoryFormat;
+import io.tidemark.testkit.EmbeddedCluster;
 import java.io.ByteArrayOutputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,14 +29,11 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Groups as people meet them: consumers and commands against a whole node. */
 class GroupCommandsTest {
     private static final int PARTITIONS = 4;
-
 
     private String bootstrap = "";
 
@@ -57,7 +47,6 @@ class GroupCommandsTest {
             checkCommands();
         }
     }
-
 
     private void createTopic(String name) {
         try (Admin admin = Admin.create(ClientConfig.of(bootstrap))) {
@@ -169,12 +158,6 @@ class GroupCommandsTest {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        Awaitility.await(what)
-                .dontCatchUncaughtExceptions()
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(10))
-                .atMost(Duration.ofMinutes(1))
-                .ignoreExceptionsInstanceOf(Exception.class)
-                .until(condition::getAsBoolean);
+        Polling.await().alias(what).ignoreExceptionsInstanceOf(Exception.class).until(condition::getAsBoolean);
     }
 }

@@ -10,11 +10,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -93,11 +91,7 @@ class LiveCommandsTest {
 
     /** Any node may serve a command, and it may not have the latest metadata yet. */
     private void awaitOutput(String command, String... parts) {
-        Awaitility.await()
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(10))
-                .atMost(Duration.ofMinutes(1))
-                .untilAsserted(() -> assertThat(run(0, command).out()).contains(parts));
+        Polling.await().untilAsserted(() -> assertThat(run(0, command).out()).contains(parts));
     }
 
     @Test

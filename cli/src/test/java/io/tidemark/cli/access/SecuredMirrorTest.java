@@ -2,8 +2,8 @@
 package io.tidemark.cli.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
+import io.tidemark.cli.Polling;
 import io.tidemark.client.consumer.GroupConsumer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -95,8 +95,7 @@ class SecuredMirrorTest {
         try (GroupConsumer reader = GroupConsumer.create(
                 east.cluster.clientConfig().with("group.id", "payroll").with("auto.offset.reset", "earliest"))) {
             reader.subscribe(List.of("orders"));
-            await().pollInSameThread().atMost(Duration.ofMinutes(1)).until(() -> !reader.poll(Duration.ofMillis(100))
-                    .isEmpty());
+            Polling.await().until(() -> !reader.poll(Duration.ofMillis(100)).isEmpty());
             assertThat(west.admin(failback + " --dry-run"))
                     .contains("orders is copied in full")
                     .contains("Describe on all groups");

@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tidemark.cli.CommandRun;
 import io.tidemark.cli.NetworkClients;
+import io.tidemark.cli.Polling;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.diagnostics.Diagnostics;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -166,9 +166,7 @@ class LeaderLossDrillTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        Awaitility.await()
-                .dontCatchUncaughtExceptions()
-                .pollInSameThread()
+        Polling.await()
                 .pollInterval(Duration.ofMillis(20))
                 .atMost(PATIENCE)
                 .ignoreExceptionsInstanceOf(Exception.class)

@@ -11,6 +11,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.tidemark.cli.CommandRun;
 import io.tidemark.cli.NetworkClients;
+import io.tidemark.cli.Polling;
 import io.tidemark.engine.broker.Node;
 import io.tidemark.engine.broker.NodeConfig;
 import io.tidemark.metadata.ratis.DirectoryFormat;
@@ -30,7 +31,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 
 /** Nodes in this JVM: 1 to 3 are brokers and voters, 4 is only a broker. Commands go through node 4. */
 final class TestNodes implements AutoCloseable {
@@ -119,9 +119,8 @@ final class TestNodes implements AutoCloseable {
 
     /** Repeats a command until it prints the text. */
     void awaitOutput(String command, String text) {
-        Awaitility.await(command)
-                .dontCatchUncaughtExceptions()
-                .pollInSameThread()
+        Polling.await()
+                .alias(command)
                 .pollInterval(Duration.ofMillis(100))
                 .atMost(Duration.ofMinutes(2))
                 .untilAsserted(() -> assertThat(run(command).out()).contains(text));

@@ -4,6 +4,7 @@ package io.tidemark.cli.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.cli.FakeCluster;
+import io.tidemark.cli.Polling;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
@@ -13,11 +14,9 @@ import io.tidemark.diagnostics.SilentNodes;
 import io.tidemark.v1.ErrorCode;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -42,12 +41,7 @@ class StallWatchTest {
     }
 
     private void awaitTold(String text) {
-        Awaitility.await()
-                .dontCatchUncaughtExceptions()
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(1))
-                .atMost(Duration.ofMinutes(1))
-                .untilAsserted(() -> assertThat(told()).contains(text));
+        Polling.await().untilAsserted(() -> assertThat(told()).contains(text));
     }
 
     @Test
@@ -111,11 +105,6 @@ class StallWatchTest {
     }
 
     private static void awaitAtLeast(AtomicLong count, long least) {
-        Awaitility.await()
-                .dontCatchUncaughtExceptions()
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(1))
-                .atMost(Duration.ofMinutes(1))
-                .until(() -> count.get() >= least);
+        Polling.await().until(() -> count.get() >= least);
     }
 }

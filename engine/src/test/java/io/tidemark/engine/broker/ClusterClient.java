@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.tidemark.engine.Polling;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
 import io.tidemark.v1.Acks;
@@ -44,7 +45,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
-import org.awaitility.Awaitility;
 
 /** A plain gRPC client of a few nodes on the loopback, as small as a client can be. */
 final class ClusterClient implements AutoCloseable {
@@ -215,13 +215,7 @@ final class ClusterClient implements AutoCloseable {
 
     /** The condition may throw while the node does not serve or has not received the topic yet. */
     static void await(String what, BooleanSupplier condition) {
-        Awaitility.await(what)
-                .dontCatchUncaughtExceptions()
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(10))
-                .atMost(Duration.ofMinutes(1))
-                .ignoreExceptionsInstanceOf(Exception.class)
-                .until(condition::getAsBoolean);
+        Polling.await().alias(what).ignoreExceptionsInstanceOf(Exception.class).until(condition::getAsBoolean);
     }
 
     @Override

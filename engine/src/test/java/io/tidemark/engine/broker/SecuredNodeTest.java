@@ -19,6 +19,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
+import io.tidemark.engine.Polling;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import io.tidemark.metadata.ratis.FreePorts;
 import io.tidemark.pki.CertificateAuthority;
@@ -51,13 +52,11 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.HttpsURLConnection;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -112,13 +111,7 @@ class SecuredNodeTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        Awaitility.await()
-                .dontCatchUncaughtExceptions()
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(5))
-                .atMost(Duration.ofMinutes(1))
-                .ignoreExceptionsInstanceOf(Exception.class)
-                .until(condition::getAsBoolean);
+        Polling.await().ignoreExceptionsInstanceOf(Exception.class).until(condition::getAsBoolean);
     }
 
     private ClientTls credentials(@Nullable CertifiedKey key) throws IOException {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.integration.kafka;
 
+import io.tidemark.integration.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,7 +13,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.awaitility.Awaitility;
 
 /** Kafka's Java clients with string records, and waits. */
 public final class DataClients {
@@ -55,11 +55,6 @@ public final class DataClients {
     }
 
     public static void await(Callable<Boolean> condition) throws Exception {
-        Awaitility.await()
-                .dontCatchUncaughtExceptions()
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(5))
-                .atMost(Duration.ofMinutes(2))
-                .until(condition);
+        Polling.await().atMost(Duration.ofMinutes(2)).until(condition);
     }
 }

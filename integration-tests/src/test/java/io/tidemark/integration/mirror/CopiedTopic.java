@@ -4,6 +4,7 @@ package io.tidemark.integration.mirror;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;
+import io.tidemark.integration.Polling;
 import io.tidemark.testkit.EmbeddedCluster;
 import io.tidemark.v1.MirrorPartitionState;
 import io.tidemark.v1.MirrorPartitionStatus;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.awaitility.Awaitility;
 
 /** A one-partition mirror topic with a link of the same name. */
 record CopiedTopic(EmbeddedCluster target, Admin admin, String name) implements AutoCloseable {
@@ -31,11 +31,8 @@ record CopiedTopic(EmbeddedCluster target, Admin admin, String name) implements 
     }
 
     static <T> T await(Supplier<T> value, Predicate<T> condition) {
-        return Awaitility.await()
-                .dontCatchUncaughtExceptions()
-                .pollInSameThread()
+        return Polling.await()
                 .pollInterval(Duration.ofMillis(25))
-                .atMost(Duration.ofMinutes(1))
                 .ignoreExceptionsInstanceOf(Exception.class)
                 .until(value::get, condition);
     }

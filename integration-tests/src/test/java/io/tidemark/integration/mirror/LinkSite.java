@@ -16,6 +16,7 @@ import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.integration.Polling;
 import io.tidemark.testkit.EmbeddedCluster;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorProblemKind;
@@ -34,7 +35,6 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 
 /** One in-process cluster of a mirror test, with its clients. Records go to partition 0. */
 final class LinkSite implements AutoCloseable {
@@ -58,11 +58,8 @@ final class LinkSite implements AutoCloseable {
 
     /** Repeats the assertions until they hold. */
     static void eventually(Runnable assertions) {
-        Awaitility.await()
-                .dontCatchUncaughtExceptions()
-                .pollInSameThread()
+        Polling.await()
                 .pollInterval(Duration.ofMillis(25))
-                .atMost(Duration.ofMinutes(1))
                 .ignoreExceptionsInstanceOf(RuntimeException.class)
                 .untilAsserted(assertions::run);
     }

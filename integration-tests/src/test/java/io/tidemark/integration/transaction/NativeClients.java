@@ -14,6 +14,7 @@ import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.client.producer.TransactionalProducer;
+import io.tidemark.integration.Polling;
 import io.tidemark.v1.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,17 +23,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
 /** Writes and reads text with Tidemark's own clients. */
 record NativeClients(ClientConfig config) {
     static ConditionFactory await() {
-        return Awaitility.await()
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(10))
-                .ignoreExceptionsInstanceOf(TidemarkException.class)
-                .atMost(Duration.ofMinutes(1));
+        return Polling.await().ignoreExceptionsInstanceOf(TidemarkException.class);
     }
 
     /** Its transactions outlast any test, unless the settings say otherwise. */

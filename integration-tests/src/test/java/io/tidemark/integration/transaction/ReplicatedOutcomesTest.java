@@ -8,6 +8,7 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.client.producer.TransactionalProducer;
+import io.tidemark.integration.Polling;
 import io.tidemark.testkit.EmbeddedCluster;
 import io.tidemark.v1.ElectionKind;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -102,11 +102,6 @@ class ReplicatedOutcomesTest {
     }
 
     private static void eventually(Runnable assertions) {
-        Awaitility.await()
-                .dontCatchUncaughtExceptions()
-                .pollInSameThread()
-                .atMost(Duration.ofMinutes(1))
-                .ignoreExceptionsInstanceOf(RuntimeException.class)
-                .untilAsserted(assertions::run);
+        Polling.await().ignoreExceptionsInstanceOf(RuntimeException.class).untilAsserted(assertions::run);
     }
 }

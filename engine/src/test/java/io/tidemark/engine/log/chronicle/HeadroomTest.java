@@ -4,6 +4,7 @@ package io.tidemark.engine.log.chronicle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.engine.Polling;
 import io.tidemark.engine.log.BatchCount;
 import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.DiskFullException;
@@ -15,9 +16,7 @@ import io.tidemark.engine.runtime.OffsetsTopic;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.UUID;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,12 +68,7 @@ class HeadroomTest {
     private void awaitFirstSegmentDeleted() {
         Path first = new SegmentFiles(directory.resolve(LogDirectory.name("orders", new LogIdentity(TOPIC_ID, 0))))
                 .segment(0);
-        Awaitility.await()
-                .dontCatchUncaughtExceptions()
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(2))
-                .atMost(Duration.ofMinutes(1))
-                .until(() -> Files.notExists(first));
+        Polling.await().until(() -> Files.notExists(first));
     }
 
     @ParameterizedTest

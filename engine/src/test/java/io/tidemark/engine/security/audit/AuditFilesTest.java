@@ -11,6 +11,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.tidemark.engine.Polling;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
@@ -24,11 +25,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,11 +57,7 @@ class AuditFilesTest {
 
     /** Closing waits only two seconds, and denials are written after the fsync of the changes. */
     private static void awaitText(Path file, String text) throws IOException {
-        Awaitility.await()
-                .dontCatchUncaughtExceptions()
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(5))
-                .atMost(Duration.ofMinutes(1))
+        Polling.await()
                 .ignoreExceptionsInstanceOf(Exception.class)
                 .untilAsserted(() -> assertThat(Files.readString(file)).contains(text));
     }

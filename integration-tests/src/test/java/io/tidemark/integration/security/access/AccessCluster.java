@@ -3,6 +3,7 @@ package io.tidemark.integration.security.access;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.integration.Polling;
 import io.tidemark.metadata.ratis.FreePorts;
 import io.tidemark.security.Acls;
 import io.tidemark.testkit.ClusterSecurity;
@@ -19,13 +20,11 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 
 /** One node that enforces ACLs and admits anonymous callers, with the topic "orders" and the group "billing". */
 final class AccessCluster implements AutoCloseable {
@@ -162,12 +161,7 @@ final class AccessCluster implements AutoCloseable {
     }
 
     static void await(Callable<Boolean> condition) throws Exception {
-        Awaitility.await()
-                .dontCatchUncaughtExceptions()
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(5))
-                .atMost(Duration.ofMinutes(1))
-                .until(condition);
+        Polling.await().until(condition);
     }
 
     @Override
