@@ -63,6 +63,7 @@ public final class TransactionMutants {
                         "onCut",
                         new Change.Returns(null)),
                 mutant("marker-expiry-unmarked", "log.Compactor", "expiredMarker", new Change.ReplacesInt(1, 0)),
+                mutant("orphans-stay-open", "runtime.OrphanCheck", "tick", new Change.Returns(null)),
                 mutant("aborted-records-served", "runtime.Outcomes", "isAborted", NO),
                 mutant("pending-offsets-ignored", "group.Group", "isPending", NO));
     }

@@ -114,6 +114,7 @@ final class Coverage {
             "transaction v2 commit offset INVALID_PRODUCER_EPOCH",
             "transaction v2 fetch offset COORDINATOR_LOADING",
             "transaction v2 repeated commit",
+            "all transactions end after their state was lost",
             "operator's abort UNSPECIFIED",
             "request arrives after it was repeated",
             "late copy of a GRANT",

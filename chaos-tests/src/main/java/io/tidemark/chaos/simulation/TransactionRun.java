@@ -4,6 +4,8 @@ package io.tidemark.chaos.simulation;
 import io.tidemark.chaos.simulation.clients.SimStableReader;
 import io.tidemark.chaos.simulation.clients.SimTransactionalApp;
 import io.tidemark.chaos.simulation.clients.TransactionJournal;
+import io.tidemark.chaos.simulation.cluster.Machine;
+import io.tidemark.chaos.simulation.cluster.SimBroker;
 import io.tidemark.chaos.simulation.cluster.SimNetwork;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.chaos.simulation.cluster.World;
@@ -85,9 +87,21 @@ final class TransactionRun {
                 () -> apps.stream().allMatch(SimTransactionalApp::hasReadOffset)
                         ? null
                         : "a group has no stable offset");
+        await("every request gets one response", SETTLE_LIMIT_MS, runFor, this::unanswered);
         if (stage.world().violation() == null) {
             model.judge(journal);
         }
+    }
+
+    private @Nullable String unanswered() {
+        for (Machine machine : stage.machines()) {
+            SimBroker broker = machine.broker();
+            if (broker != null && broker.coordinators().unanswered() != 0) {
+                return "broker " + machine.node() + " owes "
+                        + broker.coordinators().unanswered();
+            }
+        }
+        return null;
     }
 
     private void await(String invariant, long limitMs, LongConsumer runFor, Supplier<@Nullable String> missing) {

@@ -32,7 +32,7 @@ final class Calls {
     private final Map<Integer, Open> connections = new TreeMap<>();
     private int opened;
 
-    /** A broker's side of a request. It responds at most once. */
+    /** A broker's side of a request. It responds once, unless the broker dies. */
     interface Service<R> {
         void serve(SimBroker broker, RequestContext context, Consumer<R> respond);
     }
@@ -119,14 +119,22 @@ final class Calls {
                     .deliverAfter(
                             prng.between(10_000, prng.chance(0.7) ? 200_000 : 2_000_000),
                             broker,
-                            target -> service.serve((SimBroker) target, open.context(), lost -> {}));
+                            target -> serve((SimBroker) target, service, open.context(), lost -> {}));
         } else {
-            open.connection().toServer(target -> service.serve((SimBroker) target, open.context(), respond));
+            open.connection().toServer(target -> serve((SimBroker) target, service, open.context(), respond));
         }
         world.after(isDelayed ? prng.between(1_000, 20_000) : TIMEOUT_MICROS, client, World.CLIENT, () -> {
             if (open.failures().contains(failure)) {
                 abandon(open);
             }
+        });
+    }
+
+    private static <R> void serve(SimBroker broker, Service<R> service, RequestContext context, Consumer<R> respond) {
+        broker.coordinators().countUnanswered(1);
+        service.serve(broker, context, response -> {
+            broker.coordinators().countUnanswered(-1);
+            respond.accept(response);
         });
     }
 

@@ -38,6 +38,7 @@ public final class SimCoordinators {
     private final TransactionHost transactionHost;
     private final GroupRequests groups;
     private final TransactionRequests transactions;
+    private int unanswered;
 
     SimCoordinators(SimBroker broker, SimNetwork network, PartitionDirectory directory) {
         this.broker = broker;
@@ -90,6 +91,15 @@ public final class SimCoordinators {
 
     public TransactionRequests transactions() {
         return transactions;
+    }
+
+    /** The requests of transactional clients that this process has received and not responded to. */
+    public int unanswered() {
+        return unanswered;
+    }
+
+    public void countUnanswered(int change) {
+        unanswered += change;
     }
 
     /** Passes on an operation's response. An exception, which a future would hide, ends the run. */

@@ -48,7 +48,11 @@ public final class TransactionOperator {
             configs.put("segment.ms", prng.pick(List.of("300", "2000")));
             configs.put("delete.retention.ms", prng.pick(List.of("0", "2000")));
         }
-        if (prng.chance(0.3)) {
+        if (prng.chance(0.1)) {
+            // Faults can then take committed records, after which every transaction must still end.
+            configs.put("min.insync.replicas", "1");
+            configs.put("unclean.leader.election.enable", "true");
+        } else if (prng.chance(0.3)) {
             configs.put("durability", "flushed");
         }
         return new CreateTopic(name, prng.uuid(), partitions, 3, configs, List.of());

@@ -77,6 +77,7 @@ public final class TransactionModel {
     /** Checks the clients' history against the committed records. Nothing is promised once the coordinators have lost state. */
     public void judge(TransactionJournal journal) {
         if (!stage.keepsTransactionState()) {
+            stage.world().reached("all transactions end after their state was lost");
             return;
         }
         Map<String, TransactionHistory.FinalRead> finalReads = new TreeMap<>();
