@@ -52,7 +52,11 @@ public final class TransactionBenchmark implements Callable<Integer> {
             System.err.println("--pairs, --warm-up-s and --measure-s must be at least 1");
             return CommandLine.ExitCode.USAGE;
         }
-        SystemOptions options = new SystemOptions(Files.createDirectories(work.toAbsolutePath()), "1g", null);
+        Path directory = Files.createDirectories(work.toAbsolutePath());
+        // Without Tidemark's class archive, because Kafka has none.
+        Setup setup = new Setup(
+                Setup.RELEASE_HOME, false, Map.of(), Setup.installed(directory).kafka());
+        SystemOptions options = new SystemOptions(directory, "1g", null, setup);
         List<String> names = List.of("tidemark-kafka", isTuned ? "kafka-tuned" : "kafka");
         List<List<Turn>> turns = List.of(new ArrayList<>(), new ArrayList<>());
         for (int pair = 0; pair < pairs; pair++) {
