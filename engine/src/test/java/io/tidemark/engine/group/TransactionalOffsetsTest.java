@@ -3,6 +3,7 @@ package io.tidemark.engine.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.engine.group.GroupRequest.CommitInTransaction;
 import io.tidemark.engine.group.GroupRequest.EndTransaction;
 import io.tidemark.engine.group.KafkaGroupRequest.Identity;
@@ -161,6 +162,19 @@ class TransactionalOffsetsTest {
         assertThat(errorOf(new Identity("c", "", epoch))).isEqualTo(GroupError.NONE);
         assertThat(errorOf(new Identity("c", "", epoch + 1))).isEqualTo(GroupError.ILLEGAL_GENERATION);
         assertThat(errorOf(new Identity("gone", "", epoch))).isEqualTo(GroupError.UNKNOWN_MEMBER);
+    }
+
+    @Test
+    void aNativeMemberMustOwnEveryPartition() {
+        Member member = new Member("", "", "", new TreeSet<>(List.of("a")), 1_000, "", "", ByteString.EMPTY);
+        int epoch = ((GroupReply.Assigned) rig.call(new GroupRequest.Heartbeat("g", "n", 0, member, 0, 0, 0)))
+                .memberEpoch();
+        Identity caller = new Identity("n", "", epoch);
+        SortedMap<PartitionKey, CommittedOffset> partlyForeign = offsets("a", 1, 10);
+        partlyForeign.putAll(offsets("wide", 1, 10));
+        assertThat(rig.error(send(caller, 1, 1, partlyForeign))).isEqualTo(GroupError.PARTITION_NOT_OWNED);
+        assertThat(rig.group().pending()).isEmpty();
+        assertThat(errorOf(caller)).isEqualTo(GroupError.NONE);
     }
 
     @Test

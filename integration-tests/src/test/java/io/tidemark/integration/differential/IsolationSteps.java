@@ -66,7 +66,7 @@ final class IsolationSteps {
             ((MemoryRecords) result.records()).batches().forEach(batch -> batches.add(describe(batch)));
             result.setRecords(MemoryRecords.EMPTY);
             if (result.abortedTransactions() == null) {
-                result.setAbortedTransactions(List.of());
+                result.setAbortedTransactions(new ArrayList<>());
             }
             result.abortedTransactions().forEach(aborted -> aborted.setProducerId(alias(aborted.producerId())));
             result.abortedTransactions().sort(Comparator.comparingLong(aborted -> aborted.firstOffset()));
@@ -142,8 +142,8 @@ final class IsolationSteps {
         transactions.<DescribeTransactionsResponseData>call(
                 new DescribeTransactionsRequestData().setTransactionalIds(List.of(id)),
                 0,
-                response -> response.transactionStates().forEach(state -> state.setProducerEpoch(
-                                (short) (state.producerEpoch() - producer.current.epoch()))
+                response -> response.transactionStates().forEach(state -> state.setProducerId(alias(state.producerId()))
+                        .setProducerEpoch((short) (state.producerEpoch() - producer.current.epoch()))
                         .setTransactionStartTimeMs(
                                 state.transactionState().equals("Ongoing")
                                         ? Long.signum(state.transactionStartTimeMs())
