@@ -84,7 +84,7 @@ final class TransactionApis {
         }
         return add(call, add.build()).thenApply(result -> {
             AddPartitionsToTxnResponseData response = new AddPartitionsToTxnResponseData();
-            Errors whole = error(result.getError(), call.version() >= FENCED_VERSION, false);
+            Errors whole = addError(result.getError(), call.version());
             Iterator<ErrorCode> each = result.getPartitionErrorsList().iterator();
             for (var topic : request.v3AndBelowTopics()) {
                 AddPartitionsToTxnTopicResult results = new AddPartitionsToTxnTopicResult().setName(topic.name());
@@ -121,9 +121,17 @@ final class TransactionApis {
         return add(call, add).thenApply(result -> {
             Errors error = result.getError() == ErrorCode.ERROR_CODE_NOT_AUTHORIZED
                     ? Errors.GROUP_AUTHORIZATION_FAILED
-                    : error(result.getError(), call.version() >= FENCED_VERSION, call.version() >= ABORTABLE_VERSION);
+                    : addError(result.getError(), call.version());
             return new AddOffsetsToTxnResponseData().setErrorCode(error.code());
         });
+    }
+
+    /** Kafka reports every other epoch than the current one as fenced. */
+    private static Errors addError(ErrorCode code, short version) {
+        return error(
+                code == ErrorCode.ERROR_CODE_INVALID_PRODUCER_EPOCH ? ErrorCode.ERROR_CODE_PRODUCER_FENCED : code,
+                version >= FENCED_VERSION,
+                version >= ABORTABLE_VERSION);
     }
 
     private CompletableFuture<AddToTransactionResponse> add(KafkaCall call, AddToTransactionRequest request) {
