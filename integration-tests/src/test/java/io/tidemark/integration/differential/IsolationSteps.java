@@ -64,10 +64,16 @@ final class IsolationSteps {
         client.<FetchResponseData>call(request, client.version(ApiKeys.FETCH), response -> {
             var result = response.responses().get(0).partitions().get(0);
             ((MemoryRecords) result.records()).batches().forEach(batch -> batches.add(describe(batch)));
+            long lastOffset = ((MemoryRecords) result.records())
+                    .lastBatch()
+                    .map(RecordBatch::lastOffset)
+                    .orElse(-1L);
             result.setRecords(MemoryRecords.EMPTY);
             if (result.abortedTransactions() == null) {
                 result.setAbortedTransactions(new ArrayList<>());
             }
+            // Kafka also lists transactions that begin after the returned batches.
+            result.abortedTransactions().removeIf(aborted -> aborted.firstOffset() > lastOffset);
             result.abortedTransactions().forEach(aborted -> aborted.setProducerId(alias(aborted.producerId())));
             result.abortedTransactions().sort(Comparator.comparingLong(aborted -> aborted.firstOffset()));
         });

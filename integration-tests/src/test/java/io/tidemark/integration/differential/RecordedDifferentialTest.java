@@ -84,7 +84,9 @@ class RecordedDifferentialTest {
         assertThat(Allowed.ALL)
                 .extracting(Allowed::reason)
                 .isSubsetOf("Stronger guarantee", "Memory bound", "Defect of Kafka", "API not advertised");
-        assertThat(Allowed.ALL).extracting(Allowed::area).isSubsetOf("data", "groups", "admin", "security");
+        assertThat(Allowed.ALL)
+                .extracting(Allowed::area)
+                .isSubsetOf("data", "groups", "transactions", "admin", "security");
         assertThat(Allowed.ALL)
                 .filteredOn(entry -> entry.area().matches("data|groups"))
                 .hasSizeLessThanOrEqualTo(10);

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -139,6 +140,11 @@ final class TransactionSteps {
         return dice.isOdd() ? client.tag("unknown-id", client.names.of("missing")) : producer.name;
     }
 
+    /** Another id is rare here, because Kafka may accept it, which ends the sequence. */
+    private String writingId(Dice dice, Producer producer) {
+        return dice.oneIn(8) ? id(dice, producer) : producer.name;
+    }
+
     private int version(ApiKeys api, Dice dice, boolean isVersion2, int firstOfVersion2) {
         int lowest = api == ApiKeys.PRODUCE ? 3 : 0;
         return isVersion2 ? firstOfVersion2 : lowest + dice.below(firstOfVersion2 - lowest);
@@ -165,6 +171,10 @@ final class TransactionSteps {
             response.setProducerEpoch((short) change);
         });
         awaitMarkers(producer);
+        if (client.hasTag("Ongoing") && (client.hasTag("previous-epoch") || client.hasTag("future-epoch"))) {
+            client.observe("after-stale-init", client.tag(Client.UNDONE, state(producer)));
+            start(producer);
+        }
     }
 
     /** Writes to one or two partitions. In version 1 it usually adds them first. */
@@ -184,7 +194,15 @@ final class TransactionSteps {
             call(add, client.version(ApiKeys.ADD_PARTITIONS_TO_TXN), response -> {});
         }
         Epoch sent = epoch(dice, producer);
-        int skipped = dice.isOdd() ? client.tag("sequence-gap", 1) : 0;
+        boolean isWritten = write(dice, producer, sent, partitions, 0);
+        if (isWritten && dice.oneIn(12)) {
+            write(dice, producer, sent, partitions, client.tag("sequence-gap", 1));
+        }
+    }
+
+    /** Returns whether every batch was acknowledged. */
+    private boolean write(Dice dice, Producer producer, Epoch sent, List<Integer> partitions, int skipped) {
+        Map<Integer, Integer> before = Map.copyOf(producer.sequences);
         Map<Integer, MemoryRecords> batches = new TreeMap<>();
         partitions.forEach(partition -> batches.put(
                 partition,
@@ -197,11 +215,12 @@ final class TransactionSteps {
         this.<ProduceResponseData>call(
                 DataSteps.produceRequest(client, topic, batches)
                         .setAcks(dice.mostly(-1, 1).shortValue())
-                        .setTransactionalId(dice.isOdd() ? null : id(dice, producer)),
+                        .setTransactionalId(dice.isOdd() ? null : writingId(dice, producer)),
                 version(ApiKeys.PRODUCE, dice, producer.isVersion2, 12),
                 response -> response.responses().forEach(results -> results.partitionResponses().stream()
                         .filter(result -> result.errorCode() == 0)
                         .forEach(result -> producer.sequences.merge(result.index(), 1 + skipped, Integer::sum))));
+        return partitions.stream().noneMatch(each -> Objects.equals(before.get(each), producer.sequences.get(each)));
     }
 
     void producePlain(Dice dice) {
@@ -231,7 +250,7 @@ final class TransactionSteps {
         int version = version(ApiKeys.TXN_OFFSET_COMMIT, dice, producer.isVersion2, 5);
         Epoch sent = epoch(dice, producer);
         TxnOffsetCommitRequestData request = new TxnOffsetCommitRequestData()
-                .setTransactionalId(id(dice, producer))
+                .setTransactionalId(writingId(dice, producer))
                 .setProducerId(sent.id)
                 .setProducerEpoch((short) sent.epoch)
                 .setGroupId(group);
