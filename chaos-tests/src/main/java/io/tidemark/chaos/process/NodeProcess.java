@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.process;
 
+import io.tidemark.cli.cluster.NodeLaunch;
+import io.tidemark.cli.terminal.Home;
+import io.tidemark.cli.terminal.JavaCommandLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The process of one node, in one life after the other. It ends when the harness does. Not thread-safe but for reading. */
+/** The process of one node, across restarts. It ends when the harness does. Not thread-safe but for reading. */
 final class NodeProcess {
     private static final Duration END_LIMIT = Duration.ofSeconds(10);
 
@@ -31,13 +33,7 @@ final class NodeProcess {
         if (isAlive()) {
             return false;
         }
-        ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().keySet().removeIf(name -> name.startsWith("TIDEMARK_"));
-        builder.environment().put("MALLOC_ARENA_MAX", "2");
-        builder.directory(node.directory().toFile());
-        builder.redirectErrorStream(true);
-        builder.redirectOutput(ProcessBuilder.Redirect.appendTo(node.logFile().toFile()));
-        process = builder.start();
+        process = NodeLaunch.process(command, node.directory(), node.logFile()).start();
         isEndExpected = false;
         return true;
     }
@@ -118,23 +114,15 @@ final class NodeProcess {
 
     /** The command line of a node. It has the small memory profile unless {@code jvmOptions} names an options file. */
     static List<String> command(Path home, Path configFile, List<String> jvmOptions) {
-        List<String> words = new ArrayList<>();
-        words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        words.add("@" + home.resolve("conf").resolve("jvm.options"));
+        JavaCommandLine java = NodeLaunch.jvm(new Home(home));
         if (jvmOptions.stream().noneMatch(option -> option.startsWith("@"))) {
-            words.add("@" + home.resolve("conf").resolve("jvm-small.options"));
+            java.options("jvm-small.options");
         }
-        words.addAll(classArchive(home));
+        classArchive(home).forEach(java::option);
         // A killed JVM does not delete the native libraries that it has unpacked.
-        words.add("-Djava.io.tmpdir=" + configFile.toAbsolutePath().getParent());
-        words.addAll(jvmOptions);
-        words.add("-Dlogback.configurationFile=" + home.resolve("conf").resolve("logback.xml"));
-        words.add("-Djava.util.logging.config.file=" + home.resolve("conf").resolve("logging.properties"));
-        words.add("-cp");
-        words.add(home.resolve("lib") + "/*");
-        words.addAll(
-                List.of("io.tidemark.cli.Main", "server", "--config", configFile.toString(), "--until-input-ends"));
-        return words;
+        java.option("-Djava.io.tmpdir=" + configFile.toAbsolutePath().getParent());
+        jvmOptions.forEach(java::option);
+        return java.running("server", "--config", configFile.toString(), "--until-input-ends");
     }
 
     /** Options for the launcher's class archive, if it has made one. A JVM ignores an archive that does not match. */

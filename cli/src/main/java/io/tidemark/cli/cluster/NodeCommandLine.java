@@ -27,9 +27,7 @@ final class NodeCommandLine {
             // A session of its own: neither Ctrl-C nor a closed terminal reaches it.
             words.add(SETSID.toString());
         }
-        JavaCommandLine java = JavaCommandLine.in(home)
-                .options("jvm.options", "jvm-small.options")
-                .option("-Dlogback.configurationFile=" + home.file("conf", "logback.xml"));
+        JavaCommandLine java = NodeLaunch.jvm(home).options("jvm-small.options");
         if (life == NodeLife.RECORDED && node.nodeId() == 1) {
             java.recordingClasses(node.classArchive());
         } else {

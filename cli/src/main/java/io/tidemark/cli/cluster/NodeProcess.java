@@ -37,13 +37,7 @@ final class NodeProcess {
 
     /** Starts a node with its output appended to its log file. */
     static NodeProcess start(LocalNode node, NodeCommandLine commandLine) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(commandLine.of(node));
-        // A local node is configured by its file alone, and keeps few memory arenas.
-        builder.environment().keySet().removeIf(name -> name.startsWith("TIDEMARK_"));
-        builder.environment().put("MALLOC_ARENA_MAX", "2");
-        builder.directory(node.directory().toFile());
-        builder.redirectErrorStream(true);
-        builder.redirectOutput(ProcessBuilder.Redirect.appendTo(node.logFile().toFile()));
+        ProcessBuilder builder = NodeLaunch.process(commandLine.of(node), node.directory(), node.logFile());
         if (commandLine.isDetached()) {
             builder.redirectInput(Path.of("/dev/null").toFile());
         }
