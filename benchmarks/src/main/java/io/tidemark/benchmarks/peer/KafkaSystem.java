@@ -90,6 +90,7 @@ final class KafkaSystem implements LogSystem {
                 continue;
             }
             List<String> words = new ArrayList<>(libraries.java(options.kafkaJvmOptions()));
+            words.add(processes.temporaryFiles(nodeId));
             words.add("kafka.Kafka");
             words.add(processes.directory(nodeId).resolve(SERVER_PROPERTIES).toString());
             processes.start(nodeId, words, Map.of());

@@ -48,6 +48,29 @@ final class NodeProcesses implements AutoCloseable {
         running.put(nodeId, builder.start());
     }
 
+    /** Starts a Tidemark node through the launcher of a distribution, as an operator would. */
+    void startTidemark(int nodeId, Path home, Path config, List<String> jvmOptions) throws IOException {
+        start(
+                nodeId,
+                List.of(
+                        "bash",
+                        home.resolve("tidemark").toString(),
+                        "server",
+                        "--config",
+                        config.toString(),
+                        "--until-input-ends"),
+                Map.of(
+                        "JAVA_HOME",
+                        System.getProperty("java.home"),
+                        "TIDEMARK_JVM_OPTIONS",
+                        temporaryFiles(nodeId) + " " + String.join(" ", jvmOptions)));
+    }
+
+    /** The JVM option that keeps a node's temporary files in its directory, since a killed JVM does not delete them. */
+    String temporaryFiles(int nodeId) throws IOException {
+        return "-Djava.io.tmpdir=" + directory(nodeId).toAbsolutePath();
+    }
+
     synchronized boolean isRunning(int nodeId) {
         Process process = running.get(nodeId);
         // The handle notices an exit before the Process does.

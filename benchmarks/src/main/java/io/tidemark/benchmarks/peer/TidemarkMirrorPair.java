@@ -84,20 +84,7 @@ public final class TidemarkMirrorPair implements MirrorPair {
                         "controller.quorum.voters=1@" + address(side, 1) + ":" + ports.get(3 * side),
                         "metrics.listener=" + address(side, 2),
                         "log.dirs=" + data));
-        processes.start(
-                side,
-                List.of(
-                        "bash",
-                        TidemarkHome.installed().resolve("tidemark").toString(),
-                        "server",
-                        "--config",
-                        config.toString(),
-                        "--until-input-ends"),
-                Map.of(
-                        "JAVA_HOME",
-                        System.getProperty("java.home"),
-                        "TIDEMARK_JVM_OPTIONS",
-                        String.join(" ", options.tidemarkJvmOptions())));
+        processes.startTidemark(side, TidemarkHome.installed(), config, options.tidemarkJvmOptions());
     }
 
     private void mirror(String topic, int partitions) throws InterruptedException {

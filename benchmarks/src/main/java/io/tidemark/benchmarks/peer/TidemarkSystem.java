@@ -96,18 +96,7 @@ public final class TidemarkSystem implements LogSystem {
             if (processes.isRunning(nodeId)) {
                 continue;
             }
-            processes.start(
-                    nodeId,
-                    List.of(
-                            "bash",
-                            home.resolve("tidemark").toString(),
-                            "server",
-                            "--config",
-                            configFile(nodeId).toString(),
-                            "--until-input-ends"),
-                    Map.of(
-                            "JAVA_HOME", System.getProperty("java.home"),
-                            "TIDEMARK_JVM_OPTIONS", String.join(" ", options.tidemarkJvmOptions())));
+            processes.startTidemark(nodeId, home, configFile(nodeId), options.tidemarkJvmOptions());
         }
     }
 
