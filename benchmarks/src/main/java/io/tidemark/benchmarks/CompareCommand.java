@@ -5,6 +5,7 @@ import io.tidemark.benchmarks.load.PhysicalLimits;
 import io.tidemark.benchmarks.load.Scenario;
 import io.tidemark.benchmarks.load.Scenarios;
 import io.tidemark.benchmarks.peer.Systems;
+import io.tidemark.benchmarks.report.Comparison;
 import io.tidemark.benchmarks.report.RunResult;
 import io.tidemark.benchmarks.turns.LiveClusters;
 import io.tidemark.benchmarks.turns.Schedule;
@@ -261,7 +262,7 @@ final class CompareCommand implements Callable<Integer> {
 
     private void writePages() throws IOException {
         ReportCommand.write(
-                options.resultFile().read(),
+                new Comparison(options.resultFile().read()),
                 "java -jar benchmarks/target/benchmarks.jar compare "
                         + String.join(" ", suite == null ? words() : typedArguments()),
                 markdown == null ? options.work().resolve("report.md") : markdown,

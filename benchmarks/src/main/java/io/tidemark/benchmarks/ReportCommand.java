@@ -6,7 +6,6 @@ import io.tidemark.benchmarks.report.HtmlPage;
 import io.tidemark.benchmarks.report.MarkdownPage;
 import io.tidemark.benchmarks.report.PageFacts;
 import io.tidemark.benchmarks.report.ResultFile;
-import io.tidemark.benchmarks.report.RunResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,12 +36,16 @@ final class ReportCommand implements Callable<Integer> {
     @Option(names = "--profile", paramLabel = "DIR", description = "Flame graphs to link to.")
     private @Nullable Path profile;
 
+    @Option(names = "--for-manual", description = "Leave out the goals and the results of tidemark-release.")
+    private boolean forManual;
+
     @Override
     public Integer call() throws IOException {
         Path beside = results.toAbsolutePath().resolveSibling("report");
+        Comparison comparison = new Comparison(new ResultFile(results).read());
         write(
-                new ResultFile(results).read(),
-                "java -jar benchmarks.jar report",
+                forManual ? comparison.forManual() : comparison,
+                "java -jar benchmarks.jar report" + (forManual ? " --for-manual" : ""),
                 markdown == null ? beside.resolveSibling("report.md") : markdown,
                 html == null ? beside.resolveSibling("report.html") : html,
                 profile);
@@ -50,9 +53,8 @@ final class ReportCommand implements Callable<Integer> {
     }
 
     /** @param profile where flame graphs lie; null for none */
-    static void write(List<RunResult> results, String command, Path markdown, Path html, @Nullable Path profile)
+    static void write(Comparison comparison, String command, Path markdown, Path html, @Nullable Path profile)
             throws IOException {
-        Comparison comparison = new Comparison(results);
         Map<String, String> setup = MachineFacts.collect();
         setup.putAll(comparison.method());
         PageFacts facts = new PageFacts(command, setup, flameGraphs(profile, html));

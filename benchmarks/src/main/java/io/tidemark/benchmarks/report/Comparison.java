@@ -24,9 +24,15 @@ public final class Comparison {
 
     private final List<RunResult> results;
     private final String subject;
+    private final boolean showsGoals;
 
     /** Of these results. */
     public Comparison(List<RunResult> results) {
+        this(results, true);
+    }
+
+    private Comparison(List<RunResult> results, boolean showsGoals) {
+        this.showsGoals = showsGoals;
         this.results = List.copyOf(results);
         subject = Stream.of(OWN + "-tls", OWN, OWN_KAFKA + "-tls")
                 .filter(name ->
@@ -53,7 +59,35 @@ public final class Comparison {
             MedianInterval own,
             MedianInterval other,
             MedianInterval ratio,
-            Optional<Goal> goal) {}
+            Optional<Goal> goal) {
+        Row withoutGoal() {
+            return new Row(scenario, metric, peer, own, other, ratio, Optional.empty());
+        }
+    }
+
+    /** The comparison for the manual, which holds only current figures: without goals, and without {@link #RELEASE}. */
+    public Comparison forManual() {
+        return new Comparison(
+                results.stream()
+                        .filter(run -> !run.system().equals(RELEASE))
+                        .map(Comparison::withoutReleaseNotes)
+                        .toList(),
+                false);
+    }
+
+    /** Takes the release out of lists of systems, and drops the facts and warnings that are about it alone. */
+    private static RunResult withoutReleaseNotes(RunResult run) {
+        SortedMap<String, String> notes = new TreeMap<>(run.settings());
+        notes.replaceAll((name, text) -> text.replace(RELEASE + ", ", "").replace(", " + RELEASE, ""));
+        notes.entrySet()
+                .removeIf(note ->
+                        note.getKey().contains(RELEASE) || note.getValue().contains(RELEASE));
+        return new RunResult(run.system(), run.scenario(), run.pair(), run.metrics(), notes, run.curves());
+    }
+
+    boolean showsGoals() {
+        return showsGoals;
+    }
 
     /** Scenarios in the order in which they first ran. */
     public List<String> scenarios() {

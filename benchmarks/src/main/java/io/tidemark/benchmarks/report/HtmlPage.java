@@ -37,7 +37,9 @@ public final class HtmlPage {
                 .append(Markup.escaped(name + ": " + value))
                 .append("</li>"));
         page.append("</ul><p>").append(PageFacts.HOW_TO_READ).append("</p>");
-        List<Comparison.Row> rows = comparison.rows();
+        List<Comparison.Row> rows = comparison.rows().stream()
+                .map(row -> comparison.showsGoals() ? row : row.withoutGoal())
+                .toList();
         List<Comparison.Row> goals =
                 rows.stream().filter(row -> row.goal().isPresent()).toList();
         if (!facts.flameGraphs().isEmpty()) {
@@ -78,7 +80,7 @@ public final class HtmlPage {
 
     private void appendShortfalls(StringBuilder page) {
         List<Shortfall> shortfalls = Shortfall.of(comparison);
-        if (shortfalls.isEmpty()) {
+        if (shortfalls.isEmpty() || !comparison.showsGoals()) {
             return;
         }
         page.append("<h2>Missed goals</h2><ul>");
@@ -103,7 +105,8 @@ public final class HtmlPage {
         for (String curve : curves) {
             page.append("<h3>").append(Markup.escaped(curve)).append("</h3>").append(LatencyPlot.picture(runs, curve));
         }
-        page.append("<table><tr><th>metric<th>Tidemark<th>peer<th>ratio<th>pairs<th>confidence<th>goal</tr>");
+        page.append("<table><tr><th>metric<th>Tidemark<th>peer<th>ratio<th>pairs<th>confidence")
+                .append(comparison.showsGoals() ? "<th>goal</tr>" : "</tr>");
         rows.stream().filter(row -> row.scenario().equals(scenario)).forEach(row -> appendRow(page, row));
         page.append("</table>");
         if (rows.stream().noneMatch(row -> row.scenario().equals(scenario))) {
@@ -113,11 +116,11 @@ public final class HtmlPage {
         }
     }
 
-    private static void appendRow(StringBuilder page, Comparison.Row row) {
+    private void appendRow(StringBuilder page, Comparison.Row row) {
         String goal = row.goal()
                 .map(each -> "<td class='" + (each.isReachedBy(row.ratio().median()) ? "yes'>" : "no'>")
                         + (each.isMoreBetter() ? "≥ " : "≤ ") + Numbers.text(each.ratio()))
-                .orElse("<td>");
+                .orElse(comparison.showsGoals() ? "<td>" : "");
         page.append("<tr><td>")
                 .append(Markup.escaped(row.metric()))
                 .append("<td>")

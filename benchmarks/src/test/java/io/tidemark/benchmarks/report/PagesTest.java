@@ -65,6 +65,27 @@ class PagesTest {
     }
 
     @Test
+    void theManualsPagesShowNeitherGoalsNorTheRelease() {
+        Comparison all = new Comparison(List.of(
+                ComparisonTest.run("tidemark", 1, 5),
+                ComparisonTest.run("kafka", 1, 10),
+                ComparisonTest.run(Comparison.RELEASE, 1, 20),
+                RunResult.method(Map.of("warm-up of tidemark-release", "9 s", "warm-up of kafka", "8 s")),
+                RunResult.warning("keyed was still compiling on tidemark-release, kafka"),
+                RunResult.warning("keyed failed on tidemark-release: timeout")));
+        Comparison manual = all.forManual();
+
+        assertThat(new HtmlPage(all, FACTS).text()).contains("Missed goals", "Ratios to the release");
+        assertThat(manual.method()).containsOnlyKeys("warm-up of kafka");
+        assertThat(List.of(
+                        new MarkdownPage(manual, FACTS).text(),
+                        new HtmlPage(manual, FACTS).text().replaceAll("<style>.*</style>", "")))
+                .allSatisfy(page -> assertThat(page)
+                        .contains("keyed was still compiling on kafka", "0.50 (one pair)")
+                        .doesNotContain("release", "goal", "timeout"));
+    }
+
+    @Test
     void theHtmlPageIsWholeAndSaysNothingUnescaped() {
         String page = new HtmlPage(COMPARISON, FACTS).text();
 
