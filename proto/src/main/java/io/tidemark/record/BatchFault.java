@@ -4,7 +4,7 @@ package io.tidemark.record;
 /**
  * Why a batch is refused.
  *
- * @param kind what a client is told, one error code each
+ * @param kind the kind of fault, each with its own error code
  * @param message one line for people
  */
 public record BatchFault(Kind kind, String message) {

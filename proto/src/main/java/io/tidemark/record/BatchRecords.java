@@ -6,7 +6,7 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 
 /**
- * The records of one batch. Each call of {@link #iterator} decompresses anew, into memory of its own; uncompressed
+ * The records of one batch. Each call of {@link #iterator} decompresses again, into memory of its own; uncompressed
  * records are read in place. Offset deltas may have gaps, as in a compacted batch, but must rise.
  *
  * <p>The CRC is not checked, see {@link Crc#matches}. Bytes that are not a batch end in {@link CorruptBatchException}

@@ -8,7 +8,7 @@ import io.tidemark.v1.ErrorCode;
 public final class BatchErrors {
     private BatchErrors() {}
 
-    /** What a client is told about a fault of this kind. */
+    /** The error code for a fault of this kind. */
     public static ErrorCode errorCode(BatchFault.Kind kind) {
         return switch (kind) {
             case CORRUPT_BATCH -> ErrorCode.ERROR_CODE_CORRUPT_BATCH;

@@ -72,7 +72,7 @@ final class Drain {
                 && !partition.getRemovingList().contains(brokerId);
     }
 
-    /** Drains the broker and begins the moves; what is refused is told. */
+    /** Drains the broker and starts the reassignments; reports those that are refused. */
     void begin(Consumer<String> refusals) {
         admin.drainBroker(brokerId, true);
         if (replicas) {
@@ -94,10 +94,10 @@ final class Drain {
     }
 
     /**
-     * Waits until nothing is left, or as long as told.
+     * Waits until nothing is left, or until the timeout.
      *
      * @param forAll whether to wait for what cannot go now, too
-     * @param news told when something changed
+     * @param news notified of each change
      */
     DrainState await(Duration limit, boolean forAll, Consumer<String> news) {
         long deadlineNanos = System.nanoTime() + limit.toNanos();
@@ -106,7 +106,7 @@ final class Drain {
         while (isWorthWaiting(state, forAll) && System.nanoTime() - deadlineNanos < 0) {
             LockSupport.parkNanos(POLL.toNanos());
             if (replicas && !state.kept().isEmpty()) {
-                // A broker that came since may have room. What is refused now was told before.
+                // A broker that came since may have room. Refusals were already reported.
                 beginMoves(refusal -> {});
             }
             state = state();

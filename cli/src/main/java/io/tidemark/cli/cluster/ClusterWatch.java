@@ -104,7 +104,7 @@ final class ClusterWatch {
         return new ClusterStatus(layout, view.getControllerId(), nodes);
     }
 
-    /** What others see may be the life before this one: a node that was killed is up for them until its lease ends. */
+    /** Other nodes may still see the previous incarnation: a killed node counts as up until its lease expires. */
     private static NodeState stateByItself(LocalNode node) {
         return ReadinessProbe.isReady(node) ? NodeState.up : NodeState.starting;
     }

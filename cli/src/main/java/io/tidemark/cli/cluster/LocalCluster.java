@@ -24,7 +24,7 @@ public final class LocalCluster {
     private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
     private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
     private static final Duration POLL = Duration.ofMillis(50);
-    /** When a person who waits is told for what, and how often. */
+    /** When and how often a long wait is reported to the user. */
     private static final Duration NEWS_INTERVAL = Duration.ofSeconds(5);
 
     private final ClusterLayout layout;
@@ -48,7 +48,7 @@ public final class LocalCluster {
      * Lays out a new cluster under a directory; its nodes do not run yet.
      *
      * @param ports where they listen, and so how many they are
-     * @param life how they live beside this process
+     * @param life whether the nodes outlive this process
      */
     public static LocalCluster create(Path directory, PortPlan ports, Home home, Clients clients, NodeLife life)
             throws IOException {
@@ -113,7 +113,7 @@ public final class LocalCluster {
     /**
      * Waits until each of these nodes may lead and knows that the others of them may.
      *
-     * @param news told after some seconds what is waited for, and again when that changes
+     * @param news receives the reason for a wait after some seconds, and again when it changes
      */
     public void awaitReady(List<LocalNode> nodes, Consumer<String> news) throws IOException {
         long deadlineNanos = System.nanoTime() + START_LIMIT.toNanos();

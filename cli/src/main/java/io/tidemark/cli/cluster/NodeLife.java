@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.cluster;
 
-/** How the nodes of a local cluster live beside the process that starts them. */
+/** Whether the nodes of a local cluster outlive the process that starts them. */
 public enum NodeLife {
     /** They stay when that process ends. */
     OWN,

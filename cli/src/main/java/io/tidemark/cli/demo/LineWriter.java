@@ -49,7 +49,7 @@ final class LineWriter {
         finishing = true;
     }
 
-    /** Sends every line, unless told to finish, and returns when each is acknowledged or refused. */
+    /** Sends every line, unless {@link #finish} is called, and returns when each is acknowledged or refused. */
     void run() throws IOException {
         long startNanos = System.nanoTime();
         try (InputFile input = new InputFile(plan.input())) {

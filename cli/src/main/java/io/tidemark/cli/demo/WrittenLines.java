@@ -68,7 +68,7 @@ final class WrittenLines {
         return fingerprints[line];
     }
 
-    /** Whether a line may stand there: always when it was not acknowledged, or when its offset was not told. */
+    /** Whether a line may be at this position. Any is valid without an acknowledgement, and any offset if that had none. */
     synchronized boolean mayStandAt(int line, int partition, long recordOffset) {
         return partitions[line] == NOT_ACKNOWLEDGED
                 || (partitions[line] == partition && (offsets[line] < 0 || offsets[line] == recordOffset));

@@ -33,7 +33,7 @@ final class StallWatch implements AutoCloseable {
      * @param known asks for the nodes, soon after the start, while all is well
      * @param acknowledged how many writes were acknowledged
      * @param sent how many were handed to the producer
-     * @param patienceMs how long none may be acknowledged before something is told
+     * @param patienceMs how long acknowledgements may pause before a stall is reported
      */
     StallWatch(
             Terminal terminal,
@@ -74,7 +74,7 @@ final class StallWatch implements AutoCloseable {
         }
     }
 
-    /** Writing does not wait for this, and goes on without it; null when nobody told. */
+    /** Writing does not depend on this; null if no node responded. */
     private @Nullable SilentNodes nodes() {
         try {
             return known.get();

@@ -67,7 +67,7 @@ public final class JavaCommandLine {
         return this;
     }
 
-    /** An archive for another Java is left aside without a word; the start is then only slower. */
+    /** The JVM silently ignores an archive of another Java version, which only slows the start. */
     private void silenceArchives() {
         words.add("-Xlog:cds=off");
         words.add("-Xlog:cds+dynamic=off");

@@ -11,7 +11,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Something that is done to one topic as a whole, and told in a line. */
+/** A command that changes one topic and prints one line. */
 abstract class NamedTopicChange implements Callable<Integer> {
     private final Session session;
     private final String done;
@@ -33,7 +33,7 @@ abstract class NamedTopicChange implements Callable<Integer> {
 
     abstract void change(Admin admin, String topic);
 
-    /** What is told once it is done. */
+    /** The line to print on success. */
     abstract String line(String topic);
 
     @Override

@@ -42,7 +42,7 @@ import java.util.function.Function;
 
 /** {@link GroupAdmin} over the wire. */
 final class GrpcGroupAdmin implements GroupAdmin {
-    /** How long the oldest unread records are waited for; a lag without them is told in records only. */
+    /** The timeout for reading the oldest unread records. Without them, lag is reported in records only. */
     private static final int READ_MS = 3_000;
 
     private final ClientConfig config;

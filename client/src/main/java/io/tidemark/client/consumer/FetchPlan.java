@@ -124,7 +124,7 @@ final class FetchPlan {
                 .setMinBytes(settings.minBytes())
                 .setMaxBytes(settings.maxBytes())
                 .setIsolation(settings.isolation())
-                // A leader that is told no rack serves everything itself.
+                // Without a rack in the request, the leader serves the fetch itself.
                 .setRack(shunsNear ? "" : settings.rack());
         for (Asked each : asked) {
             ByteString topicId = each.state().topicId();

@@ -63,7 +63,7 @@ final class GroupMembership implements AutoCloseable {
     /**
      * What the member shall read.
      *
-     * @param life which life of the member it is about
+     * @param life the incarnation of the member that it applies to
      * @param version version of the assignment
      * @param partitions what it may read
      * @param topicIds the ids of those partitions' topics, by name
@@ -117,12 +117,12 @@ final class GroupMembership implements AutoCloseable {
         wake();
     }
 
-    /** The newest that was told. */
+    /** The latest assignment from the coordinator. */
     synchronized Told told() {
         return told;
     }
 
-    /** What cannot be helped by asking again; told once. */
+    /** A failure that is not retriable; returned once. */
     synchronized @Nullable TidemarkException takeFailure() {
         TidemarkException taken = failure;
         failure = null;
@@ -150,7 +150,7 @@ final class GroupMembership implements AutoCloseable {
         }
     }
 
-    /** The consumer reads what it was told, and nothing else. */
+    /** Records that the consumer now reads exactly this assignment. */
     synchronized void applied(Told done) {
         if (done.life() == life) {
             appliedVersion = done.version();
@@ -224,7 +224,7 @@ final class GroupMembership implements AutoCloseable {
             onAnswer(answer);
         }
         if (!isApplied()) {
-            // The consumer wakes this as soon as it is done; meanwhile signs of life are enough.
+            // The consumer wakes this as soon as it is done; until then, plain heartbeats suffice.
             pauseUntilApplied(Math.max(1, intervalMs / 2));
         }
     }
@@ -347,7 +347,7 @@ final class GroupMembership implements AutoCloseable {
         }
     }
 
-    /** Begins another life, which joins once the consumer has let go of what it had; returns the old member id. */
+    /** Starts a new incarnation, which joins once the consumer has released its partitions. Returns the old member id. */
     private String beginAnew() {
         String old;
         synchronized (this) {

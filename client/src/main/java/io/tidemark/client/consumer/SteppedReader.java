@@ -114,7 +114,7 @@ public final class SteppedReader {
         state.seekTo(OffsetReset.EARLIEST);
     }
 
-    /** What was told last. */
+    /** The latest known leaders. */
     private final class Told implements FetchDecisions.Leaders {
         /** Brokers are numbers here: where one listens is not asked. */
         private static final int PORT = 1;

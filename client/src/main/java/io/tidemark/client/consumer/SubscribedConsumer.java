@@ -155,7 +155,7 @@ final class SubscribedConsumer implements GroupConsumer {
         }
     }
 
-    /** Puts into force what the membership was told. */
+    /** Applies the membership's latest assignment. */
     private void reconcile() {
         GroupMembership.Told told = membership.told();
         if (!isSubscribed() || told.equals(done)) {

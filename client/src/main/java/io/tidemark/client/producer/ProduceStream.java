@@ -40,7 +40,7 @@ final class ProduceStream implements ClientResponseObserver<ProduceStreamRequest
     private long lastSequence;
     private boolean isOpen;
 
-    /** Hears of a stream's life. */
+    /** Receives a stream's events. */
     interface Listener {
         void onReady(ProduceStream stream);
 

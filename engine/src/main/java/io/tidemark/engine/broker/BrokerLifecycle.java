@@ -11,7 +11,7 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One life of a broker, as a state machine: inputs are calls with the time, outputs are {@link LifecycleActions}. No thread,
+ * One incarnation of a broker, as a state machine: inputs are calls with the time, outputs are {@link LifecycleActions}. No thread,
  * no clock. One owner.
  *
  * <pre>
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * alone: an answer may be older than the image.
  */
 public final class BrokerLifecycle {
-    /** Where a broker is in its life. */
+    /** The phase of a broker's lifecycle. */
     public enum Phase {
         /** Asks to be registered. */
         REGISTERING,
@@ -37,7 +37,7 @@ public final class BrokerLifecycle {
         FENCED,
         /** Serves. */
         RUNNING,
-        /** Leaves in good order. */
+        /** In controlled shutdown. */
         LEAVING,
         /** May be left alone. */
         LEFT,
@@ -63,7 +63,7 @@ public final class BrokerLifecycle {
     private final Deque<Grant> grants = new ArrayDeque<>();
 
     private long imageIndex = -1;
-    /** The end of the lease as it was told last; {@link BrokerLease#NONE} while there is none. */
+    /** The end of the lease as last reported; {@link BrokerLease#NONE} while there is none. */
     private long toldEndMs = BrokerLease.NONE;
     /** Whether a heartbeat was lost since the last answer: another controller may be at work, and may have fenced this. */
     private boolean leaseSuspended;

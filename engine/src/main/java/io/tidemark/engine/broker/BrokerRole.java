@@ -71,7 +71,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The broker in a node: its partitions, its services and its life, put together. */
+/** The broker in a node: its partitions, its services and its lifecycle. */
 final class BrokerRole {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerRole.class);
     private static final int REQUEST_CAPACITY = 4_096;
@@ -418,7 +418,7 @@ final class BrokerRole {
         return new BrokerSnapshot(parts.clock().wallMs(), disk.getUsableSpace(), disk.getTotalSpace(), snapshots());
     }
 
-    /** Leaves in good order; returns when the broker may be left alone. */
+    /** Runs the controlled shutdown, and returns when the broker may stop. */
     void leave() throws InterruptedException {
         LifecycleThread current = life;
         if (current == null) {

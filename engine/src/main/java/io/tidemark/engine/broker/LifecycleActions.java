@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
-/** What a broker's life cycle asks for. Called by its owner thread; results come back as inputs. */
+/** The effects of a broker's lifecycle. Called by its owner thread; results come back as inputs. */
 interface LifecycleActions {
-    /** Ask the controller to register this life. */
+    /** Ask the controller to register this incarnation. */
     void register();
 
-    /** The image holds this life's registration: take up its assignments. */
+    /** The image holds this incarnation's registration: apply its assignments. */
     void activate();
 
     /** Send a heartbeat; the answer comes back with the time at which it was sent. */
@@ -18,7 +18,7 @@ interface LifecycleActions {
     /** The broker may be left alone: what is led here is led elsewhere, or the time for that is over. */
     void left(String how);
 
-    /** This life is over; the process must end. */
+    /** This incarnation is over; the process must end. */
     void end(String reason);
 
     /** Say a change of state: one line for people. */

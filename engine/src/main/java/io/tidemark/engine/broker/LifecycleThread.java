@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives a broker's life cycle its thread, time and ways to the controller. Thread-safe. */
+/** Runs a broker's lifecycle with a thread, a clock and a controller client. Thread-safe. */
 public final class LifecycleThread implements LifecycleActions, ImageListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerLifecycle.class);
     private static final long TICK_MS = 50;
@@ -48,9 +48,9 @@ public final class LifecycleThread implements LifecycleActions, ImageListener, A
     private volatile BrokerLifecycle.Phase phase = BrokerLifecycle.Phase.REGISTERING;
 
     /**
-     * Parts of the node that a broker's life acts on.
+     * Parts of the node that the lifecycle acts on.
      *
-     * @param registered run once the image holds this life's registration, before anything is served
+     * @param registered run once the image holds this incarnation's registration, before anything is served
      */
     public record Parts(
             BrokerIdentity identity,
@@ -68,7 +68,7 @@ public final class LifecycleThread implements LifecycleActions, ImageListener, A
                 Executors.newSingleThreadScheduledExecutor(new NamedThreads("tidemark-lifecycle")));
     }
 
-    /** A life that has not begun, on a given thread. */
+    /** A lifecycle that has not started, on a given thread. */
     public LifecycleThread(
             LifecycleTimes times, RegisterBroker registration, Parts parts, ScheduledExecutorService thread) {
         this(times, image -> registration, parts, thread);
@@ -131,7 +131,7 @@ public final class LifecycleThread implements LifecycleActions, ImageListener, A
         return left;
     }
 
-    /** Where this life is. */
+    /** The current phase. */
     public BrokerLifecycle.Phase phase() {
         return phase;
     }

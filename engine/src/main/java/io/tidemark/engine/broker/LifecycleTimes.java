@@ -2,7 +2,7 @@
 package io.tidemark.engine.broker;
 
 /**
- * Times of a broker's life.
+ * The intervals and timeouts of a broker's lifecycle.
  *
  * @param heartbeatMs time between heartbeats, milliseconds
  * @param registerRetryMs time between attempts to register, milliseconds

@@ -327,7 +327,7 @@ public final class Node {
         stop(true);
     }
 
-    /** Stops without a word to anyone, as a crash would; for tests. */
+    /** Stops without notifying other nodes, as in a crash; for tests. */
     public void abandon() {
         stop(false);
     }

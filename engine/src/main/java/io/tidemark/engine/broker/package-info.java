@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The composition root: configuration, life cycle, main. Nothing imports it. */
+/** The composition root: configuration, lifecycle, main. Nothing imports it. */
 @NullMarked
 package io.tidemark.engine.broker;
 

@@ -10,7 +10,7 @@ import java.util.TreeSet;
  * What a member reads. Whatever is in either set is owned by it.
  *
  * @param memberEpoch the group epoch that it has come to; {@link #AWAY} for a static member that is away
- * @param previousMemberEpoch the epoch before: the answer that told the newer one may be lost
+ * @param previousMemberEpoch the previous epoch, since the response with the new one may be lost
  * @param version grows with every change of {@code assigned}
  * @param assigned what it may read
  * @param revoking what it may still be reading until it has applied this version
@@ -53,7 +53,7 @@ public record CurrentAssignment(
         return new CurrentAssignment(AWAY, AWAY, version, assigned, new TreeSet<>());
     }
 
-    /** What another life of the same instance takes over. */
+    /** What another incarnation of the same instance takes over. */
     CurrentAssignment takenOver() {
         return new CurrentAssignment(0, 0, version + 1, assigned, new TreeSet<>());
     }

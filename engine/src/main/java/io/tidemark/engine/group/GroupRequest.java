@@ -23,7 +23,7 @@ public sealed interface GroupRequest
     String groupId();
 
     /**
-     * A sign of life.
+     * A heartbeat.
      *
      * @param memberId member id
      * @param memberEpoch member epoch of the last answer; 0 to join

@@ -36,7 +36,7 @@ final class GroupWrites {
     private GroupUsage usage = GroupUsage.NONE;
     private int refusals;
 
-    /** Records that stand and fall together, what is known once they are committed, and who is told then. */
+    /** Records that commit atomically, the state once they are committed, and the callers to notify then. */
     private record Step(List<GroupRecord> records, int sizeBytes, long heapBytes, Groups after, List<Answer> answers) {}
 
     GroupWrites(int maxBatchBytes, GroupBudget budget) {

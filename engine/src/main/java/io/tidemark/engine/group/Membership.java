@@ -62,7 +62,7 @@ final class Membership {
         return group.members().size() >= maxMembers ? failed(GroupError.GROUP_MAX_SIZE_REACHED) : null;
     }
 
-    /** A new life of an instance takes the place that the old one left. */
+    /** A new incarnation of a static member replaces the one that left. */
     private static @Nullable Failed takeOver(GroupDraft draft, String holder, String memberId) {
         Group group = draft.group();
         CurrentAssignment current = group.current(holder);
@@ -104,7 +104,7 @@ final class Membership {
         return new Done();
     }
 
-    /** Takes a member out and shares out anew what it had. */
+    /** Removes a member and reassigns its partitions. */
     static void remove(GroupDraft draft, String memberId, GroupTopics topics, long wallMs) {
         draft.remove(memberId);
         draft.assignAfterRemoval(topics, wallMs);

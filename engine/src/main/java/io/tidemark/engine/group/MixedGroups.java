@@ -43,7 +43,7 @@ final class MixedGroups {
                 : heartbeat(draft.group(), ((ClassicHeartbeat) request).caller());
     }
 
-    /** Renews the caller's session. A member that is told to rejoin has its rebalance timeout for that. */
+    /** Renews the caller's session. A member that must rejoin has its rebalance timeout to do so. */
     static void renew(Sessions sessions, Group group, GroupRequest request, GroupReply reply, long nowMs) {
         if (reply instanceof GroupReply.Joined joined) {
             sessions.rejoined(group, joined.memberId(), nowMs);

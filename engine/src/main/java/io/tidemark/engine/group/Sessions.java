@@ -38,7 +38,7 @@ final class Sessions {
         this.timeoutMs = timeoutMs;
     }
 
-    /** Begins anew with all members of these groups. */
+    /** Restarts the sessions of all members of these groups. */
     void restart(Groups groups, long nowMs) {
         sessions.clear();
         groups.byId()
@@ -58,7 +58,7 @@ final class Sessions {
         follow(group, memberId, nowMs);
     }
 
-    /** A classic member was heard of, and has been told to rejoin. */
+    /** A classic member has called, and the response requires it to rejoin. */
     void awaitRejoin(Group group, String memberId, long nowMs) {
         heard(group, memberId, nowMs);
         Session session = sessions.get(new MemberKey(group.groupId(), memberId));

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Which life of the kernel this is: what a dead process wrote outlives it only within the same one. */
+/** Identifies the current boot of the kernel. A dead process's writes without an fsync survive only within one boot. */
 public final class BootId {
-    /** No life: the system does not tell. */
+    /** The system reports no boot id. */
     public static final long UNKNOWN = 0;
 
     /** Where Linux tells. */
@@ -42,7 +42,7 @@ public final class BootId {
         }
     }
 
-    /** What a file says the life is, such as {@link #LINUX} or one in which it was noted; null when it says nothing. */
+    /** Reads a boot id from {@link #LINUX} or from a saved copy; null if there is none. */
     public static @Nullable String read(Path source) throws IOException {
         if (!Files.isReadable(source) || (source.equals(LINUX) && !Platform.usesLinuxFacilities())) {
             return null;

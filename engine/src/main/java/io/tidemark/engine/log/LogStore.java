@@ -56,7 +56,7 @@ public interface LogStore extends AutoCloseable {
      * A log and what its recovery found.
      *
      * @param log the log
-     * @param clean whether it was closed in good order
+     * @param clean whether it was closed cleanly
      * @param damaged whether recovery found less than was promised: the replica must leave ISR and ELR
      * @param detail one line about the damage; empty when there is none
      */

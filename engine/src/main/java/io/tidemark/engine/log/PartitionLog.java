@@ -69,7 +69,7 @@ public interface PartitionLog extends Closeable {
      * upperOffset} or the log end.
      *
      * @throws OffsetOutOfRangeException if the offset is below the log start or above the log end
-     * @throws DamagedLogException if the batches cannot be told apart
+     * @throws DamagedLogException if the batch boundaries are corrupt
      */
     LogSlice read(long offset, int maxBytes, long upperOffset) throws IOException;
 
@@ -78,7 +78,7 @@ public interface PartitionLog extends Closeable {
      * each batch's checksums. It ends before the first batch that is damaged.
      *
      * @throws OffsetOutOfRangeException if the offset is below the log start or above the log end
-     * @throws DamagedLogException if the first batch is damaged, or the batches cannot be told apart
+     * @throws DamagedLogException if the first batch is damaged, or the batch boundaries are corrupt
      */
     LogSlice readVerified(long offset, int maxBytes, long upperOffset) throws IOException;
 
@@ -129,9 +129,9 @@ public interface PartitionLog extends Closeable {
     void scan(long fromOffset, BatchVisitor visitor) throws IOException;
 
     /**
-     * Folds all batches into a value, also those that were trimmed: what was saved where a segment ended stands for those
-     * below, and goes on doing so when they are deleted. What a cut took away does not count, and what a log was told when it
-     * started over does.
+     * Replays all batches into a value, including trimmed ones: the snapshot at a segment's end replaces the batches
+     * below it, even after they are deleted. Truncated batches do not count. The state that the log was given when it
+     * was reset does.
      *
      * @return false when nothing is known of the batches below the first that is left: then only the others are in the value
      */
@@ -142,7 +142,7 @@ public interface PartitionLog extends Closeable {
     /**
      * As {@link #fold(LogFold)}, of the batches that end at or below an offset only.
      *
-     * @throws OffsetOutOfRangeException if what is deleted reaches above the offset, so that its batches cannot be told apart
+     * @throws OffsetOutOfRangeException if batches above the offset are deleted, since a snapshot cannot be split
      */
     boolean fold(LogFold fold, long upperOffset) throws IOException;
 

@@ -13,7 +13,7 @@ import java.util.List;
  * @param brokerEpoch broker epoch; -1 before the registration
  * @param imageIndex metadata index that the node has applied
  * @param controllerId node id of the active controller as known; -1 when not
- * @param lifecycle where the broker is in its life
+ * @param lifecycle the phase of the broker's lifecycle
  * @param leaseValid whether its lease is valid
  * @param partitions its partitions
  */

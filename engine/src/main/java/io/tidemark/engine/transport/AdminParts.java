@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * @param metadata way to the controller, and the latest image
  * @param progress tells when the image has reached an index
  * @param starting tells when brokers that have just registered may lead
- * @param identity this life of the broker
+ * @param identity this incarnation of the broker
  * @param clusterId cluster id
  * @param partitionCount partitions of a topic that asks for none
  * @param replicationFactor replicas of a topic that asks for none, when there are brokers enough

@@ -43,7 +43,7 @@ final class Faults {
         return internal("internal error; see the node's log");
     }
 
-    /** What a node cannot answer for a reason of its own, which the caller is told. */
+    /** A failure on the node's side, whose reason is returned to the caller. */
     static StatusRuntimeException internal(String message) {
         return of(Code.INTERNAL, "INTERNAL", message);
     }

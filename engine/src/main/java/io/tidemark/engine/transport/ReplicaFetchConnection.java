@@ -85,7 +85,7 @@ final class ReplicaFetchConnection
             stream.onNext(request.build());
         } catch (IllegalStateException cancelled) {
             // The channel may be shut down under it at any moment: when the leader has moved, and when the node stops.
-            // That the stream is over is told to the listener; the thread that sends serves other leaders too.
+            // The listener is notified that the stream has ended. The sending thread also serves other leaders.
             LOG.debug("Dropped fetches: the stream is closed", cancelled);
         }
     }

@@ -5,9 +5,9 @@ import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
 import io.tidemark.metadata.control.HealthReport;
 
 /**
- * A broker's sign of life.
+ * A broker's heartbeat.
  *
- * @param broker the broker in its life
+ * @param broker the broker and its epoch
  * @param appliedIndex metadata index that it has applied
  * @param wantUnfence true when it asks to be unfenced
  * @param wantShutdown true when it wants to shut down gracefully

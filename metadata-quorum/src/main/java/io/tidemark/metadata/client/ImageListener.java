@@ -4,7 +4,7 @@ package io.tidemark.metadata.client;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 
-/** Told of every change of a node's metadata image. */
+/** Notified of every change of a node's metadata image. */
 @FunctionalInterface
 public interface ImageListener {
     /**

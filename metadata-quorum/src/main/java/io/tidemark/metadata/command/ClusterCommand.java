@@ -132,13 +132,13 @@ public sealed interface ClusterCommand {
     }
 
     /**
-     * Registers one life of a broker process (KIP-631).
+     * Registers one incarnation of a broker process (KIP-631).
      *
      * @param previousBrokerEpoch epoch that the clean-shutdown file names; -1 after an unclean stop
      * @param lossy whether the stop may have lost what was not flushed
      * @param uncleanPartitions partitions whose recovery found less than was promised
-     * @param observedBrokerEpoch epoch of the life under this id that the sender saw when it began, -1 for none; only that
-     *     life may be replaced. {@link #NOT_OBSERVED} when it did not look
+     * @param observedBrokerEpoch epoch of the incarnation under this id that the sender saw when it began, -1 for none; only that
+     *     incarnation may be replaced. {@link #NOT_OBSERVED} when it did not look
      * @param supportedLevel highest feature level that the broker's software supports
      */
     record RegisterBroker(
@@ -180,14 +180,14 @@ public sealed interface ClusterCommand {
     }
 
     /**
-     * A broker in one life.
+     * One incarnation of a broker.
      *
      * @param brokerId broker id
      * @param brokerEpoch broker epoch
      */
     record BrokerLife(int brokerId, long brokerEpoch) {}
 
-    /** Fences brokers whose lease ended, each only in the life that was seen to end. Controller only. */
+    /** Fences brokers whose lease ended, each only in the incarnation that was seen to end. Controller only. */
     record FenceBrokers(List<BrokerLife> brokers) implements ClusterCommand {
         @Override
         public <R> R accept(Visitor<R> visitor) {
@@ -367,7 +367,7 @@ public sealed interface ClusterCommand {
      * One such election.
      *
      * @param partitionEpoch partition epoch that the choice is based on
-     * @param winner the chosen replica, in the life that reported
+     * @param winner the chosen replica, in the incarnation that reported
      * @param lastEpoch leader epoch of its last record; -1 for an empty log
      * @param logEndOffset its log end offset
      */
@@ -383,7 +383,7 @@ public sealed interface ClusterCommand {
     }
 
     /**
-     * Drains a broker in this life, or ends it.
+     * Drains a broker in this incarnation, or ends it.
      *
      * @param draining false to end it
      */
@@ -419,7 +419,7 @@ public sealed interface ClusterCommand {
      *
      * @param leaderEpoch leader epoch of the proposing leader
      * @param partitionEpoch partition epoch that the proposal is based on
-     * @param newIsr the new in-sync replicas, each in the life known to the leader
+     * @param newIsr the new in-sync replicas, each in the incarnation known to the leader
      * @param recovery {@code RECOVERED} ends the recovery after an unclean election
      */
     record IsrProposal(

@@ -4,9 +4,9 @@ package io.tidemark.metadata.control;
 import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
 
 /**
- * A broker's sign of life as the controller sees it.
+ * A broker's heartbeat as the controller sees it.
  *
- * @param broker the broker in its life
+ * @param broker the broker and its epoch
  * @param appliedIndex metadata index that it has applied
  * @param wantUnfence true when it asks to be unfenced
  * @param wantShutdown true when it wants to shut down gracefully

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * broke is only a reason to look for such proof. A controller that takes over begins with full leases for all, because it
  * does not know when the last heartbeats came, and looks for proof at once.
  *
- * <p>Times are milliseconds of one monotonic clock. One thread at a time. A life that a newer one of the same broker
+ * <p>Times are milliseconds of one monotonic clock. One thread at a time. An incarnation that a newer one of the same broker
  * replaced changes nothing (guard G37).
  */
 public final class BrokerLeases {
@@ -33,7 +33,7 @@ public final class BrokerLeases {
         this.probeIntervalMs = probeIntervalMs;
     }
 
-    /** Begins anew with a full lease for each of these, and with a probe of each. */
+    /** Discards all leases, then grants a full lease to each of these brokers and probes it. */
     public void restart(List<BrokerLife> lives, long nowMs) {
         leases.clear();
         for (BrokerLife life : lives) {
@@ -43,7 +43,7 @@ public final class BrokerLeases {
         }
     }
 
-    /** Begins a lease for a broker that has none in this life. */
+    /** Begins a lease for a broker that has none in this incarnation. */
     public void track(BrokerLife life, long nowMs) {
         Lease lease = leases.get(life.brokerId());
         if (lease == null || lease.life.brokerEpoch() < life.brokerEpoch()) {
@@ -51,7 +51,7 @@ public final class BrokerLeases {
         }
     }
 
-    /** Renews the lease. Returns false, and does nothing, when a newer life of the broker has one. */
+    /** Renews the lease. Returns false, and does nothing, when a newer incarnation of the broker has one. */
     public boolean onHeartbeat(BrokerLife life, long nowMs) {
         Lease lease = leases.get(life.brokerId());
         if (lease != null && lease.life.brokerEpoch() > life.brokerEpoch()) {
@@ -95,13 +95,13 @@ public final class BrokerLeases {
         }
     }
 
-    /** Whether the broker has a lease in this life that has not ended. */
+    /** Whether the broker has a lease in this incarnation that has not ended. */
     public boolean isAlive(BrokerLife life, long nowMs) {
         Lease lease = current(life);
         return lease != null && lease.endMs - nowMs > 0;
     }
 
-    /** Lives whose lease has ended, in order of their broker ids. They stay listed until they are heard of or forgotten. */
+    /** Incarnations whose lease has ended, in order of their broker ids. They stay listed until they are heard of or forgotten. */
     public List<BrokerLife> expired(long nowMs) {
         List<BrokerLife> expired = new ArrayList<>();
         for (Lease lease : leases.values()) {
@@ -129,7 +129,7 @@ public final class BrokerLeases {
         return lease != null && lease.refused;
     }
 
-    /** Drops the lease of a life. */
+    /** Drops the lease of an incarnation. */
     public void forget(BrokerLife life) {
         if (current(life) != null) {
             leases.remove(life.brokerId());

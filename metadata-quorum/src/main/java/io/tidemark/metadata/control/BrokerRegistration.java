@@ -14,16 +14,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registers a life of a broker process (KIP-631). It begins fenced, and in one step (guard G35) leaves every in-sync
+ * Registers an incarnation of a broker process (KIP-631). It begins fenced, and in one step (guard G35) leaves every in-sync
  * replica set; where it may have lost records it also stops being an eligible leader replica.
  *
- * <p>What may be lost: everything, when the data directory is another one or one of an older life; of topics that are not, or
+ * <p>What may be lost: everything, when the data directory is another one or one of an older incarnation; of topics that are not, or
  * were not always, flushed before they are acknowledged, everything, when the stop was lossy; else only the partitions that the broker
  * names. After any other unclean stop the broker stays eligible but is marked unverified, because a volume can roll back
  * without a trace.
  *
- * <p>Another life under the same id is in the way while it is unfenced, unless the new one proves that it ended: by
- * naming its epoch, which only its clean-shutdown file tells. All others wait until the old life's lease ends and try
+ * <p>Another incarnation under the same id is in the way while it is unfenced, unless the new one proves that it ended: by
+ * naming its epoch, which only its clean-shutdown file holds. All others wait until the old incarnation's lease ends and try
  * again.
  */
 final class BrokerRegistration {
@@ -98,7 +98,7 @@ final class BrokerRegistration {
         return registered(cluster.index());
     }
 
-    /** Another life was registered after the sender looked: this may be a registration that was delayed on its way. */
+    /** Another incarnation was registered after the sender looked: this may be a registration that was delayed on its way. */
     private boolean isOvertaken(BrokerImage other) {
         long observed = command.observedBrokerEpoch();
         return observed != RegisterBroker.NOT_OBSERVED && observed != other.brokerEpoch();

@@ -5,7 +5,7 @@ import io.tidemark.metadata.command.ClusterCommand.BeginShutdown;
 import io.tidemark.metadata.image.BrokerImage;
 import java.util.List;
 
-/** Begins a broker's shutdown in good order: it stops leading and leaves the in-sync replicas before it ends. */
+/** Begins a broker's controlled shutdown: it stops leading and leaves the in-sync replicas before it ends. */
 final class ControlledShutdown {
     private ControlledShutdown() {}
 

@@ -55,7 +55,7 @@ public final class ControllerDuties {
     private final RecoveryReports reports;
     private final LogComparisons comparisons;
     private final SortedMap<Integer, Seen> seen = new TreeMap<>();
-    /** Lives that are being fenced, until the image shows it: it cannot be called back, so they get no lease any more. */
+    /** Incarnations that are being fenced, until the image shows it: it cannot be called back, so they get no lease any more. */
     private final Set<BrokerLife> goingFenced = new HashSet<>();
 
     private long nextRebalanceMs;

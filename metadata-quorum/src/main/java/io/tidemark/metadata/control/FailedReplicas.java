@@ -43,7 +43,7 @@ final class FailedReplicas {
             PartitionDraft draft = new PartitionDraft(partition);
             // Not even where losing records is accepted: it has nothing to lead with.
             draft.barred = brokerId;
-            // What it acknowledged before must never count again, however late it comes: its log may begin anew.
+            // What it acknowledged before must never count again, however late it comes: its log may be reset.
             draft.bumpLeaderEpoch();
             IsrDeparture.leave(cluster, key, draft, List.of(brokerId), List.of(brokerId));
         } else if (failed.waitsForTheEndOf(partition.leaderEpoch())) {

@@ -10,12 +10,12 @@ import io.tidemark.v1.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Fencing and unfencing of brokers (KIP-631, KIP-841). A life that is over changes nothing (guard G37). */
+/** Fencing and unfencing of brokers (KIP-631, KIP-841). A stale incarnation changes nothing (guard G37). */
 final class Fencing {
     private Fencing() {}
 
     /**
-     * Fences the brokers together, so that none of them is elected in place of another. Lives that are over are skipped;
+     * Fences the brokers together, so that none of them is elected in place of another. Stale incarnations are skipped;
      * when none is left the command is refused as stale.
      */
     static Decision fence(ClusterDraft cluster, FenceBrokers command) {

@@ -83,7 +83,7 @@ final class IsrRules {
                 && !(recovering && partition.recovery() == RecoveryState.RECOVERED);
     }
 
-    /** Registered in the life that the leader saw fetching, and allowed in (guard G29). */
+    /** Registered in the incarnation that the leader saw fetching, and allowed in (guard G29). */
     private boolean isEligible(BrokerLife member) {
         BrokerImage broker = Lives.current(cluster, member);
         return broker != null && broker.isEligible();

@@ -6,17 +6,17 @@ import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.v1.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the registered life of a broker from those that are over. */
+/** Distinguishes a broker's registered incarnation from stale ones. */
 final class Lives {
     private Lives() {}
 
-    /** The broker, if it is registered in this very life. */
+    /** The broker, if it is registered with this broker epoch. */
     static @Nullable BrokerImage current(ClusterDraft cluster, BrokerLife life) {
         BrokerImage broker = cluster.broker(life.brokerId());
         return broker != null && broker.brokerEpoch() == life.brokerEpoch() ? broker : null;
     }
 
-    /** The answer to a life that is not current. */
+    /** The response to a stale incarnation. */
     static Decision refuse(ClusterDraft cluster, BrokerLife life) {
         BrokerImage broker = cluster.broker(life.brokerId());
         if (broker == null) {

@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * Elects the replicas that the controller chose from the brokers' reports, each only while the partition is as it was when
- * it was chosen and the broker lives the life that reported (KIP-966). The election is clean when the winner is an
+ * it was chosen and the broker has not restarted since its report (KIP-966). The election is clean when the winner is an
  * eligible leader replica.
  */
 final class RecoveredElections {

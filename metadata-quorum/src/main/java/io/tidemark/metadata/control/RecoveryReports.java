@@ -103,7 +103,7 @@ final class RecoveryReports {
             this.sinceMs = sinceMs;
         }
 
-        /** The report of a broker that lives the same life still and may lead. */
+        /** The report of a broker that has not restarted since and may lead. */
         @Nullable
         Report of(ClusterImage image, int brokerId) {
             Report report = logs.get(brokerId);

@@ -4,7 +4,7 @@ package io.tidemark.metadata.image;
 import java.util.UUID;
 
 /**
- * A registered broker in one life.
+ * One registered incarnation of a broker.
  *
  * @param brokerId broker id, from 0
  * @param brokerEpoch metadata index of the registration (KIP-380)
@@ -13,8 +13,8 @@ import java.util.UUID;
  * @param rack rack name; empty when there is none
  * @param directoryId id of the data directory
  * @param fenced true while the broker may neither lead nor be in sync
- * @param inControlledShutdown true while it leaves in good order
- * @param draining true while it leads only what no other in-sync replica can; ends with this life
+ * @param inControlledShutdown true during its controlled shutdown
+ * @param draining true while it leads only what no other in-sync replica can; ends with this incarnation
  * @param replicaSecret secret of this registration, for replica streams
  * @param supportedLevel highest feature level that its software supports
  */
@@ -51,7 +51,7 @@ public record BrokerImage(
         return with(nowFenced, inControlledShutdown, draining);
     }
 
-    /** This broker, leaving in good order. */
+    /** This broker, in controlled shutdown. */
     public BrokerImage shuttingDown() {
         return with(fenced, true, draining);
     }

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Commands on their way to the controller. A command is tried again only while it is certain that it was not submitted;
- * when that is in doubt the caller is told so. Everything runs on the owner's thread.
+ * when that is in doubt the caller gets an error that says so. Everything runs on the owner's thread.
  */
 final class CommandCalls {
     private static final long RETRY_MS = 25;

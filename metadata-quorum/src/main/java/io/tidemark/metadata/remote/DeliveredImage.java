@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node's image and those who are told of its changes. Only the delivery thread changes it. Steps from different nodes
+ * The node's image and its listeners. Only the delivery thread changes it. Steps from different nodes
  * may overlap; whatever does not lead beyond the image is ignored.
  */
 final class DeliveredImage {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A quorum node's image and the changes that led to it lately, for followers to catch up with. Written by the one thread
- * that applies the metadata log, read by any. Wakers are told of every change on the writing thread and must only note it.
+ * that applies the metadata log, read by any. Wakers run on the writing thread after every change, and must not block.
  */
 public final class ImageFeed {
     private static final int STEPS_MAX = 4096;
@@ -62,7 +62,7 @@ public final class ImageFeed {
         wakers.forEach(Runnable::run);
     }
 
-    /** Adds one to be told of every change, on the thread that makes it. */
+    /** Adds a callback that runs after every change, on the writing thread. */
     public void addWaker(Runnable waker) {
         wakers.add(waker);
     }

@@ -32,7 +32,7 @@ final class ImageSubscription {
         this.sentIndex = fromIndex;
     }
 
-    /** Sends what is new, and a sign of life when nothing was sent for a while. */
+    /** Sends what is new, and a heartbeat when nothing was sent for a while. */
     void pump(ControllerHint hint, long nowNanos, long signOfLifeNanos) {
         while (observer.isReady()) {
             List<FeedStep> steps = feed.since(sentIndex);

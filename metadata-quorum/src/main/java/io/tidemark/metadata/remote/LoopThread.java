@@ -71,7 +71,7 @@ public final class LoopThread implements Executor, AutoCloseable {
         return executor.awaitTermination(timeoutMs, TimeUnit.MILLISECONDS);
     }
 
-    /** A timer that throws is never run again; so a fault is told and the timers go on. */
+    /** A timer that throws is never run again; so the failure is reported and the timers continue. */
     private static Runnable guarded(Runnable task) {
         return () -> {
             try {

@@ -38,7 +38,7 @@ final class QuorumChannels {
         this.eventLoop = new NioEventLoopGroup(1, new DefaultThreadFactory(name + "-io", true));
     }
 
-    /** Calls to a node. A channel that waits before it connects again is told not to: the caller paces itself. */
+    /** Calls to a node. The channel's reconnect backoff is reset, since the caller paces itself. */
     synchronized ControllerServiceGrpc.ControllerServiceStub stub(Endpoint endpoint) {
         ManagedChannel channel = channels.computeIfAbsent(endpoint, this::open);
         if (channels.size() > CHANNELS_MAX) {

@@ -91,7 +91,7 @@ public final class RemoteMetadataClient implements MetadataClient {
     }
 
     /**
-     * Says whom the registration replaces, so that it cannot replace a later life when it is delayed on its way. That takes
+     * Says whom the registration replaces, so that it cannot replace a later incarnation when it is delayed on its way. That takes
      * an image to look at.
      */
     private CompletionStage<CommandAnswer> register(RegisterBroker registration, long timeoutMs) {

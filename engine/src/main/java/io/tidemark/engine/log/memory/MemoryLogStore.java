@@ -92,7 +92,7 @@ public final class MemoryLogStore implements LogStore {
     }
 
     /**
-     * Ends the process's life: open logs are left as they are and may be opened again.
+     * Simulates the end of the process: open logs are left as they are and may be opened again.
      *
      * @param powerLoss whether what was not flushed is lost as well
      */
