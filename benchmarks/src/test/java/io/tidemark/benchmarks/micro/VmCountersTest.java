@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class VmCountersTest {
     @Test
-    void zonesAreSummedAndOnlyTheDifferenceIsTold() {
+    void zonesAreSummedAndOnlyTheDifferenceIsReported() {
         VmCounters before = VmCounters.of(
                 List.of("pgfault 10", "pgalloc_dma 1", "pgalloc_normal 2", "pgfaults_other 9", "pgfree 7"));
         VmCounters after = VmCounters.of(

@@ -165,7 +165,7 @@ public final class Mutants {
                 "G30",
                 control("Reassignment", "leaveAllBut", new Change.KeepsField("elr")),
                 control("Reassignment", "leaveAllBut", new Change.KeepsField("lastKnownElr")));
-        add("g37-commands-of-any-life", "G37", control("Lives", "current", new Change.Jump(1, false)));
+        add("g37-commands-of-any-life", "G37", control("Incarnations", "current", new Change.Jump(1, false)));
         add(
                 "g44-removed-members-complete",
                 "G44",

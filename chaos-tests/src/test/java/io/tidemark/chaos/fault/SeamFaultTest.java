@@ -17,7 +17,7 @@ class SeamFaultTest {
     }
 
     @Test
-    void countsAnewInANodesNextLife() {
+    void restartsCountingInANodesNextIncarnation() {
         assertThat(SeamFault.metByEach(Map.of(1, 100L), Map.of(1, 7L))).contains("1=7");
     }
 }

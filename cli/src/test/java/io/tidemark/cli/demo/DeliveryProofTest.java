@@ -126,7 +126,7 @@ class DeliveryProofTest {
     }
 
     @Test
-    void allowsAnyPlaceForALineWhoseOffsetWasNotTold() {
+    void allowsAnyOffsetForALineAcknowledgedWithoutOne() {
         List<Read> reads = goodHistory();
         written.sent(1_006);
         written.acknowledged(6, 0, -1);

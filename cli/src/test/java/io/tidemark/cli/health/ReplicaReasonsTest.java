@@ -26,7 +26,7 @@ class ReplicaReasonsTest {
             .build();
 
     @Test
-    void aReplicaThatComesNearerIsToldWithRateAndTimeLeft() {
+    void aReplicaThatCatchesUpIsShownWithRateAndTimeLeft() {
         // In two seconds the follower took 4000 records and the leader 2000: 1000 a second nearer.
         assertThat(reason(leading(10_000, 1_000), leading(12_000, 5_000)))
                 .isEqualTo("7000 record(s) behind, catching up at 2000 record(s)/s, about 7 s left");
@@ -58,7 +58,7 @@ class ReplicaReasonsTest {
     }
 
     @Test
-    void aFailedDiskIsToldInTheBrokersOwnWords() {
+    void aFailedDiskIsReportedWithTheBrokersMessage() {
         ReplicaDescription failed = healthy().toBuilder()
                 .setOffline("append failed: no such device")
                 .build();

@@ -51,7 +51,7 @@ final class GroupMembership implements AutoCloseable {
     private String memberId = newId();
     private int memberEpoch;
     private long appliedVersion;
-    private Told told = Told.nothing(0, false);
+    private Assigned told = Assigned.nothing(0, false);
     private int life;
     private int intervalMs = DEFAULT_INTERVAL_MS;
     private int sessionTimeoutMs = Integer.MAX_VALUE;
@@ -69,17 +69,17 @@ final class GroupMembership implements AutoCloseable {
      * @param topicIds the ids of those partitions' topics, by name
      * @param isLost whether all that it had is gone without having been given up
      */
-    record Told(
+    record Assigned(
             int life,
             long version,
             SortedSet<TopicPartition> partitions,
             Map<String, ByteString> topicIds,
             boolean isLost) {
-        static Told nothing(int life, boolean isLost) {
-            return new Told(life, 0, new TreeSet<>(), Map.of(), isLost);
+        static Assigned nothing(int life, boolean isLost) {
+            return new Assigned(life, 0, new TreeSet<>(), Map.of(), isLost);
         }
 
-        static Told of(int life, ConsumerHeartbeatResponse response) {
+        static Assigned of(int life, ConsumerHeartbeatResponse response) {
             SortedSet<TopicPartition> partitions = new TreeSet<>();
             Map<String, ByteString> topicIds = new TreeMap<>();
             for (TopicPartitions topic : response.getAssignmentList()) {
@@ -90,7 +90,7 @@ final class GroupMembership implements AutoCloseable {
                             .forEach(partition -> partitions.add(new TopicPartition(topic.getTopic(), partition)));
                 }
             }
-            return new Told(life, response.getAssignmentVersion(), partitions, topicIds, false);
+            return new Assigned(life, response.getAssignmentVersion(), partitions, topicIds, false);
         }
     }
 
@@ -118,7 +118,7 @@ final class GroupMembership implements AutoCloseable {
     }
 
     /** The latest assignment from the coordinator. */
-    synchronized Told told() {
+    synchronized Assigned told() {
         return told;
     }
 
@@ -151,11 +151,11 @@ final class GroupMembership implements AutoCloseable {
     }
 
     /** Records that the consumer now reads exactly this assignment. */
-    synchronized void applied(Told done) {
+    synchronized void applied(Assigned done) {
         if (done.life() == life) {
             appliedVersion = done.version();
             if (done.isLost()) {
-                told = Told.nothing(life, false);
+                told = Assigned.nothing(life, false);
             }
             wake();
         }
@@ -255,7 +255,7 @@ final class GroupMembership implements AutoCloseable {
             }
         }
         LOG.warn("Member of group {} lost its partitions: {}", settings.groupId(), reason);
-        String left = beginAnew();
+        String left = startIncarnation();
         leave(left, false);
         return true;
     }
@@ -319,13 +319,13 @@ final class GroupMembership implements AutoCloseable {
             pause(PAUSE_MS);
         } else if (error == ErrorCode.ERROR_CODE_UNKNOWN_MEMBER || error == ErrorCode.ERROR_CODE_FENCED_MEMBER_EPOCH) {
             LOG.warn("Member of group {} was removed and is rejoining: {}", settings.groupId(), error);
-            beginAnew();
+            startIncarnation();
         } else {
             synchronized (this) {
                 failure = new TidemarkException(
                         error, "group " + settings.groupId() + ": " + answer.getErrorMessage(), Outcome.NOT_WRITTEN);
             }
-            beginAnew();
+            startIncarnation();
             pause(intervalMs);
         }
     }
@@ -339,7 +339,7 @@ final class GroupMembership implements AutoCloseable {
             lastGoodMs = MonotonicClock.nowMs();
             isNews = answer.getAssignmentVersion() != told.version();
             if (isNews) {
-                told = Told.of(life, answer);
+                told = Assigned.of(life, answer);
             }
         }
         if (isNews) {
@@ -348,7 +348,7 @@ final class GroupMembership implements AutoCloseable {
     }
 
     /** Starts a new incarnation, which joins once the consumer has released its partitions. Returns the old member id. */
-    private String beginAnew() {
+    private String startIncarnation() {
         String old;
         synchronized (this) {
             old = memberId;
@@ -356,7 +356,7 @@ final class GroupMembership implements AutoCloseable {
             memberEpoch = 0;
             appliedVersion = 0;
             life++;
-            told = Told.nothing(life, true);
+            told = Assigned.nothing(life, true);
         }
         onNews.run();
         return old;
@@ -374,7 +374,7 @@ final class GroupMembership implements AutoCloseable {
             memberEpoch = 0;
             appliedVersion = 0;
             life++;
-            told = Told.nothing(life, false);
+            told = Assigned.nothing(life, false);
             wake();
         }
         if (wasMember) {

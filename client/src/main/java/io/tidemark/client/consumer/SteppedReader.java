@@ -37,7 +37,7 @@ public final class SteppedReader {
     /** No position yet; {@code refresh} is run when what is known of the topic may be old. */
     public SteppedReader(TopicPartition partition, Runnable refresh) {
         state = new FetchState(partition, OffsetReset.EARLIEST);
-        decisions = new FetchDecisions(new Told(refresh), OffsetReset.EARLIEST, true);
+        decisions = new FetchDecisions(new KnownLeaders(refresh), OffsetReset.EARLIEST, true);
     }
 
     /** What is known of the topic from now on: its id, 16 bytes, and its leaders by partition. */
@@ -115,13 +115,13 @@ public final class SteppedReader {
     }
 
     /** The latest known leaders. */
-    private final class Told implements FetchDecisions.Leaders {
+    private final class KnownLeaders implements FetchDecisions.Leaders {
         /** Brokers are numbers here: where one listens is not asked. */
         private static final int PORT = 1;
 
         private final Runnable refresh;
 
-        Told(Runnable refresh) {
+        KnownLeaders(Runnable refresh) {
             this.refresh = refresh;
         }
 

@@ -50,7 +50,7 @@ final class SubscribedConsumer implements GroupConsumer {
     private RebalanceListener listener = RebalanceListener.NONE;
     private Map<String, ByteString> topicIds = Map.of();
     private @Nullable Subscription subscription;
-    private GroupMembership.Told done = GroupMembership.Told.nothing(0, false);
+    private GroupMembership.Assigned done = GroupMembership.Assigned.nothing(0, false);
     private long nextCommitMs;
     private boolean isClosed;
 
@@ -157,7 +157,7 @@ final class SubscribedConsumer implements GroupConsumer {
 
     /** Applies the membership's latest assignment. */
     private void reconcile() {
-        GroupMembership.Told told = membership.told();
+        GroupMembership.Assigned told = membership.told();
         if (!isSubscribed() || told.equals(done)) {
             return;
         }
@@ -184,7 +184,7 @@ final class SubscribedConsumer implements GroupConsumer {
         membership.applied(told);
     }
 
-    private boolean isRecreated(String topic, GroupMembership.Told told) {
+    private boolean isRecreated(String topic, GroupMembership.Assigned told) {
         ByteString id = topicIds.get(topic);
         return id != null && !id.equals(told.topicIds().get(topic));
     }

@@ -353,7 +353,7 @@ class GrpcConsumerTest extends ConsumerFixture {
     }
 
     @Test
-    void saysThatATopicWasMadeAnew() {
+    void reportsThatATopicWasRecreated() {
         append(FIRST, Compression.NONE, 0, 10);
         try (Consumer consumer = Consumer.create(config())) {
             consumer.assign(List.of(FIRST));

@@ -70,7 +70,7 @@ class ClusterViewTest {
     }
 
     @Test
-    void startsAnewWithAnotherTopicId() {
+    void restartsWithAnotherTopicId() {
         ClusterView view = ClusterView.empty().with(topic("a", 2, 5)).with(topic("b", 1, 0));
 
         assertThat(view.leader(FIRST)).isEqualTo(new LeaderView(1, 0, null));

@@ -423,7 +423,7 @@ class GrpcProducerTest {
     }
 
     @Test
-    void writesOnWhenItsTopicIsMadeAnew() throws Exception {
+    void keepsWritingWhenItsTopicIsRecreated() throws Exception {
         cluster.createTopic("orders", 1);
         try (Producer producer = Producer.create(config())) {
             producer.send(record(0, "old")).get();

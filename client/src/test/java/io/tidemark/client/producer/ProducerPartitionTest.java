@@ -299,7 +299,7 @@ class ProducerPartitionTest {
         }
 
         @Test
-        void failsOpenBatchesOfATopicThatWasMadeAnew() {
+        void failsOpenBatchesOfARecreatedTopic() {
             ready(2);
             send(0);
             partition.onRoute(new ProducerRoute(OTHER_TOPIC, 0, 1), effects::add);

@@ -7,10 +7,10 @@ import java.util.List;
 /** Decides when the leader proposes other in-sync replicas, and follows a proposal until metadata resolves it. */
 final class IsrChanges {
     private final Leadership leadership;
-    private final Numbering numbering;
+    private final RequestIds numbering;
     private long notBeforeMs = Long.MIN_VALUE;
 
-    IsrChanges(Leadership leadership, Numbering numbering) {
+    IsrChanges(Leadership leadership, RequestIds numbering) {
         this.leadership = leadership;
         this.numbering = numbering;
     }

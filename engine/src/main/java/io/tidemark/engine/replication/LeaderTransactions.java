@@ -24,7 +24,7 @@ final class LeaderTransactions {
 
     private final Leadership leadership;
     private final ReplicaLog log;
-    private final Numbering numbering;
+    private final RequestIds numbering;
     private final LeaderWrites writes;
     private final Map<Long, Claim> grants = new HashMap<>();
     private final Map<Long, Parked> parked = new LinkedHashMap<>();
@@ -47,7 +47,7 @@ final class LeaderTransactions {
     /** One producer's batches, the first of which asked for a grant. The produce budget bounds them. */
     private record Parked(long requestId, Claim claim, List<ProduceInput> inputs) {}
 
-    LeaderTransactions(Leadership leadership, Numbering numbering) {
+    LeaderTransactions(Leadership leadership, RequestIds numbering) {
         this.leadership = leadership;
         this.log = leadership.log;
         this.numbering = numbering;

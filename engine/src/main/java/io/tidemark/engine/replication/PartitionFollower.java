@@ -19,7 +19,7 @@ final class PartitionFollower {
 
     private final ReplicationConfig config;
     private final ReplicaLog log;
-    private final Numbering numbering;
+    private final RequestIds numbering;
     private PartitionAssignment assignment;
     /** Ids of the first and the last fetch sent from the open position; {@link #NONE} when no fetch is open. */
     private long firstOpenFetch = NONE;
@@ -40,7 +40,7 @@ final class PartitionFollower {
 
     private boolean alarmed;
 
-    PartitionFollower(ReplicationConfig config, ReplicaLog log, Numbering numbering, PartitionAssignment assignment) {
+    PartitionFollower(ReplicationConfig config, ReplicaLog log, RequestIds numbering, PartitionAssignment assignment) {
         this.config = config;
         this.log = log;
         this.numbering = numbering;

@@ -19,7 +19,7 @@ final class PartitionLeader {
     private final IsrChanges isrChanges;
     private boolean gaveUp;
 
-    PartitionLeader(Leadership leadership, Numbering numbering) {
+    PartitionLeader(Leadership leadership, RequestIds numbering) {
         this.leadership = leadership;
         this.log = leadership.log;
         this.transactions = new LeaderTransactions(leadership, numbering);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class PartitionReplica {
     private final ReplicationConfig config;
     private final ReplicaLog log;
-    private @Nullable Numbering numbering;
+    private @Nullable RequestIds numbering;
     private @Nullable PartitionAssignment assignment;
     private @Nullable PartitionLeader leader;
     private @Nullable PartitionFollower follower;
@@ -432,7 +432,7 @@ public final class PartitionReplica {
         }
         hasRole = true;
         if (numbering == null) {
-            numbering = new Numbering(nowMs);
+            numbering = new RequestIds(nowMs);
         }
         if (next.leader() == config.brokerId()) {
             out.emit(new Effect.StopFetching());

@@ -20,12 +20,12 @@ import java.util.concurrent.Executor;
  */
 final class DuplicateCheck {
     private final PartitionLog log;
-    private final LogCuts cuts;
+    private final TruncationCounter cuts;
     private final LogFaults faults;
     private final PartitionShard shard;
     private final Executor reads;
 
-    DuplicateCheck(PartitionLog log, LogCuts cuts, LogFaults faults, PartitionShard shard, Executor reads) {
+    DuplicateCheck(PartitionLog log, TruncationCounter cuts, LogFaults faults, PartitionShard shard, Executor reads) {
         this.log = log;
         this.cuts = cuts;
         this.faults = faults;

@@ -41,7 +41,7 @@ final class HostLog {
     private final PartitionKey key;
     private final PartitionLog log;
     private final HostPorts ports;
-    private final LogCuts cuts = new LogCuts();
+    private final TruncationCounter cuts = new TruncationCounter();
     private final LogFaults faults;
     private final HostReads reads;
     private final DuplicateCheck duplicates;

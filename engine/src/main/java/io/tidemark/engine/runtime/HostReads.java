@@ -28,7 +28,7 @@ final class HostReads {
     private static final long HOT_BYTES = 16L << 20;
 
     private final PartitionLog log;
-    private final LogCuts cuts;
+    private final TruncationCounter cuts;
     private final LogFaults faults;
     private final PartitionShard shard;
     private final Executor coldReads;
@@ -40,7 +40,7 @@ final class HostReads {
 
     HostReads(
             PartitionLog log,
-            LogCuts cuts,
+            TruncationCounter cuts,
             LogFaults faults,
             PartitionShard shard,
             Executor coldReads,

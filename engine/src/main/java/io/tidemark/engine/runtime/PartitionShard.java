@@ -56,7 +56,7 @@ public final class PartitionShard implements Rounds {
     private long recentBytes;
     private final StepCounter progress = new StepCounter(this::isIdle);
     private long nextTickMs;
-    private volatile @Nullable RoundThread thread;
+    private volatile @Nullable CombiningThread thread;
     private volatile TransactionGrants grants = TransactionGrants.NONE;
 
     /** A shard without partitions. */
@@ -307,21 +307,21 @@ public final class PartitionShard implements Rounds {
 
     /** Starts the thread. */
     void start(Helpers helpers) {
-        RoundThread started = new RoundThread(name, this, helpers, clock, fatal);
+        CombiningThread started = new CombiningThread(name, this, helpers, clock, fatal);
         thread = started;
         started.start();
     }
 
     /** Ends the thread after its current round and waits for it. */
     void stop() throws InterruptedException {
-        RoundThread running = thread;
+        CombiningThread running = thread;
         if (running != null) {
             running.stop();
         }
     }
 
     private void wake() {
-        RoundThread running = thread;
+        CombiningThread running = thread;
         if (running != null) {
             running.wake();
         }

@@ -162,7 +162,7 @@ class BrokerLifecycleTest {
     }
 
     @Test
-    void endsWhenTheImageHoldsALaterLife() {
+    void endsWhenTheImageHoldsALaterIncarnation() {
         runAt(0);
         life.onImage(self(9, true), 7, 100);
 

@@ -157,7 +157,7 @@ class BrokersTest {
     }
 
     @Test
-    void aReplicaThatBeginsAnewKnowsWhoWroteWhatWasDeleted() throws Exception {
+    void aResetReplicaKnowsTheProducersOfDeletedBatches() throws Exception {
         createReplicated("orders");
         int leader = leaderOf("orders");
         int away = requireNonNull(quorum.image().topic("orders")).partitions().get(0).replicas().stream()

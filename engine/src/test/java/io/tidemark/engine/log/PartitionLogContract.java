@@ -381,7 +381,7 @@ public abstract class PartitionLogContract {
     }
 
     @Test
-    void foldsWhatItWasToldWhenItStartedOver() throws IOException {
+    void replaysTheStateItWasGivenAtAReset() throws IOException {
         fill(60);
         log.restartAt(100, BatchCount.of(100, 4950).save());
         assertFoldedWhole(100);
@@ -470,7 +470,7 @@ public abstract class PartitionLogContract {
     }
 
     @Test
-    void deletesALogOfAnEarlierLife() throws IOException {
+    void deletesALogOfAnEarlierIncarnation() throws IOException {
         fill(5);
         harness.crash();
         assertIsDeletedForGood();

@@ -168,7 +168,7 @@ class PartitionFollowerTest {
         }
 
         @Test
-        void anEmptyLogThatKnowsNothingOfWhatWasBelowAsksWhoWroteAndBeginsAnewWhereItIs() {
+        void anEmptyLogWithoutProducerStateRequestsItAndResetsInPlace() {
             ProducerStates lost = new ProducerStates().asPartOfAll();
             ReplicaFixture cut = ReplicaFixture.over(new RecoveredLog(30, 30, 30, 30, new EpochHistory(), lost));
 

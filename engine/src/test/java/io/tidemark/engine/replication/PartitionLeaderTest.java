@@ -161,7 +161,7 @@ class PartitionLeaderTest {
         }
 
         @Test
-        void turnsAwayAnotherEpochAStrangerAndAnOlderLife() {
+        void turnsAwayAnotherEpochAStrangerAndAnOlderIncarnation() {
             assertThat(leader.fetch(leader.fetchOf(2, 0).current(0)))
                     .containsExactly(rejected(200, ReplicaError.FENCED_LEADER_EPOCH, false, 1, 1, 0, 0));
             assertThat(leader.fetch(leader.fetchOf(2, 0).current(2)))
@@ -319,7 +319,7 @@ class PartitionLeaderTest {
         }
 
         @Test
-        void followerOfAnotherLifeThanRegisteredDoesNotJoin() {
+        void followerOfAnotherIncarnationThanRegisteredDoesNotJoin() {
             leader.assign(assigned().isr(1, 2).epochs(1, 2));
 
             assertThat(leader.fetch(leader.fetchOf(3, 0).life(31).waiting())).isEmpty();
@@ -450,7 +450,7 @@ class PartitionLeaderTest {
         }
 
         @Test
-        void aFollowerOutsideTheLogIsToldWhereToBeginAnew() {
+        void aFollowerOutsideTheLogGetsAnOffsetToResetTo() {
             ReplicaFixture trimmed = ReplicaFixture.over(ReplicaFixture.log(4, 9, 9, 1, 4));
             trimmed.assign(assigned().epochs(2, 2));
 
@@ -461,7 +461,7 @@ class PartitionLeaderTest {
         }
 
         @Test
-        void aFollowerThatLostWhatItKnewOfProducersIsToldBeforeItIsInSync() {
+        void aFollowerThatLostItsProducerStateGetsItBeforeItIsInSync() {
             ReplicaFixture trimmed = ReplicaFixture.over(ReplicaFixture.log(4, 9, 9, 1, 4));
             trimmed.assign(assigned().epochs(2, 2).isr(1, 3));
             ReplicaFixture.FollowerFetch fetch =
@@ -480,7 +480,7 @@ class PartitionLeaderTest {
     @Nested
     class OnTrimRequested {
         @Test
-        void isBoundedByTheHighWatermarkAndToldToFollowers() {
+        void isBoundedByTheHighWatermarkAndSentToFollowers() {
             leader.write(3);
             leader.fetch(leader.fetchOf(2, 3).knows(2, 0));
             leader.fetch(leader.fetchOf(3, 2).knows(2, 0));

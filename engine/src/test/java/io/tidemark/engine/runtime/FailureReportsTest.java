@@ -96,7 +96,7 @@ class FailureReportsTest {
     }
 
     @Test
-    void aFailedLogIsToldOfEvenIfNobodyElseIsInSync() {
+    void aFailedLogIsReportedEvenIfNoOtherReplicaIsInSync() {
         image = led(1, 4, List.of(1));
         reports.logFailed(KEY, "input/output error");
 
@@ -106,7 +106,7 @@ class FailureReportsTest {
     }
 
     @Test
-    void damageIsToldOfUntilItsEpochIsFencedAlsoWhereNobodyCountsOnTheReplica() {
+    void corruptionIsReportedUntilItsEpochIsFencedEvenOutsideTheIsr() {
         image = led(2, 5, List.of(2, 3));
         reports.damageFound(KEY, 5, "segment 3: bad record");
         reports.run();

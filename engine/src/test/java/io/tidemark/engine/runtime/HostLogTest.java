@@ -155,7 +155,7 @@ class HostLogTest {
     }
 
     @Test
-    void aFlushIsToldToTheReplica() {
+    void aFlushIsReportedToTheReplica() {
         log().flush();
         shard.runOnce();
 
@@ -232,7 +232,7 @@ class HostLogTest {
     }
 
     @Test
-    void aLookUpThatMeetsDamageIsToldOfItWhereNobodyElseIsInSync() {
+    void aLookupReportsCorruptionIfNoOtherReplicaIsInSync() {
         isDamaged = true;
         List<ReplicaError> errors = new ArrayList<>();
 
@@ -303,7 +303,7 @@ class HostLogTest {
     }
 
     @Test
-    void aFollowerOutsideTheLogIsToldWhoWroteBelowItsStart() throws IOException {
+    void aFollowerOutsideTheLogGetsTheProducerStateAtItsStart() throws IOException {
         long nowMs = shard.wallMs();
         log().port().append(produced(3, 0), 3, ArrivalStamp.of(nowMs, 0));
         log().port().append(produced(4, 1), 4);
@@ -327,7 +327,7 @@ class HostLogTest {
     }
 
     @Test
-    void aLogThatStartsOverKeepsWhatItIsTold() throws IOException {
+    void aResetLogKeepsTheProducerStateItIsGiven() throws IOException {
         Snapshot producer = new Snapshot(PRODUCER, (short) 0, List.of(new ProducerStates.Batch(0, 0, 3)));
 
         log().restart(new Effect.RestartLog(9, List.of(producer)));
@@ -337,7 +337,7 @@ class HostLogTest {
     }
 
     @Test
-    void aLogThatStartsOverWithoutBeingToldKnowsThatItDoesNotKnow() throws IOException {
+    void aLogResetWithoutProducerStateKnowsThatItLacksIt() throws IOException {
         log().restart(new Effect.RestartLog(9, null));
 
         assertThat(log().port().fold(new ProducerFold())).isFalse();

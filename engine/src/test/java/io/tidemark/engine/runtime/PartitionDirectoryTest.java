@@ -610,7 +610,7 @@ class PartitionDirectoryTest {
     }
 
     @Test
-    void aReplicaThatComesBackIsNotHeldForTheFailedOneThatWasMovedAway() {
+    void aReturningReplicaIsNotMistakenForTheFailedOneThatWasMovedAway() {
         opening = () -> {
             throw new IOException("no such disk");
         };
@@ -639,7 +639,7 @@ class PartitionDirectoryTest {
     }
 
     @Test
-    void aReaderIsToldOfDamageWhereNobodyElseIsInSync() throws IOException {
+    void aReadReportsCorruptionIfNoOtherReplicaIsInSync() throws IOException {
         storeDamaged();
         follow(TestCluster.image(5, TestCluster.topic(TestCluster.partition(1, 1, 1, List.of(1)))));
         read(0);
@@ -711,7 +711,7 @@ class PartitionDirectoryTest {
     }
 
     @Test
-    void servesWhatAnEarlierLifeWroteFromAnotherThread() throws IOException {
+    void servesWhatAnEarlierIncarnationWroteFromAnotherThread() throws IOException {
         PartitionLog log =
                 store.open("orders", TestCluster.TOPIC_ID, 0, LogConfig.DEFAULT).log();
         log.append(batch(0, 0), 0);

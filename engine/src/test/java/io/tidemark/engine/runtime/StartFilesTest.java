@@ -86,7 +86,7 @@ class StartFilesTest {
     }
 
     @Test
-    void keepsWhatAStartFoundUntilItIsTold(@TempDir Path directory) throws IOException {
+    void keepsTheStopReportUntilTheControllerHasIt(@TempDir Path directory) throws IOException {
         PartitionKey other = new PartitionKey(KEY.topicId(), 7);
         new UntoldReport(directory).extend(new StopReport(-1, true, List.of(KEY)));
 

@@ -21,7 +21,7 @@ class StopReportTest {
     }
 
     @Test
-    void namesTheEpochThatStoppedInGoodOrder() {
+    void namesTheEpochThatStoppedCleanly() {
         StopReport report = StopReport.judge(clean(at(A, 10)), true, List.of(at(A, 10)));
 
         assertThat(report).isEqualTo(new StopReport(42, false, List.of()));

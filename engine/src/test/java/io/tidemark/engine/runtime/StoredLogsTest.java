@@ -76,7 +76,7 @@ class StoredLogsTest {
     }
 
     @Test
-    void tellsWhereLogsEndOnlyWhenEachWasClosedInGoodOrderG38() throws IOException {
+    void reportsLogEndsOnlyIfAllLogsWereClosedCleanlyG38() throws IOException {
         store.create("orders", TestCluster.TOPIC_ID);
         logs.recoverAll(image, Runnable::run);
         assertThat(logs.closeAll())

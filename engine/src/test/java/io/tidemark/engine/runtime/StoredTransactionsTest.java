@@ -346,7 +346,7 @@ class StoredTransactionsTest {
         CommittedReader reader = new CommittedReader();
         long end = history.size();
 
-        new HostReads(source, new LogCuts(), faults, shard, logThread::add, this::fold)
+        new HostReads(source, new TruncationCounter(), faults, shard, logThread::add, this::fold)
                 .serve(new Effect.ServeFetch(1, 0, maxBytes, stableOffset(), 0, end, 0, end), reader, states.markers());
         meanwhile.run();
         logThread.forEach(Runnable::run);

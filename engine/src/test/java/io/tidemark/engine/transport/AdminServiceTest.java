@@ -135,7 +135,7 @@ class AdminServiceTest {
     }
 
     @Test
-    void aTopicIsDeniedOnceTheImageHoldsThisLife() {
+    void aTopicIsDeniedOnceTheImageHoldsThisIncarnation() {
         identity.registered(REGISTERED_AT);
         assertThat(described(REGISTERED_AT)).isEqualTo(ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION);
     }

@@ -24,9 +24,9 @@ final class BrokerRemoval {
     }
 
     static Decision decide(ClusterDraft cluster, UnregisterBroker command) {
-        BrokerImage broker = Lives.current(cluster, command.broker());
+        BrokerImage broker = Incarnations.current(cluster, command.broker());
         if (broker == null) {
-            return Lives.refuse(cluster, command.broker());
+            return Incarnations.refuse(cluster, command.broker());
         }
         if (!broker.fenced()) {
             return cluster.refused(

@@ -10,9 +10,9 @@ final class ControlledShutdown {
     private ControlledShutdown() {}
 
     static Decision decide(ClusterDraft cluster, BeginShutdown command) {
-        BrokerImage broker = Lives.current(cluster, command.broker());
+        BrokerImage broker = Incarnations.current(cluster, command.broker());
         if (broker == null) {
-            return Lives.refuse(cluster, command.broker());
+            return Incarnations.refuse(cluster, command.broker());
         }
         if (!broker.inControlledShutdown()) {
             cluster.put(broker.shuttingDown());

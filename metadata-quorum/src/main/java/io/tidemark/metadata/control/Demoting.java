@@ -17,8 +17,8 @@ final class Demoting {
     private Demoting() {}
 
     static Decision decide(ClusterDraft cluster, SetDemotion command) {
-        if (Lives.current(cluster, command.broker()) == null) {
-            return Lives.refuse(cluster, command.broker());
+        if (Incarnations.current(cluster, command.broker()) == null) {
+            return Incarnations.refuse(cluster, command.broker());
         }
         int brokerId = command.broker().brokerId();
         Demotion demotion = command.demotion();

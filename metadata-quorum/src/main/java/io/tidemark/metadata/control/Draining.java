@@ -13,9 +13,9 @@ final class Draining {
     private Draining() {}
 
     static Decision decide(ClusterDraft cluster, DrainBroker command) {
-        BrokerImage broker = Lives.current(cluster, command.broker());
+        BrokerImage broker = Incarnations.current(cluster, command.broker());
         if (broker == null) {
-            return Lives.refuse(cluster, command.broker());
+            return Incarnations.refuse(cluster, command.broker());
         }
         if (broker.draining() != command.draining()) {
             cluster.put(broker.withDraining(command.draining()));

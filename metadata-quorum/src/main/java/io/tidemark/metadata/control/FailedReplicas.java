@@ -19,9 +19,9 @@ final class FailedReplicas {
     private FailedReplicas() {}
 
     static Decision decide(ClusterDraft cluster, ReportFailedReplicas command) {
-        BrokerImage broker = Lives.current(cluster, command.sender());
+        BrokerImage broker = Incarnations.current(cluster, command.sender());
         if (broker == null) {
-            return Lives.refuse(cluster, command.sender());
+            return Incarnations.refuse(cluster, command.sender());
         }
         List<PartitionOutcome> outcomes = command.replicas().stream()
                 .map(failed -> outcome(cluster, broker.brokerId(), failed))

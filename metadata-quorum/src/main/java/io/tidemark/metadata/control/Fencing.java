@@ -22,7 +22,7 @@ final class Fencing {
         List<Integer> fenced = new ArrayList<>();
         boolean anyCurrent = command.brokers().isEmpty();
         for (BrokerLife life : command.brokers()) {
-            BrokerImage broker = Lives.current(cluster, life);
+            BrokerImage broker = Incarnations.current(cluster, life);
             anyCurrent |= broker != null;
             if (broker != null && !broker.fenced()) {
                 cluster.put(broker.withFenced(true));
@@ -30,7 +30,7 @@ final class Fencing {
             }
         }
         if (!anyCurrent) {
-            return Lives.refuse(cluster, command.brokers().get(0));
+            return Incarnations.refuse(cluster, command.brokers().get(0));
         }
         if (!fenced.isEmpty()) {
             IsrDeparture.leaveAll(cluster, fenced);
@@ -40,9 +40,9 @@ final class Fencing {
 
     /** Unfences a broker and elects leaders of the partitions without one that it is a replica of. */
     static Decision unfence(ClusterDraft cluster, UnfenceBroker command) {
-        BrokerImage broker = Lives.current(cluster, command.broker());
+        BrokerImage broker = Incarnations.current(cluster, command.broker());
         if (broker == null) {
-            return Lives.refuse(cluster, command.broker());
+            return Incarnations.refuse(cluster, command.broker());
         }
         if (broker.inControlledShutdown()) {
             return cluster.refused(

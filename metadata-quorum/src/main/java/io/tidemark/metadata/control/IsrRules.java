@@ -29,8 +29,8 @@ final class IsrRules {
     }
 
     static Decision decide(ClusterDraft cluster, AlterPartitions command) {
-        if (Lives.current(cluster, command.sender()) == null) {
-            return Lives.refuse(cluster, command.sender());
+        if (Incarnations.current(cluster, command.sender()) == null) {
+            return Incarnations.refuse(cluster, command.sender());
         }
         IsrRules rules = new IsrRules(cluster, command.sender().brokerId());
         List<PartitionOutcome> outcomes =
@@ -85,7 +85,7 @@ final class IsrRules {
 
     /** Registered in the incarnation that the leader saw fetching, and allowed in (guard G29). */
     private boolean isEligible(BrokerLife member) {
-        BrokerImage broker = Lives.current(cluster, member);
+        BrokerImage broker = Incarnations.current(cluster, member);
         return broker != null && broker.isEligible();
     }
 

@@ -15,8 +15,8 @@ final class ListenerRegistration {
     private ListenerRegistration() {}
 
     static Decision decide(ClusterDraft cluster, SetListeners command) {
-        if (Lives.current(cluster, command.broker()) == null) {
-            return Lives.refuse(cluster, command.broker());
+        if (Incarnations.current(cluster, command.broker()) == null) {
+            return Incarnations.refuse(cluster, command.broker());
         }
         int brokerId = command.broker().brokerId();
         if (command.listeners().size() > LISTENERS_MAX

@@ -43,7 +43,7 @@ final class RecoveredElections {
         if (!partition.lacksEligible() && !partition.awaitsLogComparison()) {
             return ErrorCode.ERROR_CODE_ELECTION_NOT_NEEDED;
         }
-        BrokerImage winner = Lives.current(cluster, election.winner());
+        BrokerImage winner = Incarnations.current(cluster, election.winner());
         List<Integer> candidates = partition.lacksEligible() ? partition.replicas() : partition.elr();
         if (winner == null || !winner.isEligible() || !candidates.contains(winner.brokerId())) {
             return ErrorCode.ERROR_CODE_INELIGIBLE_REPLICA;

@@ -22,8 +22,8 @@ public final class SafeStops {
     static Decision decide(ClusterDraft cluster, RequestStop request) {
         BrokerLife life = new BrokerLife(request.nodeId(), request.brokerEpoch());
         boolean isBroker = request.brokerEpoch() >= 0;
-        if (isBroker && Lives.current(cluster, life) == null) {
-            return Lives.refuse(cluster, life);
+        if (isBroker && Incarnations.current(cluster, life) == null) {
+            return Incarnations.refuse(cluster, life);
         }
         String blocker = blocker(cluster.before(), request, cluster.timeMs());
         if (!blocker.isEmpty()) {

@@ -74,7 +74,7 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
     private final ReplicationCheck replication;
     private final LoopThread thread;
     private final Alarm alarm;
-    private final LeadPatience patience;
+    private final StepDownTimer patience;
     private final GrayHandover handover;
     private final Runnable imageWaker = this::onImageMoved;
     private final AtomicBoolean imageMoved = new AtomicBoolean();
@@ -104,7 +104,7 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         this.replication = new ReplicationCheck(division, discovery, view, thread, () -> propose(new NoOp()));
         this.membership = new QuorumMembership(nodeId, division, view, discovery, replication, config.dialer());
         this.alarm = new Alarm(thread, guarded(this::tick));
-        this.patience = new LeadPatience(4L * config.electionTimeoutMaxMs());
+        this.patience = new StepDownTimer(4L * config.electionTimeoutMaxMs());
         this.handover = new GrayHandover(config, division);
         feed.addWaker(imageWaker);
         execute(() -> {});

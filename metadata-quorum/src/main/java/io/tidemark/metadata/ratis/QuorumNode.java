@@ -41,7 +41,7 @@ public final class QuorumNode implements AutoCloseable {
     private final ImageFeed feed;
     private final QuorumDivision division;
     private final ControllerLoop controller;
-    private final QuorumFounders founders;
+    private final QuorumOriginFile founders;
     private final QuorumReserve reserve;
     private final LeaderWatch leaderWatch;
     private final VoterReentry reentry;
@@ -58,7 +58,7 @@ public final class QuorumNode implements AutoCloseable {
         this.discovery = new VoterDiscovery(config, division, this::view);
         this.controller = new ControllerLoop(config, division, feed, this::view, discovery);
         this.leaderWatch = new LeaderWatch(division, config.directory().nodeId(), this::raftEndpoints);
-        this.founders = new QuorumFounders(config.directory());
+        this.founders = new QuorumOriginFile(config.directory());
         this.reserve = new QuorumReserve(
                 config.directory().path(),
                 config.reserveBytes(),
@@ -101,8 +101,8 @@ public final class QuorumNode implements AutoCloseable {
         QuorumBootstrap bootstrap = new QuorumBootstrap(config.directory(), began == null ? 0 : began.generation());
         if (bootstrap.startupOption() == StartupOption.RECOVER) {
             if (began == null) {
-                throw new QuorumStartException(config.directory().path() + " is missing the file " + QuorumFounders.FILE
-                        + ": restore the disk, or reformat the node and add it as a new voter");
+                throw new QuorumStartException(config.directory().path() + " is missing the file "
+                        + QuorumOriginFile.FILE + ": restore the disk, or reformat the node and add it as a new voter");
             }
             long newest = discovery.surveyConfigured().newestGeneration();
             run(newest > began.generation() ? retire(newest) : began, events);

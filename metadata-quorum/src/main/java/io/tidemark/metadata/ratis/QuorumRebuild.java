@@ -92,7 +92,7 @@ public final class QuorumRebuild {
      */
     public static QuorumRebuild prepare(QuorumNodeConfig config, Set<Integer> surviving)
             throws IOException, QuorumStartException {
-        QuorumOrigin origin = new QuorumFounders(config.directory()).read();
+        QuorumOrigin origin = new QuorumOriginFile(config.directory()).read();
         if (origin == null) {
             throw noMetadata(config);
         }
@@ -126,7 +126,7 @@ public final class QuorumRebuild {
     /** Performs the recovery; it is on disk when this returns. */
     public void commit() throws IOException {
         new QuorumBootstrap(config.directory(), generation).create(term, image);
-        new QuorumFounders(config.directory()).write(new QuorumOrigin(generation, List.of(config.member())));
+        new QuorumOriginFile(config.directory()).write(new QuorumOrigin(generation, List.of(config.member())));
     }
 
     private static LogReplay replay(QuorumNodeConfig config, QuorumOrigin origin) throws QuorumStartException {

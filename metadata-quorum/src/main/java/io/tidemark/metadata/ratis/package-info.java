@@ -9,9 +9,9 @@
  *   <li>Raft: {@code QuorumDivision} wraps Ratis, {@code MetadataStateMachine} applies commands, and {@code
  *       ImageSnapshots} stores snapshots.
  *   <li>Active controller: {@code ControllerLoop}, {@code Proposals} and {@code ProcessProbe}.
- *   <li>Bootstrap: {@code QuorumFounding}, {@code QuorumBootstrap} and {@code QuorumFounders}.
+ *   <li>Bootstrap: {@code QuorumFounding}, {@code QuorumBootstrap} and {@code QuorumOriginFile}.
  *   <li>Membership: {@code QuorumMembership}, {@code VoterDiscovery} and {@code VoterReentry}.
- *   <li>Failover: {@code LeaderWatch}, {@code LeadPatience} and {@code GrayHandover}.
+ *   <li>Failover: {@code LeaderWatch}, {@code StepDownTimer} and {@code GrayHandover}.
  *   <li>Transport: {@code RaftTransport}, {@code RaftHandshake} and {@code RecipientCheck}.
  * </ul>
  *

@@ -88,7 +88,7 @@ class BrokerLeasesTest {
     }
 
     @Test
-    void anOlderLifeChangesNothingG37() {
+    void anOlderIncarnationChangesNothingG37() {
         BrokerLife next = new BrokerLife(1, 20);
         leases.onHeartbeat(next, 0);
 
@@ -112,7 +112,7 @@ class BrokerLeasesTest {
     }
 
     @Test
-    void aForgottenLifeIsNotListed() {
+    void aForgottenIncarnationIsNotListed() {
         leases.onHeartbeat(ONE, 0);
 
         leases.forget(ONE);

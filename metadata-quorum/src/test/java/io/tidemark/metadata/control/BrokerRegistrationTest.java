@@ -33,7 +33,7 @@ class BrokerRegistrationTest {
     }
 
     @Test
-    void theSameLifeGetsTheSameEpochAgain() {
+    void theSameIncarnationGetsTheSameEpochAgain() {
         TestCluster cluster = new TestCluster();
         RegisterBroker registration = cluster.registration(4);
         long brokerEpoch = cluster.ok(registration).brokerEpoch();
@@ -46,7 +46,7 @@ class BrokerRegistrationTest {
     }
 
     @Test
-    void anotherLifeIsRefusedWhileTheFirstIsUnfenced() {
+    void anotherIncarnationIsRefusedWhileTheFirstIsUnfenced() {
         TestCluster cluster = TestCluster.of(2);
 
         CommandAnswer answer = cluster.submit(cluster.registration(1));
@@ -84,7 +84,7 @@ class BrokerRegistrationTest {
     }
 
     @Test
-    void anotherLifeIsTakenOnceTheFirstIsFenced() {
+    void anotherIncarnationIsTakenOnceTheFirstIsFenced() {
         TestCluster cluster = TestCluster.of(2);
         cluster.fence(1);
 
@@ -92,7 +92,7 @@ class BrokerRegistrationTest {
     }
 
     @Test
-    void aLifeThatProvesTheEndOfTheFirstIsTakenAtOnce() {
+    void anIncarnationThatProvesTheEndOfTheFirstIsTakenAtOnce() {
         TestCluster cluster = TestCluster.withPartition(2, 1, 2, 0);
         cluster.ok(new BeginShutdown(cluster.life(1)));
 
@@ -104,7 +104,7 @@ class BrokerRegistrationTest {
     }
 
     @Test
-    void newLifeLeavesEveryIsrInTheSameStepG35() {
+    void newIncarnationLeavesEveryIsrInTheSameStepG35() {
         TestCluster cluster = TestCluster.withPartition(1, 1, 2, 0);
 
         cluster.ok(cluster.cleanRegistration(1));
@@ -125,7 +125,7 @@ class BrokerRegistrationTest {
     }
 
     @Test
-    void lossyLifeIsNoLongerEligibleButLastKnownG31G35() {
+    void lossyIncarnationIsNoLongerEligibleButLastKnownG31G35() {
         TestCluster cluster = allFenced(2);
 
         cluster.ok(cluster.lossyRegistration(0));
@@ -135,7 +135,7 @@ class BrokerRegistrationTest {
     }
 
     @Test
-    void lossyLifeThatStillStoodInTheIsrIsNotEligibleG35() {
+    void lossyIncarnationThatStillStoodInTheIsrIsNotEligibleG35() {
         TestCluster cluster = TestCluster.withPartition(2, 1, 2);
         RegisterBroker lossy = cluster.registration(2, cluster.life(2).brokerEpoch(), true, "", List.of());
 
@@ -235,7 +235,7 @@ class BrokerRegistrationTest {
     }
 
     @Test
-    void aDirectoryOfAnOlderLifeHoldsNothingThatWasPromised() {
+    void aDirectoryOfAnOlderIncarnationHoldsNothingThatWasPromised() {
         TestCluster cluster = TestCluster.withPartition(2, 1, 2, 0);
         long olderLife = cluster.life(0).brokerEpoch();
         cluster.restartKilled(0);
@@ -250,7 +250,7 @@ class BrokerRegistrationTest {
     }
 
     @Test
-    void aRegistrationThatWasDelayedDoesNotReplaceALaterLife() {
+    void aRegistrationThatWasDelayedDoesNotReplaceALaterIncarnation() {
         TestCluster cluster = TestCluster.of(1);
         long first = cluster.life(0).brokerEpoch();
         RegisterBroker delayed = cluster.registration(0).observing(first);

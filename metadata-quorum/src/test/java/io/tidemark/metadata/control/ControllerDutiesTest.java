@@ -136,7 +136,7 @@ class ControllerDutiesTest {
     }
 
     @Test
-    void anOldLifeRenewsNothingG37() {
+    void anOldIncarnationRenewsNothingG37() {
         aliveAll(0);
         BrokerLife old = cluster.life(1);
         cluster.fence(1);

@@ -46,7 +46,7 @@ class ControllerPropertiesTest {
 
             after.topics().values().forEach(topic -> holds(after, topic));
             after.topics().values().forEach(topic -> followsFrom(before, after, topic, leaders));
-            staleLivesChangeNothing(before, command, cluster.last);
+            staleIncarnationsChangeNothing(before, command, cluster.last);
             committed.onStep(before, command, answer.isOk(), after);
         }
     }
@@ -195,7 +195,7 @@ class ControllerPropertiesTest {
     }
 
     /** Invariant I21. */
-    private static void staleLivesChangeNothing(ClusterImage before, ClusterCommand command, Decision decision) {
+    private static void staleIncarnationsChangeNothing(ClusterImage before, ClusterCommand command, Decision decision) {
         List<BrokerLife> lives = List.of();
         if (command instanceof FenceBrokers fence) {
             lives = fence.brokers();

@@ -85,7 +85,7 @@ class DrainingTest {
     }
 
     @Test
-    void theDrainEndsWithTheBrokersLife() {
+    void theDrainEndsWithTheBrokersIncarnation() {
         drain(1);
         BrokerLife drained = cluster.life(1);
         cluster.restartKilled(1);

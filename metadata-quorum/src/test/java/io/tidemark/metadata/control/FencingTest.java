@@ -87,7 +87,7 @@ class FencingTest {
     }
 
     @Test
-    void anOldLifeFencesNothingG37() {
+    void anOldIncarnationFencesNothingG37() {
         TestCluster cluster = TestCluster.withPartition(2, 1, 2, 0);
         BrokerLife old = new BrokerLife(1, cluster.life(1).brokerEpoch() - 1);
 
@@ -147,7 +147,7 @@ class FencingTest {
     }
 
     @Test
-    void anOldLifeIsNotUnfencedG37() {
+    void anOldIncarnationIsNotUnfencedG37() {
         TestCluster cluster = TestCluster.withPartition(2, 1, 2, 0);
         BrokerLife old = cluster.life(1);
         cluster.fence(1);

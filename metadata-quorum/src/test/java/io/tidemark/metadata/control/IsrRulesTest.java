@@ -50,7 +50,7 @@ class IsrRulesTest {
     }
 
     @Test
-    void aSenderOfAnOlderLifeIsStale() {
+    void aSenderOfAnOlderIncarnationIsStale() {
         IsrProposal proposal = cluster.proposal(1, 2);
         BrokerLife old = new BrokerLife(1, cluster.life(1).brokerEpoch() - 1);
 

@@ -64,7 +64,7 @@ class LostReplicasTest {
         }
 
         @Test
-        void aReportOfAnOlderLifeChangesNothing() {
+        void aReportOfAnOlderIncarnationChangesNothing() {
             BrokerLife old = cluster.life(0);
             cluster.restartKilled(0);
             PartitionImage before = cluster.p0();
@@ -135,7 +135,7 @@ class LostReplicasTest {
         }
 
         @Test
-        void reportsOfALifeThatIsOverDoNotCount() {
+        void reportsOfAnIncarnationThatIsOverDoNotCount() {
             powerCut();
             report(0, 3, 100);
             report(1, 4, 90);

@@ -10,7 +10,7 @@ class CloseWatchdogTest {
     private final AtomicInteger told = new AtomicInteger();
 
     @Test
-    void closingThatHangsIsTold() {
+    void aCloseThatHangsIsReported() {
         CloseWatchdog watchdog = new CloseWatchdog(20, told::incrementAndGet);
         Await.until("the watchdog barks", () -> told.get() == 1);
         watchdog.onClosed();

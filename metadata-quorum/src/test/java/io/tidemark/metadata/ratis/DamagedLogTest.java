@@ -26,7 +26,7 @@ class DamagedLogTest {
     private static final int HEADER_BYTES = 8;
 
     @Test
-    void everyDamageIsToldWithItsRepairAndATornTailIsNone(@TempDir Path root) throws Exception {
+    void corruptionIsReportedWithItsRemedyAndATornTailIsNot(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             RemoteMetadataClient client = quorum.client();
             // Each term begins a segment, so that there are closed ones.

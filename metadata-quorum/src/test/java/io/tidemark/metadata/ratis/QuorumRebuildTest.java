@@ -38,7 +38,7 @@ class QuorumRebuildTest {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             ClusterImage before = quorum.node(1).image();
             quorum.runningIds().forEach(quorum::kill);
-            Path obstacle = Files.createDirectory(quorum.directory(1).resolve(QuorumFounders.FILE + ".tmp"));
+            Path obstacle = Files.createDirectory(quorum.directory(1).resolve(QuorumOriginFile.FILE + ".tmp"));
             assertThatThrownBy(() -> prepare(quorum).commit()).isInstanceOf(IOException.class);
             Files.delete(obstacle);
 

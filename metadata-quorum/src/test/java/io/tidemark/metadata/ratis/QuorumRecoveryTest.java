@@ -166,7 +166,7 @@ class QuorumRecoveryTest {
     void aDiskThatForgotWithWhomItBeganRefusesToStart(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             quorum.stop(1);
-            Path founders = quorum.directory(1).resolve(QuorumFounders.FILE);
+            Path founders = quorum.directory(1).resolve(QuorumOriginFile.FILE);
             Files.writeString(founders, "1\nrubbish\n");
             assertThatExceptionOfType(QuorumStartException.class)
                     .isThrownBy(() -> quorum.start(1))

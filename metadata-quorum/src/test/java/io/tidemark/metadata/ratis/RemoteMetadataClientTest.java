@@ -60,7 +60,7 @@ class RemoteMetadataClientTest {
 
     @Test
     @Tag("full")
-    void aVoterThatStartedAnewGivesTheWholeImage(@TempDir Path root) throws Exception {
+    void aRestartedVoterSendsTheFullImage(@TempDir Path root) throws Exception {
         TestQuorum small = new TestQuorum(root).tuned(config -> config.withSnapshotEvery(10));
         try (TestQuorum quorum = small) {
             quorum.startAll();
@@ -96,7 +96,7 @@ class RemoteMetadataClientTest {
     }
 
     @Test
-    void aStaleLifeIsToldSo(@TempDir Path root) throws Exception {
+    void aStaleIncarnationGetsAnError(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root);
                 TestBroker broker = new TestBroker(1, quorum).join()) {
             RemoteMetadataClient client = quorum.client();
@@ -108,7 +108,7 @@ class RemoteMetadataClientTest {
     }
 
     @Test
-    void aBrokerThatLeavesInGoodOrderIsLedOut(@TempDir Path root) throws Exception {
+    void aBrokerCompletesAControlledShutdown(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root);
                 TestBroker broker = new TestBroker(1, quorum).join();
                 TestBroker other = new TestBroker(2, quorum).join()) {

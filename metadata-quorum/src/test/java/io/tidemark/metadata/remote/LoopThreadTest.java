@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class LoopThreadTest {
     @Test
-    void anErrorIsToldToWhoeverWatchesOverThreads() throws Exception {
+    void anErrorReachesTheUncaughtExceptionHandler() throws Exception {
         CompletableFuture<Throwable> told = new CompletableFuture<>();
         try (LoopThread loop = new LoopThread("loop-under-test")) {
             loop.execute(

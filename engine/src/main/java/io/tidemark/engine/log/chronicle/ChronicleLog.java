@@ -36,9 +36,9 @@ final class ChronicleLog implements PartitionLog {
     private final Housekeeping housekeeping;
     private final LogScrub scrub;
     private final LogCleaner cleaner;
-    private final FoldReplay folds;
+    private final ProducerReplay folds;
     private final LogPlace place;
-    private final AwakeLogs awakeLogs;
+    private final OpenLogLimit awakeLogs;
     private final Runnable onClosed;
     private final AtomicBoolean awake = new AtomicBoolean();
     /** Held while the appender is in use, so that another thread can close this log's files between two uses. */
@@ -48,15 +48,15 @@ final class ChronicleLog implements PartitionLog {
     private volatile boolean used = true;
     private volatile long lastUse;
 
-    ChronicleLog(LogPlace place, LogConfig given, Recovery recovery, AwakeLogs awakeLogs, Runnable onClosed) {
+    ChronicleLog(LogPlace place, LogConfig given, Recovery recovery, OpenLogLimit awakeLogs, Runnable onClosed) {
         LogConfig config = place.parts().volume().fit(given);
         LogState state = recovery.state();
         this.awakeLogs = awakeLogs;
         this.place = place;
         this.state = state;
         this.scrub = new LogScrub(place, state);
-        BaseFolds bases = new BaseFolds(place);
-        this.folds = new FoldReplay(place, bases);
+        BaseSnapshots bases = new BaseSnapshots(place);
+        this.folds = new ProducerReplay(place, bases);
         this.onClosed = onClosed;
         this.reader = new LogReader(place.identity(), state::view, BlockSize.initial(config));
         this.housekeeping = new Housekeeping(place, state, bases, recovery.listed(), this::releaseIfResting);
@@ -312,7 +312,7 @@ final class ChronicleLog implements PartitionLog {
         }
     }
 
-    /** When it was last used, in {@link AwakeLogs#now} terms. */
+    /** When it was last used, in {@link OpenLogLimit#now} terms. */
     long lastUse() {
         return lastUse;
     }

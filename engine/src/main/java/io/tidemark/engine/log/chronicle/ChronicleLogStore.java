@@ -42,7 +42,7 @@ public final class ChronicleLogStore implements LogStore {
     private final StoreParts parts;
     private final ExecutorService background = thread("log-housekeeping");
     private final ExecutorService ahead = thread("log-space");
-    private final AwakeLogs awake;
+    private final OpenLogLimit awake;
     private final DeletedLogs deleted;
     private @Nullable Scrubber scrubber;
     private final ConcurrentHashMap<LogIdentity, Opening> open = new ConcurrentHashMap<>();
@@ -60,7 +60,7 @@ public final class ChronicleLogStore implements LogStore {
             Volume volume,
             LongSupplier clockMs,
             @Nullable Supplier<LogFold> folds,
-            AwakeLogs awake)
+            OpenLogLimit awake)
             throws IOException {
         this.directory = directory;
         this.awake = awake;
@@ -104,7 +104,7 @@ public final class ChronicleLogStore implements LogStore {
 
     static ChronicleLogStore open(Path topicsDir, SpaceSource space, Volume volume, @Nullable Supplier<LogFold> folds)
             throws IOException {
-        AwakeLogs awake = new AwakeLogs(ProcessLimits.awakeLogs());
+        OpenLogLimit awake = new OpenLogLimit(ProcessLimits.awakeLogs());
         return start(new ChronicleLogStore(topicsDir, space, volume, System::currentTimeMillis, folds, awake));
     }
 
@@ -118,8 +118,8 @@ public final class ChronicleLogStore implements LogStore {
     static ChronicleLogStore open(
             Path topicsDir, SpaceSource space, LongSupplier clockMs, @Nullable Supplier<LogFold> folds, int awakeLogs)
             throws IOException {
-        return start(
-                new ChronicleLogStore(topicsDir, space, Volume.unlimited(), clockMs, folds, new AwakeLogs(awakeLogs)));
+        return start(new ChronicleLogStore(
+                topicsDir, space, Volume.unlimited(), clockMs, folds, new OpenLogLimit(awakeLogs)));
     }
 
     private static ChronicleLogStore start(ChronicleLogStore store) throws IOException {

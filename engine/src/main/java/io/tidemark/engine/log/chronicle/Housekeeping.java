@@ -26,9 +26,9 @@ final class Housekeeping {
     private final LogPlace place;
     private final LogState state;
     private final SegmentCheckpoint checkpoints;
-    private final FoldFiles folds;
-    private final BaseFolds bases;
-    private final FoldReplay replay;
+    private final ProducerSnapshotFiles folds;
+    private final BaseSnapshots bases;
+    private final ProducerReplay replay;
     private final Runnable afterRun;
     private final AtomicBoolean requested = new AtomicBoolean();
     private final ConcurrentLinkedQueue<Covered> toCheckpoint = new ConcurrentLinkedQueue<>();
@@ -52,16 +52,16 @@ final class Housekeeping {
     Housekeeping(
             LogPlace place,
             LogState state,
-            BaseFolds bases,
+            BaseSnapshots bases,
             NavigableMap<Integer, Manifest.Entry> listed,
             Runnable afterRun) {
         this.afterRun = afterRun;
         this.place = place;
         this.state = state;
         this.checkpoints = new SegmentCheckpoint(place.files(), place.identity());
-        this.folds = new FoldFiles(place.files(), place.identity());
+        this.folds = new ProducerSnapshotFiles(place.files(), place.identity());
         this.bases = bases;
-        this.replay = new FoldReplay(place, bases);
+        this.replay = new ProducerReplay(place, bases);
         this.listed = listed;
         this.listedCleanedEndOffset = state.cleanedEndOffset();
     }

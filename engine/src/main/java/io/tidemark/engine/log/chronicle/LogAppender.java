@@ -34,8 +34,8 @@ final class LogAppender implements Closeable {
     private LogConfig config;
     private final LogState state;
     private final Housekeeping housekeeping;
-    private final BaseFolds bases;
-    private final FoldReplay folds;
+    private final BaseSnapshots bases;
+    private final ProducerReplay folds;
     private final Envelope envelope;
     private final SpaceGuard space;
     private final ReadPages readPages;
@@ -53,7 +53,7 @@ final class LogAppender implements Closeable {
             LogConfig config,
             LogState state,
             Housekeeping housekeeping,
-            BaseFolds bases,
+            BaseSnapshots bases,
             int lastNumber) {
         this.place = place;
         this.config = config;
@@ -61,7 +61,7 @@ final class LogAppender implements Closeable {
         this.state = state;
         this.housekeeping = housekeeping;
         this.bases = bases;
-        this.folds = new FoldReplay(place, bases);
+        this.folds = new ProducerReplay(place, bases);
         this.envelope = new Envelope(place.identity());
         this.space = new SpaceGuard(place.space(), place.parts().ahead());
         this.readPages = new ReadPages(place, state);
@@ -176,13 +176,15 @@ final class LogAppender implements Closeable {
         }
         long target = Math.min(endOffset, logEndOffset);
         long startOffset = view.logStartOffset();
-        SpanCut cut = target <= startOffset ? SpanCut.all(view.spans(), target) : SpanCut.of(view.spans(), target);
+        TruncatedSpans cut = target <= startOffset
+                ? TruncatedSpans.all(view.spans(), target)
+                : TruncatedSpans.of(view.spans(), target);
         // At or below the start nothing is left; epochs known only from trimmed batches must not come back.
         boolean startsOver = cut.endOffset() <= startOffset;
         if (startsOver) {
             bases.saveAhead(cut.endOffset(), folds.valueBelow(view, cut.endOffset()));
         }
-        cutTo(startsOver ? SpanCut.all(view.spans(), cut.endOffset()) : cut, leaderEpoch, startsOver);
+        cutTo(startsOver ? TruncatedSpans.all(view.spans(), cut.endOffset()) : cut, leaderEpoch, startsOver);
         return cut.endOffset();
     }
 
@@ -190,14 +192,14 @@ final class LogAppender implements Closeable {
         state.structure().lock();
         try {
             state.requireUsable();
-            bases.saveAhead(offset, folded == null ? null : new SavedFold(folded, true));
-            cutTo(SpanCut.all(state.view().spans(), offset), -1, true);
+            bases.saveAhead(offset, folded == null ? null : new ProducerSnapshot(folded, true));
+            cutTo(TruncatedSpans.all(state.view().spans(), offset), -1, true);
         } finally {
             state.structure().unlock();
         }
     }
 
-    private void cutTo(SpanCut cut, int leaderEpoch, boolean restart) throws IOException {
+    private void cutTo(TruncatedSpans cut, int leaderEpoch, boolean restart) throws IOException {
         openWriter();
         int lastEpoch = restart ? -1 : state.epochs().lastEpochBelow(cut.endOffset());
         Segment segment = writeMarker(new TailMarker(cut.endOffset(), lastEpoch, restart), leaderEpoch);
@@ -205,7 +207,7 @@ final class LogAppender implements Closeable {
         showCut(cut, segment, restart);
     }
 
-    private void showCut(SpanCut cut, Segment segment, boolean restart) {
+    private void showCut(TruncatedSpans cut, Segment segment, boolean restart) {
         LogView view = state.view();
         long endOffset = cut.endOffset();
         List<SegmentSpan> spans = new ArrayList<>(cut.kept());
@@ -278,7 +280,7 @@ final class LogAppender implements Closeable {
 
     private void rollAndMark() throws IOException {
         LogView view = state.view();
-        SpanCut cut = SpanCut.of(view.spans(), view.logEndOffset());
+        TruncatedSpans cut = TruncatedSpans.of(view.spans(), view.logEndOffset());
         boolean startsOver = view.spans().isEmpty();
         TailMarker marker = new TailMarker(cut.endOffset(), state.epochs().lastEpoch(), startsOver);
         showCut(cut, writeMarker(marker, -1), startsOver);

@@ -32,21 +32,21 @@ final class LogCleaner {
     private final LogState state;
     private final Housekeeping housekeeping;
     private final SegmentCheckpoint checkpoints;
-    private final FoldFiles folds;
-    private final FoldReplay replay;
+    private final ProducerSnapshotFiles folds;
+    private final ProducerReplay replay;
     private final Envelope envelope;
     /** When the first tombstone in the compacted range expires; {@link #NOT_KNOWN} until computed. */
     private long nextHorizonMs = NOT_KNOWN;
     /** End of the offsets that {@link #nextHorizonMs} covers. */
     private long horizonEndOffset;
 
-    LogCleaner(LogPlace place, LogState state, Housekeeping housekeeping, FoldReplay replay) {
+    LogCleaner(LogPlace place, LogState state, Housekeeping housekeeping, ProducerReplay replay) {
         this.place = place;
         this.state = state;
         this.replay = replay;
         this.housekeeping = housekeeping;
         this.checkpoints = new SegmentCheckpoint(place.files(), place.identity());
-        this.folds = new FoldFiles(place.files(), place.identity());
+        this.folds = new ProducerSnapshotFiles(place.files(), place.identity());
         this.envelope = new Envelope(place.identity());
     }
 
@@ -191,7 +191,7 @@ final class LogCleaner {
                 return new long[] {bytesBefore, bytesBefore};
             }
             checkpoints.save(cleaned, cleaned.snapshot());
-            SavedFold folded = last.isWhole() ? folds.load(last.segment()) : null;
+            ProducerSnapshot folded = last.isWhole() ? folds.load(last.segment()) : null;
             if (folded != null) {
                 folds.save(cleaned, cleaned.snapshot(), folded);
             }

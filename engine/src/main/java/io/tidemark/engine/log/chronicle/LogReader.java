@@ -150,7 +150,7 @@ final class LogReader {
         }
     }
 
-    boolean fold(LogFold fold, long upperOffset, FoldReplay replay) throws IOException {
+    boolean fold(LogFold fold, long upperOffset, ProducerReplay replay) throws IOException {
         Folded folded;
         do {
             folded = foldOnce(fold, upperOffset, replay);
@@ -159,7 +159,7 @@ final class LogReader {
         return folded.whole;
     }
 
-    private Folded foldOnce(LogFold fold, long upperOffset, FoldReplay replay) throws IOException {
+    private Folded foldOnce(LogFold fold, long upperOffset, ProducerReplay replay) throws IOException {
         return onCurrentView(view -> {
             if (upperOffset < view.baseOffset()) {
                 throw new OffsetOutOfRangeException(upperOffset, view.baseOffset(), view.logEndOffset());

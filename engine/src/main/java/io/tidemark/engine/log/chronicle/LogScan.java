@@ -223,7 +223,7 @@ final class LogScan {
             epochs.clear();
             faults.clear();
         } else {
-            SpanCut cut = SpanCut.of(spans, marker.endOffset());
+            TruncatedSpans cut = TruncatedSpans.of(spans, marker.endOffset());
             spans.clear();
             spans.addAll(cut.kept());
             superseded.addAll(cut.gone());

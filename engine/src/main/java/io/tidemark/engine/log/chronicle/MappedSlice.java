@@ -20,13 +20,13 @@ final class MappedSlice implements LogSlice {
     private static final AtomicIntegerFieldUpdater<MappedSlice> CLOSED =
             AtomicIntegerFieldUpdater.newUpdater(MappedSlice.class, "closed");
 
-    private final @Nullable Stretch first;
+    private final @Nullable MappedRange first;
     private final int sizeBytes;
     private final long endOffset;
     private volatile int closed;
 
     /** @param first the ranges that were read, in order, which this slice now owns; null if empty */
-    MappedSlice(@Nullable Stretch first, int sizeBytes, long endOffset) {
+    MappedSlice(@Nullable MappedRange first, int sizeBytes, long endOffset) {
         this.first = first;
         this.sizeBytes = sizeBytes;
         this.endOffset = endOffset;
@@ -59,12 +59,12 @@ final class MappedSlice implements LogSlice {
     }
 
     /** Visits each batch in place. Its envelope precedes it in the mapping. */
-    void forEachBatch(Stretch.BatchRange visitor) {
+    void forEachBatch(MappedRange.BatchRange visitor) {
         if (closed != 0) {
             throw new IllegalStateException("the slice is closed");
         }
         try {
-            for (Stretch at = first; at != null; at = at.next()) {
+            for (MappedRange at = first; at != null; at = at.next()) {
                 at.forEachBatch(visitor);
             }
         } catch (InternalError fault) {
@@ -85,7 +85,7 @@ final class MappedSlice implements LogSlice {
     @Override
     public void close() {
         if (CLOSED.compareAndSet(this, 0, 1)) {
-            Stretch.release(first);
+            MappedRange.release(first);
         }
     }
 }

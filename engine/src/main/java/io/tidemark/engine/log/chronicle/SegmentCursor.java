@@ -20,7 +20,7 @@ final class SegmentCursor {
 
     private @Nullable SegmentSpan span;
     private @Nullable MappedWindow window;
-    private @Nullable Stretch held;
+    private @Nullable MappedRange held;
     private long endOffset;
     private int overlapBytes;
     private long headerPosition;
@@ -121,7 +121,7 @@ final class SegmentCursor {
 
     private MappedWindow hold(int lengthBytes) throws IOException {
         MappedWindow taken = segment().windows().hold(headerPosition, lengthBytes, overlapBytes);
-        held = new Stretch(taken, held);
+        held = new MappedRange(taken, held);
         return taken;
     }
 
@@ -188,15 +188,15 @@ final class SegmentCursor {
 
     /** Hands over the held mappings, in order, with their selected ranges; null if there are none. */
     @Nullable
-    Stretch take() {
-        Stretch taken = Stretch.inOrder(held);
+    MappedRange take() {
+        MappedRange taken = MappedRange.inOrder(held);
         held = null;
         return taken;
     }
 
     /** Releases the mappings and resets the cursor. */
     void release() {
-        Stretch.release(held);
+        MappedRange.release(held);
         held = null;
         window = null;
         span = null;

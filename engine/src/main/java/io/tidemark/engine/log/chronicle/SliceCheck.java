@@ -9,7 +9,7 @@ import java.util.zip.CRC32C;
  * Verifies the envelope and batch checksums of one slice. It copies the data in pieces first: an unreadable page throws
  * an error during a copy, but crashes the JVM during an in-place checksum.
  */
-final class SliceCheck implements Stretch.BatchRange {
+final class SliceCheck implements MappedRange.BatchRange {
     private static final int PIECE_BYTES = 16 << 10;
 
     private final Envelope envelope;

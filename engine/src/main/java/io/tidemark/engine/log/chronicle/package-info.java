@@ -11,8 +11,8 @@
  *   <li>Reading: {@code LogReader}, {@code SegmentCursor} and {@code SegmentWindows}.
  *   <li>Recovery: {@code Recovery} and {@code LogScan} check the segments against the {@code Manifest}, the {@code
  *       MarkFile} and each {@code SegmentCheckpoint}.
- *   <li>Producer state snapshots ("folds"): {@code FoldReplay}, {@code FoldFiles} and {@code BaseFolds}.
- *   <li>Maintenance: {@code Housekeeping}, {@code LogCleaner}, {@code Scrubber} and {@code AwakeLogs}.
+ *   <li>Producer state snapshots ("folds"): {@code ProducerReplay}, {@code ProducerSnapshotFiles} and {@code BaseSnapshots}.
+ *   <li>Maintenance: {@code Housekeeping}, {@code LogCleaner}, {@code Scrubber} and {@code OpenLogLimit}.
  *   <li>Disk space: {@code Volume}, {@code SpaceGuard} and {@code SpaceReserve}.
  * </ul>
  *

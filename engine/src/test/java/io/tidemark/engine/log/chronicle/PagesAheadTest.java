@@ -101,7 +101,7 @@ class PagesAheadTest {
     }
 
     @Test
-    void eachMappingIsToldOnceToBringInNothingAroundWhatIsTouched() throws IOException {
+    void readAheadIsDisabledOncePerMapping() throws IOException {
         BytesStore<?, ?> second = mappingOf(CHUNK_BYTES);
         pages.enter(second);
         pages.enter(second);

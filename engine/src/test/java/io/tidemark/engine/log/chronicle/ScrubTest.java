@@ -191,7 +191,7 @@ class ScrubTest {
     }
 
     @Test
-    void aSegmentThatCanBeReadAgainIsNotHeldForDamaged() throws IOException {
+    void stopsReportingASegmentOnceItIsReadableAgain() throws IOException {
         Path segment = files.files().segment(2);
         Path away = segment.resolveSibling("away");
         Files.move(segment, away);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * asked to close its files. If the owners fall behind, the thread that needs a file closes them itself first.
  * Thread-safe.
  */
-final class AwakeLogs {
+final class OpenLogLimit {
     /** Logs that wait for their owner may exceed the limit by one part in this many. */
     private static final int OVERDRAFT_PARTS = 8;
 
@@ -26,7 +26,7 @@ final class AwakeLogs {
     private volatile Consumer<StoredLog> restWanted = log -> {};
 
     /** @param most how many logs may hold files; at least 1 */
-    AwakeLogs(int most) {
+    OpenLogLimit(int most) {
         this.most = most;
     }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Producer state snapshots at segment ends. Segments are append-only, so a snapshot that names a segment and its end
  * stays valid for the log up to that point, regardless of later truncations.
  */
-final class FoldFiles {
+final class ProducerSnapshotFiles {
     private static final int MAGIC = 0x544d4631;
     private static final int MAGIC_OF_A_PART = 0x544d4650;
     private static final int HEAD_BYTES = Integer.BYTES + LogIdentity.BYTES + Integer.BYTES + 2 * Long.BYTES;
@@ -18,7 +18,7 @@ final class FoldFiles {
     private final SegmentFiles files;
     private final LogIdentity identity;
 
-    FoldFiles(SegmentFiles files, LogIdentity identity) {
+    ProducerSnapshotFiles(SegmentFiles files, LogIdentity identity) {
         this.files = files;
         this.identity = identity;
     }
@@ -28,16 +28,16 @@ final class FoldFiles {
      *
      * @param folded the extent of the segment that was replayed; later appends are not in the state
      */
-    void save(Segment segment, SegmentSnapshot folded, SavedFold saved) throws IOException {
+    void save(Segment segment, SegmentSnapshot folded, ProducerSnapshot saved) throws IOException {
         saved.save(files.fold(segment), whole -> head(segment.number(), folded, whole));
     }
 
     /** Loads the snapshot that matches the segment's current end; null if there is none. */
     @Nullable
-    SavedFold load(Segment segment) throws IOException {
+    ProducerSnapshot load(Segment segment) throws IOException {
         Path path = files.fold(segment);
         SegmentSnapshot now = segment.snapshot();
-        return SavedFold.load(path, whole -> head(segment.number(), now, whole));
+        return ProducerSnapshot.load(path, whole -> head(segment.number(), now, whole));
     }
 
     private ByteBuffer head(int segmentNumber, SegmentSnapshot segment, boolean whole) {

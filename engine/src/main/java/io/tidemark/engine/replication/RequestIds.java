@@ -5,12 +5,12 @@ package io.tidemark.engine.replication;
  * Generates fetch and proposal ids. A later replica of the same log, even in the same process, starts above the earlier
  * ids, so that late responses never match.
  */
-final class Numbering {
+final class RequestIds {
     private static final int IDS_PER_MS_BITS = 16;
 
     private long last;
 
-    Numbering(long startMs) {
+    RequestIds(long startMs) {
         last = startMs << IDS_PER_MS_BITS;
     }
 

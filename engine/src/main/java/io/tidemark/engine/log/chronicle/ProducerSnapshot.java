@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param whole whether it is complete; false if the state below the first batch was unknown
  */
-record SavedFold(ByteBuffer value, boolean whole) {
+record ProducerSnapshot(ByteBuffer value, boolean whole) {
     /** Builds the file header, which differs for complete and incomplete snapshots. */
     @FunctionalInterface
     interface Head {
@@ -23,12 +23,12 @@ record SavedFold(ByteBuffer value, boolean whole) {
     }
 
     /** Loads a complete or incomplete snapshot; null if the file is missing, corrupt or has another header. */
-    static @Nullable SavedFold load(Path path, Head head) throws IOException {
+    static @Nullable ProducerSnapshot load(Path path, Head head) throws IOException {
         ByteBuffer value = CheckedFile.loadBehind(path, head.of(true));
         if (value != null) {
-            return new SavedFold(value, true);
+            return new ProducerSnapshot(value, true);
         }
         ByteBuffer part = CheckedFile.loadBehind(path, head.of(false));
-        return part == null ? null : new SavedFold(part, false);
+        return part == null ? null : new ProducerSnapshot(part, false);
     }
 }

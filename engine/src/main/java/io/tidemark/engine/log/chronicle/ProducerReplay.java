@@ -11,16 +11,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Rebuilds producer state from the newest snapshot and the batches after it, including trimmed ones. Any thread. */
-final class FoldReplay {
-    private static final Logger LOGGER = LoggerFactory.getLogger(FoldReplay.class);
+final class ProducerReplay {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ProducerReplay.class);
 
     private final LogPlace place;
-    private final FoldFiles files;
-    private final BaseFolds bases;
+    private final ProducerSnapshotFiles files;
+    private final BaseSnapshots bases;
 
-    FoldReplay(LogPlace place, BaseFolds bases) {
+    ProducerReplay(LogPlace place, BaseSnapshots bases) {
         this.place = place;
-        this.files = new FoldFiles(place.files(), place.identity());
+        this.files = new ProducerSnapshotFiles(place.files(), place.identity());
         this.bases = bases;
     }
 
@@ -36,7 +36,7 @@ final class FoldReplay {
                 .takeWhile(span -> span.baseOffset() < upperOffset)
                 .toList();
         int from = spans.size();
-        @Nullable SavedFold saved = null;
+        @Nullable ProducerSnapshot saved = null;
         while (from > 0 && saved == null) {
             SegmentSpan span = spans.get(from - 1);
             saved = span.isWhole() && span.endOffset() <= upperOffset ? files.load(span.segment()) : null;
@@ -75,11 +75,12 @@ final class FoldReplay {
      *
      * @param forgottenOffset see {@link LogFold#forgetBelow}
      */
-    SavedFold value(LogView view, long upperOffset, Supplier<LogFold> maker, long forgottenOffset) throws IOException {
+    ProducerSnapshot value(LogView view, long upperOffset, Supplier<LogFold> maker, long forgottenOffset)
+            throws IOException {
         LogFold fold = maker.get();
         boolean whole = replay(view, upperOffset, fold);
         fold.forgetBelow(forgottenOffset);
-        return new SavedFold(fold.save(), whole);
+        return new ProducerSnapshot(fold.save(), whole);
     }
 
     /**
@@ -87,7 +88,7 @@ final class FoldReplay {
      * unreadable, since the deletion must proceed anyway.
      */
     @Nullable
-    SavedFold valueBelow(LogView view, long offset) {
+    ProducerSnapshot valueBelow(LogView view, long offset) {
         Supplier<LogFold> maker = place.parts().folds();
         if (maker == null || offset < view.baseOffset()) {
             return null;

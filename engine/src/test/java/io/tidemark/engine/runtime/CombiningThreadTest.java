@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A thread that is never woken would sleep for longer than a test may take. */
 @Timeout(60)
-class RoundThreadTest {
+class CombiningThreadTest {
     private static final long FAR_MS = 3_600_000;
 
     private final Clock clock = Clock.system();
@@ -25,10 +25,11 @@ class RoundThreadTest {
     private final ManualRounds rounds = new ManualRounds();
     private final LinkedBlockingQueue<Runnable> helps = new LinkedBlockingQueue<>();
 
-    private RoundThread thread = started(task -> false);
+    private CombiningThread thread = started(task -> false);
 
-    private RoundThread started(Helpers helpers) {
-        RoundThread made = new RoundThread("rounds", rounds, helpers, clock, (reason, cause) -> faults.add(reason));
+    private CombiningThread started(Helpers helpers) {
+        CombiningThread made =
+                new CombiningThread("rounds", rounds, helpers, clock, (reason, cause) -> faults.add(reason));
         made.start();
         return made;
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is saved at the end of a segment is a cache: it saves work and is never believed beyond what it names. */
-class SavedFoldTest {
+class ProducerSnapshotTest {
     private LogFiles files;
 
     @BeforeEach

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** However many logs are in use, only so many hold files. */
-class AwakeLogsTest {
+class OpenLogLimitTest {
     private static final int MOST = 3;
     private static final int LOGS = 6;
 

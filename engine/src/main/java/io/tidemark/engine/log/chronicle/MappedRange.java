@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  * A held mapping and the range of selected records in it, as a node of a linked list. One thread builds the list;
  * afterwards any thread may read it.
  */
-final class Stretch {
+final class MappedRange {
     private final MappedWindow window;
-    private @Nullable Stretch other;
+    private @Nullable MappedRange other;
     private long from = -1;
     private long to = -1;
 
@@ -18,7 +18,7 @@ final class Stretch {
      * @param window already held; released with the list
      * @param before the list so far
      */
-    Stretch(MappedWindow window, @Nullable Stretch before) {
+    MappedRange(MappedWindow window, @Nullable MappedRange before) {
         this.window = window;
         this.other = before;
     }
@@ -32,11 +32,11 @@ final class Stretch {
     }
 
     /** Reverses a list that was built from last to first. */
-    static @Nullable Stretch inOrder(@Nullable Stretch last) {
-        Stretch next = null;
-        Stretch at = last;
+    static @Nullable MappedRange inOrder(@Nullable MappedRange last) {
+        MappedRange next = null;
+        MappedRange at = last;
         while (at != null) {
-            Stretch before = at.other;
+            MappedRange before = at.other;
             at.other = next;
             next = at;
             at = before;
@@ -45,13 +45,13 @@ final class Stretch {
     }
 
     @Nullable
-    Stretch next() {
+    MappedRange next() {
         return other;
     }
 
     /** Releases every window of a list. */
-    static void release(@Nullable Stretch chain) {
-        for (Stretch at = chain; at != null; at = at.other) {
+    static void release(@Nullable MappedRange chain) {
+        for (MappedRange at = chain; at != null; at = at.other) {
             at.window.release();
         }
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The timeout doubles with each step-down, so that slow work such as a snapshot transfer can finish.
  */
-final class LeadPatience {
+final class StepDownTimer {
     private static final int DOUBLINGS_MAX = 5;
 
     private final long patienceMs;
@@ -20,7 +20,7 @@ final class LeadPatience {
     private long movedMs;
     private int doublings;
 
-    LeadPatience(long patienceMs) {
+    StepDownTimer(long patienceMs) {
         this.patienceMs = patienceMs;
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Each file is named after its offset and is written before a segment starts there, so a crash in between leaves the
  * previous snapshot and an unused new one. Thread-safe.
  */
-final class BaseFolds {
+final class BaseSnapshots {
     private static final int MAGIC = 0x544d4231;
     private static final int MAGIC_OF_A_PART = 0x544d4250;
     private static final int HEAD_BYTES = Integer.BYTES + LogIdentity.BYTES + Long.BYTES;
@@ -24,7 +24,7 @@ final class BaseFolds {
     /** Offset of the snapshot saved for the owner's latest log reset, which may still be in progress. */
     private long ahead = NONE;
 
-    BaseFolds(LogPlace place) {
+    BaseSnapshots(LogPlace place) {
         this.place = place;
     }
 
@@ -33,7 +33,7 @@ final class BaseFolds {
      *
      * @param saved null if the state is unknown; an earlier snapshot for this offset is then deleted
      */
-    synchronized void save(long offset, @Nullable SavedFold saved) throws IOException {
+    synchronized void save(long offset, @Nullable ProducerSnapshot saved) throws IOException {
         Path path = place.files().base(offset);
         if (saved == null) {
             if (Files.deleteIfExists(path)) {
@@ -49,7 +49,7 @@ final class BaseFolds {
      *
      * @throws DiskFullException if only the reserve is left; the earlier snapshot is kept
      */
-    synchronized void saveAhead(long offset, @Nullable SavedFold saved) throws IOException {
+    synchronized void saveAhead(long offset, @Nullable ProducerSnapshot saved) throws IOException {
         ahead = offset;
         if (saved != null) {
             requireSpace(offset, HEAD_BYTES + saved.value().remaining());
@@ -68,8 +68,8 @@ final class BaseFolds {
 
     /** Loads the snapshot of everything below an offset; null if there is none. */
     @Nullable
-    SavedFold load(long offset) throws IOException {
-        return SavedFold.load(place.files().base(offset), whole -> head(offset, whole));
+    ProducerSnapshot load(long offset) throws IOException {
+        return ProducerSnapshot.load(place.files().base(offset), whole -> head(offset, whole));
     }
 
     /** Deletes all snapshots except the one at the offset and the one for a log reset that may be in progress. */

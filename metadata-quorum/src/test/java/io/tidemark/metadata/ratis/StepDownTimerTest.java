@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class LeadPatienceTest {
+class StepDownTimerTest {
     private static final long LIMIT_MS = 2000;
 
-    private final LeadPatience patience = new LeadPatience(LIMIT_MS);
+    private final StepDownTimer patience = new StepDownTimer(LIMIT_MS);
 
     @Test
     void aLeaderThatGetsNowhereIsOverAfterTheLimit() {

@@ -7,8 +7,8 @@ import io.tidemark.v1.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
 /** Distinguishes a broker's registered incarnation from stale ones. */
-final class Lives {
-    private Lives() {}
+final class Incarnations {
+    private Incarnations() {}
 
     /** The broker, if it is registered with this broker epoch. */
     static @Nullable BrokerImage current(ClusterDraft cluster, BrokerLife life) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The file that holds a data directory's {@link QuorumOrigin}. Raft starts with its voters and keeps later ones in its
  * log. Its generation selects the Raft storage, so replacing this file is the atomic step of a recovery.
  */
-final class QuorumFounders {
+final class QuorumOriginFile {
     static final String FILE = "quorum-founders";
     private static final String HEADER = "1";
     /** Followed by the generation. Releases that do not know generations refuse to start on it. */
@@ -27,7 +27,7 @@ final class QuorumFounders {
 
     private final Path file;
 
-    QuorumFounders(FormattedDirectory directory) {
+    QuorumOriginFile(FormattedDirectory directory) {
         this.file = directory.path().resolve(FILE);
     }
 

@@ -4,7 +4,7 @@ package io.tidemark.engine.runtime;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Counts a log's truncations, to detect that another thread's read or fsync may be stale. Thread-safe. */
-final class LogCuts {
+final class TruncationCounter {
     private final AtomicInteger count = new AtomicInteger();
 
     /** To be given to {@link #noneSince} later. */

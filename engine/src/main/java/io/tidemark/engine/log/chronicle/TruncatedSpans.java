@@ -13,13 +13,14 @@ import java.util.List;
  * @param gone segments with nothing left
  * @param endOffset the end: the base of the batch that spans the offset, or the offset itself
  */
-record SpanCut(List<SegmentSpan> kept, List<Segment> gone, long endOffset) {
+record TruncatedSpans(List<SegmentSpan> kept, List<Segment> gone, long endOffset) {
     /** Nothing is left; the log starts over at an offset. */
-    static SpanCut all(List<SegmentSpan> spans, long offset) {
-        return new SpanCut(List.of(), spans.stream().map(SegmentSpan::segment).toList(), offset);
+    static TruncatedSpans all(List<SegmentSpan> spans, long offset) {
+        return new TruncatedSpans(
+                List.of(), spans.stream().map(SegmentSpan::segment).toList(), offset);
     }
 
-    static SpanCut of(List<SegmentSpan> spans, long offset) throws IOException {
+    static TruncatedSpans of(List<SegmentSpan> spans, long offset) throws IOException {
         List<SegmentSpan> kept = new ArrayList<>(spans);
         List<Segment> gone = new ArrayList<>();
         long endOffset = offset;
@@ -39,7 +40,7 @@ record SpanCut(List<SegmentSpan> kept, List<Segment> gone, long endOffset) {
             }
             gone.add(0, last.segment());
         }
-        return new SpanCut(kept, gone, endOffset);
+        return new TruncatedSpans(kept, gone, endOffset);
     }
 
     /** The batches of a span that end above an offset. */

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
  * since waking a thread costs more than most iterations (flat combining, Hendler et al., SPAA 2010). The shard thread
  * takes over any remaining work, so under load both are busy. Thread-safe.
  */
-final class RoundThread {
+final class CombiningThread {
     /** A value of {@code sleepsUntilMs}: the thread is not parked. */
     private static final long AWAKE = Long.MIN_VALUE;
 
@@ -27,7 +27,7 @@ final class RoundThread {
     private volatile long sleepsUntilMs = AWAKE;
     private volatile boolean stopping;
 
-    RoundThread(String name, Rounds rounds, Helpers helpers, Clock clock, FatalListener fatal) {
+    CombiningThread(String name, Rounds rounds, Helpers helpers, Clock clock, FatalListener fatal) {
         this.rounds = rounds;
         this.helpers = helpers;
         this.clock = clock;
