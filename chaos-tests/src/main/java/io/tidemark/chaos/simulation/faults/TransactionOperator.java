@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation.faults;
 
+import io.tidemark.chaos.simulation.clients.SimClient;
 import io.tidemark.chaos.simulation.clients.TransactionJournal;
+import io.tidemark.chaos.simulation.cluster.Machine;
 import io.tidemark.chaos.simulation.cluster.Prng;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.chaos.simulation.cluster.World;
 import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.engine.runtime.TransactionTopic;
 import io.tidemark.metadata.command.ClusterCommand.CreateTopic;
+import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +30,7 @@ public final class TransactionOperator {
     private final Operator operator;
     private final Prng prng;
     private final List<CreateTopic> topics = new ArrayList<>();
+    private final List<String> lossy = new ArrayList<>();
 
     /** An operator that has not started. */
     public TransactionOperator(Stage stage, Operator operator) {
@@ -48,8 +52,8 @@ public final class TransactionOperator {
             configs.put("segment.ms", prng.pick(List.of("300", "2000")));
             configs.put("delete.retention.ms", prng.pick(List.of("0", "2000")));
         }
-        if (prng.chance(0.1)) {
-            // Faults can then take committed records, after which every transaction must still end.
+        if (prng.chance(0.06)) {
+            lossy.add(name);
             configs.put("min.insync.replicas", "1");
             configs.put("unclean.leader.election.enable", "true");
         } else if (prng.chance(0.3)) {
@@ -61,6 +65,9 @@ public final class TransactionOperator {
     /** Acts until the faults end. */
     public void start() {
         create();
+        for (String name : lossy) {
+            stage.world().after(prng.between(1_000, 2_000) * 1000, null, World.FAULT, () -> loseRecords(name));
+        }
         long pauseMs = prng.pick(List.of(1_000, 3_000, 10_000));
         for (long atMs = 1_500 + prng.between(0, pauseMs);
                 atMs < stage.config().faultsMs();
@@ -79,6 +86,24 @@ public final class TransactionOperator {
                 create();
             }
         });
+    }
+
+    /** Lets a leader commit alone, and then kills it. Every transaction must still end. */
+    private void loseRecords(String name) {
+        PartitionImage partition = SimClient.partition(stage.quorum().image().topic(name), 0);
+        long aloneMs = stage.config().lagMaxMs() + 400;
+        if (partition == null
+                || !partition.hasLeader()
+                || stage.world().nowMs() + aloneMs > stage.config().faultsMs()) {
+            return;
+        }
+        for (int follower : partition.replicas()) {
+            if (follower != partition.leader()) {
+                stage.network().cut(follower, partition.leader(), aloneMs);
+            }
+        }
+        Machine leader = stage.machines().get(partition.leader());
+        stage.world().after(aloneMs * 1000, null, World.FAULT, () -> leader.crash(false, 2_000));
     }
 
     private void act() {

@@ -60,18 +60,24 @@ public final class TransactionModel {
         return all;
     }
 
-    /** A transaction that has not ended; null if there is none. With {@code isStrict}, also in partitions that lost data. */
+    /** A transaction that has not ended; null if there is none. With {@code isStrict}, also where that may take longer than its timeout. */
     public @Nullable String unfinished(boolean isStrict) {
         for (Machine machine : stage.machines()) {
             SimBroker broker = machine.broker();
             for (PartitionHost host : broker == null ? List.<PartitionHost>of() : broker.hosts()) {
                 List<OpenTransaction> open = host.replica().transactions().open();
-                if (!open.isEmpty() && (isStrict || (stage.isIntact(host.key()) && stage.keepsTransactionState()))) {
+                if (!open.isEmpty() && (isStrict || isPrompt(host.key()))) {
                     return host.label() + " on broker " + machine.node() + " has " + open;
                 }
             }
         }
         return isStrict && decisions.catchUp() ? decisions.unfinished() : null;
+    }
+
+    /** A deleted topic gets its markers only if it is undeleted, and an orphan waits for the next search. */
+    private boolean isPrompt(PartitionKey key) {
+        TopicImage topic = stage.quorum().image().topics().get(key.topicId());
+        return topic != null && !topic.isDeleted() && stage.isIntact(key) && stage.keepsTransactionState();
     }
 
     /** Checks the clients' history against the committed records. Nothing is promised once the coordinators have lost state. */
