@@ -341,7 +341,11 @@ class KafkaDataTest {
                     new Random(seed)));
             RecordBatch.setProducer(bytes, -1, (short) 0, 0);
             var result = broker.produce(11, topic, MemoryRecords.readableRecords(bytes));
-            if (result.errorCode() == 0) {
+            if (RecordBatch.isTransactional(bytes)) {
+                assertThat(Errors.forCode(result.errorCode()))
+                        .as("seed %d, a transactional batch without an id", seed)
+                        .isEqualTo(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+            } else if (result.errorCode() == 0) {
                 MemoryRecords stored =
                         (MemoryRecords) broker.fetch(16, fetchRequest(topic, topicId, result.baseOffset()))
                                 .records();
