@@ -12,8 +12,8 @@ import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A timeline that is being extended. */
@@ -54,7 +54,7 @@ final class TimelineDraft {
         bytes = timeline.resume().bytes();
         lastBatch = lastBatch(timeline);
         Timeline.Transactions seen = timeline.resume().transactions();
-        offsets = new OffsetsLog(seen == null ? Map.of() : seen.pendingOffsets());
+        offsets = new OffsetsLog(seen == null ? Collections.emptyMap() : seen.pendingOffsets());
         latenessMs = seen == null ? -1 : seen.latenessMs();
     }
 
