@@ -15,6 +15,11 @@ public interface AbortedBatches {
      */
     boolean contains(ByteBuffer batch) throws IOException;
 
+    /** Whether a failover has dropped the transaction of a copied batch, which has no transactional flag. */
+    default boolean isVoid(ByteBuffer batch) {
+        return false;
+    }
+
     /** The commit time of a committed transactional batch, or {@link CommitTimes#NONE} if it is unknown. */
     default long commitTimeMs(ByteBuffer batch) throws IOException {
         return CommitTimes.NONE;

@@ -116,7 +116,8 @@ public final class Compactor {
 
     private boolean isAborted(ByteBuffer batch) throws IOException {
         AbortedBatches aborted = policy.aborted();
-        return aborted != null && RecordBatch.isTransactionalData(batch) && aborted.contains(batch);
+        return aborted != null
+                && (RecordBatch.isTransactionalData(batch) ? aborted.contains(batch) : aborted.isVoid(batch));
     }
 
     /** End of what was looked at; batches above it are not filtered. */

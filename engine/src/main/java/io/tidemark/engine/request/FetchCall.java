@@ -212,17 +212,22 @@ final class FetchCall {
     /** If the missing bytes arrive at all, at least one partition receives an equal part of them. */
     private void watch(PartitionRead read) {
         int wakeBytes = (int) Math.max(1, missingBytes() / reads.size());
-        if (!new Attempt(read).submit(read.endOffset(), Math.min(passBytes, read.maxBytes()), wakeBytes)) {
+        if (!new Attempt(read).submit(read.watchOffset(), Math.min(passBytes, read.maxBytes()), wakeBytes)) {
             startPass(maxBytes());
         }
     }
 
     private synchronized void onServed(
-            Attempt attempt, Effect.ServeFetch limits, LogSlice slice, @Nullable Outcomes outcomes) {
+            Attempt attempt, Effect.ServeFetch limits, LogSlice stored, @Nullable Outcomes outcomes) {
         if (!attempts.contains(attempt)) {
             return;
         }
         PartitionRead read = attempt.read;
+        if (phase == Phase.PARKED && read.isWithheld()) {
+            startPass(maxBytes());
+            return;
+        }
+        LogSlice slice = read.visiblePart(stored, limits.fetchOffset());
         int sizeBytes = overQuota ? 0 : slice.sizeBytes();
         boolean counting = phase == Phase.PARKED && request.getMinBytes() > 1;
         boolean fits = foundBytes == 0 || foundBytes + sizeBytes <= passBytes;

@@ -38,6 +38,10 @@ final class PartitionRead {
     private final boolean transfer;
     private final boolean readsCommitted;
     private final boolean isRaw;
+
+    /** A mirror's copier compares the end of its own log with the source, whatever the cut. */
+    private final boolean ignoresCut;
+
     private Outcomes outcomes = Outcomes.NONE;
     private TransferInfo.@Nullable Builder transferInfo;
     private @Nullable DivergingEpoch diverging;
@@ -45,6 +49,7 @@ final class PartitionRead {
     private @Nullable Refusal refusal;
     private long endOffset;
     private boolean hasMore;
+    private boolean isWithheld;
     private long highWatermark = -1;
     private long lastStableOffset = -1;
     private long logStartOffset = -1;
@@ -69,6 +74,11 @@ final class PartitionRead {
         this.key = target.key();
         this.topicName = target.topic() == null ? "" : target.topic().name();
         this.refusal = refusalOf(context, target);
+        this.ignoresCut = transfer
+                && !wanted.getOwner().isEmpty()
+                && target.topic() != null
+                && target.topic().status().getOwner().equals(wanted.getOwner())
+                && topics.check(context, Permission.TOPIC_IMPORT, topicName) == null;
     }
 
     private @Nullable Refusal refusalOf(RequestContext context, TopicAccess.Resolved target) {
@@ -170,6 +180,23 @@ final class PartitionRead {
                 readsCommitted);
     }
 
+    /** The part of a slice that a mirror's cut lets this reader see. Call it before {@link #served}. */
+    LogSlice visiblePart(LogSlice stored, long offset) {
+        LogSlice visible = ignoresCut ? stored : VisibleSlice.of(stored, offset, topics.visibility(key()));
+        isWithheld = visible.endOffset() < stored.endOffset();
+        return visible;
+    }
+
+    /** Whether the last read ended at a mirror's cut. */
+    boolean isWithheld() {
+        return isWithheld;
+    }
+
+    /** Where to wait for news. A cut moves without notice, so a read that it has stopped waits for the next import or its deadline. */
+    long watchOffset() {
+        return isWithheld ? highWatermark : endOffset;
+    }
+
     /** @param found null if the slice has no transactional batch and no marker */
     void served(
             Effect.ServeFetch limits,
@@ -189,9 +216,9 @@ final class PartitionRead {
             batches = found == null || isRaw ? SliceBytes.of(slice) : CommittedView.of(slice, found, transfer);
         }
         outcomes = found != null && isRaw && keepBatches ? found : Outcomes.NONE;
-        lastStableOffset = limits.lastStableOffset();
+        lastStableOffset = isWithheld ? slice.endOffset() : limits.lastStableOffset();
         endOffset = slice.endOffset();
-        hasMore = slice.sizeBytes() > 0 && endOffset < limits.upperOffset();
+        hasMore = !isWithheld && slice.sizeBytes() > 0 && endOffset < limits.upperOffset();
         highWatermark = limits.highWatermark();
         logStartOffset = limits.logStartOffset();
     }

@@ -8,6 +8,7 @@ import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -163,7 +164,12 @@ public final class TopicAccess {
 
     /** Whether the partition may get batches of transactions. */
     boolean hasTransactions(PartitionKey key) {
-        return image.get().topic(TransactionTopic.NAME) != null;
+        return image.get().topic(TransactionTopic.NAME) != null
+                || visibility(key).isCut();
+    }
+
+    MirrorCuts.Visibility visibility(PartitionKey key) {
+        return MirrorCuts.visibility(image.get(), key);
     }
 
     /** Ids of the brokers in a rack; none for an empty name. */

@@ -6,6 +6,7 @@ import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.replication.MarkerIndex;
 import io.tidemark.engine.replication.MarkerRuns;
+import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.TransactionMarker;
@@ -18,11 +19,13 @@ final class AbortedLookup implements AbortedBatches {
 
     private final PartitionLog log;
     private final MarkerRuns markers;
+    private final MirrorCuts.Visibility visibility;
     private Outcomes window = Outcomes.NONE;
     private long fromOffset;
     private long endOffset;
 
-    AbortedLookup(PartitionLog log, MarkerIndex index) {
+    AbortedLookup(PartitionLog log, MarkerIndex index, MirrorCuts.Visibility visibility) {
+        this.visibility = visibility;
         this.log = log;
         this.markers = index.all();
     }
@@ -53,5 +56,10 @@ final class AbortedLookup implements AbortedBatches {
                     "the transactional batch at offset " + RecordBatch.baseOffset(batch) + " has no marker");
         }
         return marker.isCommit() ? Math.max(0, marker.commitTimeMs()) : CommitTimes.NONE;
+    }
+
+    @Override
+    public boolean isVoid(ByteBuffer batch) {
+        return visibility.isVoid(RecordBatch.endOffset(batch), RecordBatch.leaderEpoch(batch), CommitTimes.of(batch));
     }
 }

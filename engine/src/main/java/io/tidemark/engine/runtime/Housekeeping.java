@@ -6,6 +6,7 @@ import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.RetentionPolicy;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.TopicState;
@@ -101,7 +102,10 @@ final class Housekeeping {
                     host.tend(layout, nowMs);
                     if (compaction != null) {
                         host.compact(
-                                compaction.keepingTombstonesFrom(firstKeptTombstone(host.state())), wallMs, cleaner);
+                                compaction.keepingTombstonesFrom(firstKeptTombstone(host.state())),
+                                MirrorCuts.visibility(image.get(), key),
+                                wallMs,
+                                cleaner);
                     }
                 });
             }

@@ -18,6 +18,7 @@ import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.replication.ReplicaTransactions;
+import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -229,15 +230,15 @@ public final class PartitionHost extends HostEffects {
         acceptIfAny(log.retain(policy, wallMs, state()), nowMs);
     }
 
-    /** Compacts the log on another thread; each replica does so for itself, and only below the last stable offset. */
-    void compact(CompactionPolicy policy, long wallMs, Executor thread) {
+    /** Compacts the log on another thread; each replica does so for itself, and only where every transaction is decided. */
+    void compact(CompactionPolicy policy, MirrorCuts.Visibility visibility, long wallMs, Executor thread) {
         if (offlineReason == null) {
             ReplicaTransactions transactions = replica.transactions();
             transactions.onCompacted(log().compactedEndOffset());
             log.compact(
-                    policy.dropping(new AbortedLookup(log(), transactions.markers())),
+                    policy.dropping(new AbortedLookup(log(), transactions.markers(), visibility)),
                     wallMs,
-                    transactions.lastStableOffset(),
+                    Math.min(transactions.lastStableOffset(), visibility.cutFromOffset()),
                     thread);
         }
     }

@@ -15,6 +15,7 @@ import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.MarkerIndex;
 import io.tidemark.engine.replication.MarkerRuns;
 import io.tidemark.engine.replication.ProducerStates;
+import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.BatchBuilder;
@@ -154,7 +155,10 @@ class StoredTransactionsTest {
     private void compact() throws IOException {
         states.forgetMarkersBelow(log.compactedEndOffset());
         CompactionPolicy policy = new CompactionPolicy(DELETE_RETENTION_MS, 0, 1 << 20, Long.MAX_VALUE);
-        log.compact(policy.dropping(new AbortedLookup(log, states.markers())), nowMs.get(), stableOffset());
+        log.compact(
+                policy.dropping(new AbortedLookup(log, states.markers(), MirrorCuts.Visibility.ALL)),
+                nowMs.get(),
+                stableOffset());
     }
 
     private Map<Long, Long> expectedOpen() {

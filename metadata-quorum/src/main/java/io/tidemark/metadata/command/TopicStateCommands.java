@@ -2,6 +2,7 @@
 package io.tidemark.metadata.command;
 
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.v1.AlterTopics;
 import io.tidemark.v1.ChangeMirror;
@@ -58,7 +59,8 @@ public final class TopicStateCommands {
                             CommandCase.CHANGE_MIRROR,
                             (command, entry) -> entry.setChangeMirror(command.change()),
                             entry -> new ChangeLink(entry.getChangeMirror())))
-            .withTables(MirrorLinks.TABLE, MirrorLinks.REPORTS, MirrorLinks.PARTITIONS);
+            .withTables(
+                    MirrorLinks.TABLE, MirrorLinks.REPORTS, MirrorLinks.PARTITIONS, MirrorCuts.TABLE, MirrorCuts.VOIDS);
 
     private TopicStateCommands() {}
 

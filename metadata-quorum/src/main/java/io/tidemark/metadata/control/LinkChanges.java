@@ -60,6 +60,7 @@ final class LinkChanges {
             cluster.remove(MirrorLinks.TABLE, name);
             cluster.remove(MirrorLinks.REPORTS, name);
         }
+        CutChanges.onLinkChange(cluster, before, change);
         List<TopicAlteration> alterations = new ArrayList<>(change.getTopicsList());
         Set<UUID> listed =
                 alterations.stream().map(each -> Uuids.of(each.getTopicId())).collect(Collectors.toSet());

@@ -45,6 +45,7 @@ final class Promotion {
         }
         current.forEach(fork -> status.setForkOffsets(fork.getPartition(), fork.getOffset())
                 .setForkEpochs(fork.getPartition(), fork.getLeaderEpoch()));
+        current.forEach(fork -> CutChanges.onFork(cluster, fork));
         if (!status.getForkOffsetsList().contains(-1L)) {
             status.clearState();
         }

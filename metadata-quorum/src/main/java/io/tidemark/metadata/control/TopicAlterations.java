@@ -67,6 +67,7 @@ final class TopicAlterations {
             }
             if (!after.equals(before)) {
                 changed.put(id, StatusRules.fenced(before, after));
+                CutChanges.onTopicChange(cluster, before, after);
             }
             if (after.state() == TOPIC_STATE_MIRROR
                     && before.state() != TOPIC_STATE_MIRROR

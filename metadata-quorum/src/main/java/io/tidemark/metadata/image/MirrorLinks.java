@@ -55,9 +55,14 @@ public final class MirrorLinks {
         return owner.startsWith(OWNER_PREFIX);
     }
 
+    /** The name of the link in one of its topics' owner. */
+    public static String linkName(String owner) {
+        return owner.substring(OWNER_PREFIX.length());
+    }
+
     /** The link that an owner names, or null. */
     public static @Nullable MirrorLink ownedBy(ClusterImage image, String owner) {
-        return isLinkOwner(owner) ? image.rows(TABLE).get(owner.substring(OWNER_PREFIX.length())) : null;
+        return isLinkOwner(owner) ? image.rows(TABLE).get(linkName(owner)) : null;
     }
 
     /** The link that mirrors or has promoted the topic, or null. */

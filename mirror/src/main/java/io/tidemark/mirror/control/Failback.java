@@ -179,7 +179,7 @@ final class Failback implements AutoCloseable {
                 endsOf(match).get(number),
                 CommonPrefix.Side.of(
                         control.read(match.source(), number, fork - 1, 1).response()),
-                CommonPrefix.Side.of(target.readBatch(match.local(), number, fork - 1)),
+                CommonPrefix.Side.of(target.read(match.local(), number, fork - 1, 1)),
                 copier(match, number));
     }
 
@@ -222,7 +222,7 @@ final class Failback implements AutoCloseable {
         return CommonPrefix.obstacle(
                 fork,
                 CommonPrefix.Side.of(old),
-                CommonPrefix.Side.of(target.readBatch(promoted, number, offset)),
+                CommonPrefix.Side.of(target.read(promoted, number, offset, 1)),
                 copier(match, number));
     }
 

@@ -5,7 +5,9 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
 import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_LOCAL_GROUP;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.client.TidemarkException;
+import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.SourceOffset;
@@ -28,8 +30,8 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,18 +45,16 @@ final class GroupFollower {
     /** Half of the shortest {@code offsets.retention.minutes}. */
     private static final long REFRESH_MS = 30_000;
 
-    /** Keeps a commit with the longest metadata below the size of a batch. */
-    private static final int OFFSETS_PER_COMMIT = 64;
-
     private final TargetCluster target;
     private final MirrorSource source;
+    private final CutFollower cut;
     private final ExecutorService pool;
     private final ExecutorService refreshPool;
     private final Set<String> followed = new ConcurrentSkipListSet<>();
     private final Map<String, Long> movedAtMs = new ConcurrentHashMap<>();
 
     /** Held from comparing offsets until they are committed. Reading the source is slow, and must not hold it. */
-    private final Lock copying = new ReentrantLock(true);
+    private final Lock copying;
 
     /** Numbers the reads, so that older offsets never overwrite newer ones. */
     private final AtomicLong rounds = new AtomicLong();
@@ -74,7 +74,14 @@ final class GroupFollower {
     private record Read(String groupId, List<SourceOffset> offsets, String failure) {}
 
     /** A refresh has its own pool, so that it does not wait for the reads of idle groups. */
-    GroupFollower(TargetCluster target, MirrorSource source, ExecutorService pool, ExecutorService refreshPool) {
+    GroupFollower(
+            TargetCluster target,
+            MirrorSource source,
+            CutFollower cut,
+            ExecutorService pool,
+            ExecutorService refreshPool) {
+        this.cut = cut;
+        this.copying = cut.copying();
         this.refreshPool = refreshPool;
         this.target = target;
         this.source = source;
@@ -101,8 +108,8 @@ final class GroupFollower {
         latest = link.getPhase() == MIRROR_PHASE_MIRRORING ? scope : null;
         LinkFilter filter = new LinkFilter(link);
         boolean complete = true;
-        List<String> groupIds =
-                source.groups().stream().filter(filter::selectsGroup).toList();
+        List<String> groupIds = (cut.suppliesOffsets(link) ? cut.groups() : source.groups())
+                .stream().filter(filter::selectsGroup).toList();
         copiedRounds.keySet().retainAll(Set.copyOf(groupIds));
         for (List<String> chunk : Tasks.chunks(groupIds, TopicFollower.CHUNK)) {
             for (Work work : copy(scope, chunk, pool)) {
@@ -140,16 +147,23 @@ final class GroupFollower {
     }
 
     private List<Work> copy(Scope scope, List<String> groupIds, ExecutorService calls) {
-        long round = rounds.incrementAndGet();
-        List<Read> reads = Tasks.map(calls, groupIds, groupId -> read(scope.link(), groupId));
+        long polledRound = rounds.incrementAndGet();
+        List<Read> polled = cut.suppliesOffsets(scope.link())
+                ? List.of()
+                : Tasks.map(calls, groupIds, groupId -> read(scope.link(), groupId));
         copying.lock();
         try {
+            boolean atCut = cut.suppliesOffsets(scope.link());
+            List<Read> reads = atCut ? readAtCut(scope, groupIds) : polled;
+            long round = atCut ? rounds.incrementAndGet() : polledRound;
             // The partitions are described afterwards. One that is still copying then has the history that the offsets
             // refer to.
+            List<MirrorPartitionStatus> partitions = scope.partitions().get();
+            if (!atCut && cut.isAboutToSupplyOffsets(scope.link(), partitions)) {
+                return List.of();
+            }
             GroupSync sync = new GroupSync(
-                    scope.topics(),
-                    scope.partitions().get(),
-                    target.broker().clock().wallMs() - REFRESH_MS);
+                    scope.topics(), partitions, target.broker().clock().wallMs() - REFRESH_MS);
             List<Work> pending = Tasks.map(calls, reads, read -> compare(sync, read, round));
             if (pending.stream()
                     .anyMatch(
@@ -160,6 +174,16 @@ final class GroupFollower {
         } finally {
             copying.unlock();
         }
+    }
+
+    private List<Read> readAtCut(Scope scope, List<String> groupIds) {
+        target.requireUnchanged(scope.link());
+        Map<ByteString, String> names = scope.topics().stream()
+                .collect(Collectors.toMap(pair -> Uuids.toBytes(pair.source().topicId()), pair -> pair.source()
+                        .name()));
+        return groupIds.stream()
+                .map(groupId -> new Read(groupId, cut.offsets(groupId, names), ""))
+                .toList();
     }
 
     private Read read(MirrorLink link, String groupId) {
@@ -195,7 +219,7 @@ final class GroupFollower {
 
     private Work commit(Work work) {
         try {
-            for (List<OffsetToCommit> chunk : Tasks.chunks(work.offsets(), OFFSETS_PER_COMMIT)) {
+            for (List<OffsetToCommit> chunk : Tasks.chunks(work.offsets(), CutCommits.OFFSETS_PER_COMMIT)) {
                 CommitOffsetsResponse response = target.commit(work.groupId(), chunk);
                 if (response.getError() != ERROR_CODE_UNSPECIFIED) {
                     return failed(work.groupId(), response.getErrorMessage());

@@ -8,6 +8,8 @@ import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_PROMOTI
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_RETRYING;
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_STARTING;
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_STOPPED;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_PROMOTING;
 
 import io.tidemark.client.TopicPartition;
 import io.tidemark.metadata.image.BrokerImage;
@@ -18,6 +20,7 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.copy.CopyState;
 import io.tidemark.mirror.copy.CopyStatus;
+import io.tidemark.mirror.sync.Cuts;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
@@ -113,6 +116,9 @@ final class LinkDescriptions {
                             .setEndOffset(status.committedOffset())
                             .setSourceEndOffset(status.sourceEndOffset())
                             .setLagRecords(status.lagRecords())
+                            .setCopiedUntilMs(Math.max(0, status.copiedUntilMs()))
+                            .setHasTransactions(status.transactions() != CopyStatus.Transactions.NONE)
+                            .setBeyondCut(status.transactions() == CopyStatus.Transactions.BEYOND_CUT)
                             .setRecoveryPointMs(status.recoveryPointMs(wallMs))
                             .build());
                 }
@@ -151,6 +157,11 @@ final class LinkDescriptions {
                 status.setState(MIRROR_PARTITION_STATE_PROMOTED)
                         .setForkOffset(fork)
                         .setEndOffset(fork);
+                long common = Cuts.commonEnd(image, topic, number);
+                if (common < topic.forkOffset(number)) {
+                    status.setMessage("transactions from offset " + common
+                            + " on were dropped if they had not been copied completely");
+                }
             }
         }
         return status.build();

@@ -2,9 +2,11 @@
 package io.tidemark.mirror.control;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INCONSISTENT_CLUSTER_ID;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_UPDATE_VERSION;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_DRAINING;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_BACK;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_OVER;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
 
@@ -13,9 +15,11 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
+import io.tidemark.mirror.sync.Cuts;
 import io.tidemark.mirror.sync.LinkEdit;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
@@ -36,6 +40,7 @@ import io.tidemark.v1.MirrorSplit;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.SwitchMirrorRequest;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -43,6 +48,7 @@ import java.util.concurrent.locks.LockSupport;
 final class LinkOperations {
     private static final long SETTLE_MS = 3_000;
     private static final long SETTLE_POLL_MS = 50;
+    private static final int PARALLEL_COMMITS = 50;
 
     /** Shorter than the other cluster waits for the response. */
     private static final String REACH_TIMEOUT_MS = "3000";
@@ -190,9 +196,39 @@ final class LinkOperations {
             change.getLinkBuilder().setAbortedMs(target.broker().clock().wallMs());
         }
         if (request.getExecute()) {
+            boolean promotes = next == MIRROR_PHASE_FAILING_OVER && MirrorLinks.isFollowing(mirror.getLink());
+            if (promotes && MirrorCuts.isNeeded(image, request.getName())) {
+                change.setExpectedVersion(freezeCut(mirror.getLink(), plan));
+            }
             target.submit(change);
         }
         return plan.build();
+    }
+
+    /** Pauses a link, which stops its cut, and gives the groups the offsets of that cut. Returns the link's new version. */
+    private long freezeCut(MirrorLink link, MirrorPlan.Builder plan) {
+        target.submit(Links.change(link).setLink(link.toBuilder().setPaused(true)));
+        ClusterImage image = target.image();
+        MirrorLink paused = find(image, link.getSpec().getName());
+        if (!paused.equals(
+                link.toBuilder().setPaused(true).setVersion(paused.getVersion()).build())) {
+            throw new LinkException(ERROR_CODE_INVALID_UPDATE_VERSION, "the mirror was changed concurrently; retry");
+        }
+        ExecutorService pool = Tasks.elasticPool("mirror-cut", PARALLEL_COMMITS);
+        try {
+            new CutCommits(target, pool)
+                            .commit(
+                                    paused,
+                                    MirrorCuts.of(image, link.getSpec().getName())
+                                            .getOffsetsList())
+                            .stream()
+                            .findFirst()
+                            .ifPresent(failed -> plan.addWarnings(Cuts.offsetsWarning("the coordinator of group "
+                                    + failed.getGroupId() + ", and perhaps of others, did not take the last offsets")));
+        } finally {
+            Tasks.stop(pool);
+        }
+        return paused.getVersion();
     }
 
     /** Describes the link. Before a switchover, it gives a leader change or the next synchronization a moment to finish. */

@@ -52,6 +52,9 @@ final class LinkSession implements AutoCloseable {
     /** The shortest pause between copies of the offsets of groups that are consuming. */
     private static final int ACTIVE_GROUPS_MS = 200;
 
+    /** Each cut is a metadata entry, and this pause adds to the recovery point. */
+    private static final int CUT_PAUSE_MS = 300;
+
     private final TargetCluster target;
     private final LinkDescriptions descriptions;
     private final MirrorLink opened;
@@ -63,8 +66,9 @@ final class LinkSession implements AutoCloseable {
 
     private final ExecutorService refreshPool = Tasks.elasticPool("mirror-refresh", PARALLEL_GROUPS);
     private final ScheduledExecutorService refresher =
-            Executors.newSingleThreadScheduledExecutor(new NamedThreads("mirror-offsets"));
+            Executors.newScheduledThreadPool(2, new NamedThreads("mirror-offsets"));
     private final TopicFollower topics;
+    private final CutFollower cut;
     private final GroupFollower groups;
     private final AclFollower acls;
     private final Receipts receipts;
@@ -79,9 +83,12 @@ final class LinkSession implements AutoCloseable {
         this.source = MirrorSource.open(address);
         this.acls = new AclFollower(target, source);
         this.topics = new TopicFollower(target, source, pool);
-        this.groups = new GroupFollower(target, source, groupPool, refreshPool);
+        this.cut = new CutFollower(target, descriptions, source, address, refreshPool);
+        this.groups = new GroupFollower(target, source, cut, groupPool, refreshPool);
         long pauseMs = Math.max(ACTIVE_GROUPS_MS, Links.syncIntervalMs(link.getSpec()) / 5);
         var unused = refresher.scheduleWithFixedDelay(groups::refresh, pauseMs, pauseMs, TimeUnit.MILLISECONDS);
+        var unusedToo =
+                refresher.scheduleWithFixedDelay(() -> cut.follow(link), 0, CUT_PAUSE_MS, TimeUnit.MILLISECONDS);
     }
 
     boolean serves(MirrorLink link) {
@@ -134,6 +141,7 @@ final class LinkSession implements AutoCloseable {
         if (!sync.isComplete() || !SwitchoverCheck.ofProblems(sync.problems()).isEmpty()) {
             return "topics that cannot be copied; see the mirror's problems";
         }
+        cut.advance(link);
         SwitchedTopics switched = SwitchedTopics.of(target.image(), link, current, source::topics);
         Map<String, List<Long>> ends = new TreeMap<>();
         if (controlled) {
@@ -321,6 +329,7 @@ final class LinkSession implements AutoCloseable {
     @Override
     public void close() {
         List.of(refresher, refreshPool, groupPool, pool).forEach(Tasks::stop);
+        cut.close();
         source.close();
         if (control != null) {
             control.close();

@@ -9,6 +9,7 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_PROMOTING;
 import io.tidemark.engine.request.ImportRequests;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
@@ -16,11 +17,17 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
+import io.tidemark.record.Batches;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.ImportResponse;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.PartitionFork;
+import io.tidemark.wire.FieldBytes;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -33,6 +40,7 @@ final class Promoter implements Runnable {
     private static final int SEAL_WAIT_MS = 200;
     private static final int RETRY_MS = 20;
     private static final int CHUNK = 500;
+    private static final int READ_BYTES = 1 << 20;
 
     private final TargetCluster target;
 
@@ -77,13 +85,38 @@ final class Promoter implements Runnable {
         for (int i = 0; i < ends.size(); i++) {
             ImportResponse end = Tasks.await(ends.get(i));
             if (end.getError() == ERROR_CODE_UNSPECIFIED) {
-                forks.add(partitions.get(i).toBuilder()
-                        .setOffset(end.getEndOffset())
-                        .build());
+                withVoids(partitions.get(i).toBuilder().setOffset(end.getEndOffset()))
+                        .ifPresent(forks::add);
             }
         }
         if (!forks.isEmpty()) {
             target.submit(new TopicStateCommands.Promote(forks));
+        }
+    }
+
+    /** Finds the first batch that the frozen cut withholds. Empty if the log cannot be read now. */
+    private Optional<PartitionFork> withVoids(PartitionFork.Builder fork) {
+        ClusterImage image = target.image();
+        PartitionKey key = new PartitionKey(Uuids.of(fork.getTopicId()), fork.getPartition());
+        TopicImage topic = image.topics().get(key.topicId());
+        long offset = MirrorCuts.visibility(image, key).cutFromOffset();
+        try {
+            while (topic != null && offset < fork.getOffset() && !fork.hasVoidOffset()) {
+                FetchedPartition read = target.read(topic, key.partition(), offset, READ_BYTES);
+                List<ByteBuffer> batches = Batches.split(FieldBytes.inPlace(read.getBatches()));
+                if (read.getLogStartOffset() > offset) {
+                    offset = read.getLogStartOffset();
+                } else if (read.hasLastStableOffset() && read.getLastStableOffset() < read.getHighWatermark()) {
+                    fork.setVoidOffset(read.getLastStableOffset());
+                } else {
+                    Links.require(!batches.isEmpty(), "offset " + offset + " is not readable yet");
+                    offset = RecordBatch.endOffset(batches.get(batches.size() - 1));
+                }
+            }
+            return Optional.of(fork.build());
+        } catch (LinkException failure) {
+            LOG.debug("Failed to search {} for incomplete transactions; retrying", key, failure);
+            return Optional.empty();
         }
     }
 

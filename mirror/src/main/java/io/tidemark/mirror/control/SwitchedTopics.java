@@ -9,6 +9,7 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.SourceTopic;
+import io.tidemark.mirror.sync.Cuts;
 import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.Reversal;
@@ -51,7 +52,7 @@ record SwitchedTopics(List<TopicDescription> all, List<Match> copied, List<Topic
             TopicDescription source = unmatched.get(origin.getTopicId());
             // The owner of a promoted topic can change its origin, but not what the link selects.
             if (source != null && source.getName().equals(origin.getTopic()) && filter.selectsTopic(source.getName())) {
-                copied.add(new Match(local, source));
+                copied.add(new Match(Cuts.forkedAtVoids(image, local), source));
                 unmatched.remove(source.getTopicId());
             }
         }

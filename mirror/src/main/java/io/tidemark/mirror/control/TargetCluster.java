@@ -145,21 +145,21 @@ final class TargetCluster implements AutoCloseable {
                 .exceptionally(failure -> List.of());
     }
 
-    /** Reads one stored batch from a partition's leader. An offset that is out of range is no failure. */
-    FetchedPartition readBatch(TopicImage topic, int partition, long offset) {
+    /** Reads stored batches, at least one, from a partition's leader. An offset that is out of range is no failure. */
+    FetchedPartition read(TopicImage topic, int partition, long offset, int maxBytes) {
         PartitionImage led = topic.partitions().get(partition);
         BrokerImage leader = image().brokers().get(led.leader());
         if (leader == null) {
             throw new LinkException(topic.name() + "-" + partition + " has no leader; retry");
         }
         FetchRequest.Builder request =
-                FetchRequest.newBuilder().setTransfer(true).setMaxBytes(1);
+                FetchRequest.newBuilder().setTransfer(true).setMaxBytes(maxBytes);
         request.addPartitionsBuilder()
                 .setTopicId(Uuids.toBytes(topic.topicId()))
                 .setPartition(partition)
                 .setCurrentLeaderEpoch(led.leaderEpoch())
                 .setFetchOffset(offset)
-                .setMaxBytes(1);
+                .setMaxBytes(maxBytes);
         FetchedPartition read = Tasks.await(
                         call(leader, Lane.FETCH, FetchServiceGrpc.getFetchMethod(), request.build(), GROUP_TIMEOUT_MS))
                 .getPartitions(0);

@@ -20,6 +20,7 @@ final class Checkpoint {
     private static final int ENTRIES_MAX = 32;
     private static final long RETRY_MS = 500;
     private static final long PERIOD_MS = 30_000;
+    private static final long CUT_PERIOD_MS = 5_000;
     private static final long STALLED_MS = 2_000;
 
     private final MirrorPartitionRecord.Builder row;
@@ -110,6 +111,19 @@ final class Checkpoint {
 
     void putUnverified(long endOffset) {
         change().setUnverifiedEndOffset(endOffset);
+    }
+
+    void putCutFrom(long offset) {
+        change().setCutFromOffset(offset);
+    }
+
+    /** A failover searches the log from this offset, so it is saved more often than other progress. */
+    void offerCutFrom(long offset, long nowMs) {
+        if (offset > row.getCutFromOffset()
+                && Math.floorDiv(nowMs, CUT_PERIOD_MS) != Math.floorDiv(sentAtMs, CUT_PERIOD_MS)
+                && !isPending()) {
+            putCutFrom(offset);
+        }
     }
 
     void stop(String reason) {

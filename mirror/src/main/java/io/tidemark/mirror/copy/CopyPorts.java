@@ -34,6 +34,11 @@ public interface CopyPorts {
     @Nullable
     MirrorPartitionRecord stored(PartitionKey key);
 
+    /** A link's cut in this broker's metadata image: 0 before the first, and -1 if the cluster's feature level has no cuts. */
+    default long cutMs(String link) {
+        return -1;
+    }
+
     /** Runs the task later on the loop's thread, followed by {@link CopyLoop#step}. Thread-safe. */
     void post(Runnable task);
 }

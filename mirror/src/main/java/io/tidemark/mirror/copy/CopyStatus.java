@@ -10,8 +10,9 @@ import io.tidemark.metadata.image.PartitionKey;
  * @param message the cause and remedy of a problem; empty if there is none
  * @param committedOffset the local high watermark
  * @param sourceEndOffset the source's high watermark when it last responded
- * @param completeUntilMs every record that the source acknowledged before this time, in milliseconds since 1970-01-01 UTC, is committed here
+ * @param completeUntilMs every record that the source acknowledged before this time, in milliseconds since 1970-01-01 UTC, would survive a failover
  * @param skippedOffsets offsets that the source deleted before they were copied
+ * @param copiedUntilMs as {@code completeUntilMs}, without regard to the link's cut
  */
 public record CopyStatus(
         String link,
@@ -21,7 +22,43 @@ public record CopyStatus(
         long committedOffset,
         long sourceEndOffset,
         long completeUntilMs,
-        long skippedOffsets) {
+        long skippedOffsets,
+        long copiedUntilMs,
+        Transactions transactions) {
+
+    /** What a copy knows of its source's transactions. */
+    public enum Transactions {
+        /** The source has none. */
+        NONE,
+        /** All that are copied are visible. */
+        VISIBLE,
+        /** Some that are copied may have committed after the link's cut. */
+        BEYOND_CUT
+    }
+
+    /** Of a source without transactions. */
+    public CopyStatus(
+            String link,
+            PartitionKey partition,
+            CopyState state,
+            String message,
+            long committedOffset,
+            long sourceEndOffset,
+            long completeUntilMs,
+            long skippedOffsets) {
+        this(
+                link,
+                partition,
+                state,
+                message,
+                committedOffset,
+                sourceEndOffset,
+                completeUntilMs,
+                skippedOffsets,
+                completeUntilMs,
+                Transactions.NONE);
+    }
+
     /** The recovery point in records: a lower bound while the source is unreachable, and -1 if unknown. */
     public long lagRecords() {
         return committedOffset < 0 || sourceEndOffset < 0 ? -1 : Math.max(0, sourceEndOffset - committedOffset);

@@ -97,7 +97,9 @@ final class LinkCopier {
     /** Sorts the partitions into lanes by their current source leader. */
     void route(long nowMs) {
         lanes.values().forEach(FetchLane::clearPartitions);
+        long cutMs = ports.cutMs(plan.name());
         for (PartitionCopier copier : copiers.values()) {
+            copier.onCut(cutMs);
             if (!plan.pauses(copier.task())) {
                 int leader = source.leaderOf(copier.task().source());
                 lanes.computeIfAbsent(leader, id -> new FetchLane(limits))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.copy;
 
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_BATCH_TOO_LARGE;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
 
@@ -30,6 +31,7 @@ final class PartitionCopier {
     private final RecoveryPoint recoveryPoint;
     private final HistoryCheck continuity = new HistoryCheck();
     private final LocalEnd localEnd;
+    private final CutProgress cut;
     private final Standstill standstill = new Standstill();
     private final EarlierRecords earlier = new EarlierRecords();
     private final Retry source = new Retry(CopyState.STARTING);
@@ -70,6 +72,7 @@ final class PartitionCopier {
         this.respondedMs = clock.monotonicMs();
         this.checkpoint = new Checkpoint(task, stored, respondedMs);
         this.queue = new ImportQueue(task);
+        this.cut = new CutProgress(checkpoint.row(), clock.wallMs());
         this.recoveryPoint = new RecoveryPoint(checkpoint.row().getCompleteUntilMs());
         this.sourceEndOffset =
                 checkpoint.row().hasSourceEndOffset() ? checkpoint.row().getSourceEndOffset() : -1;
@@ -88,6 +91,10 @@ final class PartitionCopier {
 
     Checkpoint checkpoint() {
         return checkpoint;
+    }
+
+    void onCut(long cutMs) {
+        cut.onCut(cutMs, queue.committedOffset());
     }
 
     boolean isBehind() {
@@ -288,6 +295,7 @@ final class PartitionCopier {
         SourceRead.History history = records.history();
         long sequence = checkpoint.row().getSequence();
         int accepted = accept(batches, history, answered.sentWallMs());
+        cut.onFetched(batches, history, queue.endOffset(), checkpoint);
         if (checkpoint.row().getSequence() != sequence) {
             requiredSequence = checkpoint.row().getSequence();
         }
@@ -429,6 +437,7 @@ final class PartitionCopier {
                     nowMs - respondedMs,
                     nowMs);
         }
+        checkpoint.offerCutFrom(cut.fromOffset(), nowMs);
         return checkpoint.poll(nowMs);
     }
 
@@ -460,7 +469,9 @@ final class PartitionCopier {
 
     private CopyStatus status(String link, CopyState state, String message) {
         // The saved time counts only once the log is known to have the records that it covers.
-        boolean known = recoveryPoint.completeUntilMs() > 0 && queue.committedOffset() >= 0;
+        long copiedMs = recoveryPoint.completeUntilMs() > 0 && queue.committedOffset() >= 0
+                ? recoveryPoint.completeUntilMs()
+                : -1;
         return new CopyStatus(
                 link,
                 task.key(),
@@ -468,8 +479,10 @@ final class PartitionCopier {
                 message,
                 queue.committedOffset(),
                 sourceEndOffset,
-                known ? recoveryPoint.completeUntilMs() : -1,
-                checkpoint.skippedOffsets());
+                cut.keptUntilMs(copiedMs) > 0 ? cut.keptUntilMs(copiedMs) : -1,
+                checkpoint.skippedOffsets(),
+                copiedMs,
+                cut.status());
     }
 
     /** Releases queued batches. Responses that are still in flight release their own. */

@@ -8,6 +8,9 @@ import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.Responder;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.mirror.copy.CopyPorts;
@@ -19,6 +22,7 @@ import io.tidemark.mirror.source.SourcePartition;
 import io.tidemark.mirror.source.SourceRead;
 import io.tidemark.mirror.source.SourceRoutes;
 import io.tidemark.mirror.tidemark.FetchWire;
+import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
 import io.tidemark.v1.ImportRequest;
 import io.tidemark.v1.ImportResponse;
@@ -99,20 +103,21 @@ public final class BrokerPorts implements CopyPorts {
                 task.topic(), task.key().topicId(), task.key().partition());
         SourceFetch fetch = new SourceFetch(0, List.of(new SourceFetch.Position(local, offset, -1)), 1, 1, 0, 0);
         CompletableFuture<SourceRead> read = new CompletableFuture<>();
-        FetchRequests.Fetch open = fetches.fetch(
-                CONTEXT,
-                FetchWire.request(fetch, List.of(new SourceRoutes.Leader(0, task.leaderEpoch(), "", 0))),
-                new Responder<>() {
-                    @Override
-                    public void respond(FetchResponse response) {
-                        read.complete(FetchWire.reads(fetch, response).get(0));
-                    }
+        FetchRequest.Builder request =
+                FetchWire.request(fetch, List.of(new SourceRoutes.Leader(0, task.leaderEpoch(), "", 0))).toBuilder();
+        // The owner also reads beyond the cut.
+        request.getPartitionsBuilder(0).setOwner(task.owner());
+        FetchRequests.Fetch open = fetches.fetch(CONTEXT, request.build(), new Responder<>() {
+            @Override
+            public void respond(FetchResponse response) {
+                read.complete(FetchWire.reads(fetch, response).get(0));
+            }
 
-                    @Override
-                    public void fail(String reason, Refusal refusal) {
-                        read.complete(new SourceRead.Failed(SourceRead.Cause.UNAVAILABLE, refusal.message()));
-                    }
-                });
+            @Override
+            public void fail(String reason, Refusal refusal) {
+                read.complete(new SourceRead.Failed(SourceRead.Cause.UNAVAILABLE, refusal.message()));
+            }
+        });
         var unused = read.thenAccept(result -> {
             done.accept(result);
             post(open::close);
@@ -128,6 +133,14 @@ public final class BrokerPorts implements CopyPorts {
     @Override
     public @Nullable MirrorPartitionRecord stored(PartitionKey key) {
         return metadata.image().rows(MirrorLinks.PARTITIONS).get(key);
+    }
+
+    @Override
+    public long cutMs(String link) {
+        ClusterImage image = metadata.image();
+        return image.featureLevel() < FeatureLevel.TRANSACTIONS
+                ? -1
+                : MirrorCuts.of(image, link).getTimeMs();
     }
 
     @Override

@@ -53,6 +53,10 @@ public final class Drain {
                             + " to reach the end of the source"
                             + (partition.getMessage().isEmpty() ? "" : ": " + partition.getMessage());
                 }
+                if (partition.getBeyondCut()) {
+                    return "the last transactions in " + partition.getTopic() + "-" + partition.getPartition()
+                            + " to be copied with their group offsets";
+                }
                 drained++;
             }
         }

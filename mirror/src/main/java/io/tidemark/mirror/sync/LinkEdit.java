@@ -7,11 +7,13 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.ChangeMirror;
+import io.tidemark.v1.MirrorCut;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.MirrorSplit;
@@ -169,6 +171,10 @@ public final class LinkEdit {
                 .addAllExcludeTopics(excluded)
                 .build());
         ChangeMirror.Builder handOver = Links.replace(link, rest);
+        MirrorCut cut = image.rows(MirrorCuts.TABLE).get(link.getSpec().getName());
+        if (cut != null) {
+            handOver.setCut(cut.toBuilder().setName(split.getName()));
+        }
         unmoved.forEach(topic -> handOver.addTopicsBuilder()
                 .setTopicId(Uuids.toBytes(topic.topicId()))
                 .setOwner(owner));

@@ -13,6 +13,11 @@ import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHED_OVER;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHING_OVER;
 import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_DELETED;
 import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_RECREATED;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_ABORT;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILBACK;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_RESYNC;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
 
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorLinks;
@@ -50,7 +55,7 @@ public final class SwitchDecision {
         plan.setMirror(mirror);
         switch (request.getKind()) {
             case MIRROR_SWITCH_SWITCHOVER -> switchover(image);
-            case MIRROR_SWITCH_FAILOVER -> failover();
+            case MIRROR_SWITCH_FAILOVER -> failover(image);
             case MIRROR_SWITCH_FAILBACK -> failback(image);
             case MIRROR_SWITCH_RESYNC -> resync(image);
             case MIRROR_SWITCH_ABORT -> abort(image);
@@ -109,6 +114,7 @@ public final class SwitchDecision {
         if (link.getSpec().getThrottleBytesPerS() > 0) {
             plan.addWarnings("The throttle stays in force, and nobody can write until the backlog is copied.");
         }
+        Cuts.explain(image, mirror, false, plan);
         warnOfProblems();
         enter(MIRROR_PHASE_DRAINING);
     }
@@ -152,7 +158,7 @@ public final class SwitchDecision {
                 .setReport(MirrorReport.getDefaultInstance());
     }
 
-    private void failover() {
+    private void failover(ClusterImage image) {
         if (hasStarted(MIRROR_PHASE_FAILING_OVER, MIRROR_PHASE_FAILED_OVER)) {
             return;
         }
@@ -160,7 +166,13 @@ public final class SwitchDecision {
                 !Links.isFinished(link),
                 "this cluster is no longer the mirror's target; run the failover on the cluster that should take the writes");
         plan.addSteps("Stop copying from " + source() + ".");
+        MirrorPlan.Builder transactions = MirrorPlan.newBuilder();
+        if (MirrorLinks.isFollowing(link)) {
+            Cuts.explain(image, mirror, true, transactions);
+        }
+        plan.addAllSteps(transactions.getStepsList());
         plan.addSteps("Record each partition's fork offset and make " + topics() + " writable on this cluster.");
+
         if (Links.controlsSource(link) && !request.getOptions().getNoFence()) {
             plan.addSteps("Keep trying to make the topics read-only on " + source() + ", with retention suspended.");
         }
@@ -182,6 +194,7 @@ public final class SwitchDecision {
             plan.addWarnings(
                     "Producers that still reach the source can write there until it is read-only. Redirect or stop them.");
         }
+        plan.addAllWarnings(transactions.getWarningsList());
         warnOfProblems();
         enter(MIRROR_PHASE_FAILING_OVER);
     }

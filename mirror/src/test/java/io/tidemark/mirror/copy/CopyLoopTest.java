@@ -4,9 +4,11 @@ package io.tidemark.mirror.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.mirror.source.SourceRead;
+import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -122,6 +124,35 @@ class CopyLoopTest {
         rig.run(1_000);
         rig.assertCopied();
         assertThat(rig.status().message()).isEmpty();
+    }
+
+    @Test
+    void theCutAppliesBeforeTheFirstTransactionIsImportedAndThenFollowsIt() {
+        rig.cutMs = 0;
+        rig.keepsHistory = true;
+        copy(10);
+        rig.quorumDown = true;
+        source.append(1, 10);
+        RecordBatch.setProducer(source.batches.get(10), 7, (short) 0, 0);
+        CommitTimes.stamp(source.batches.get(10), rig.wallMs());
+        long commitMs = rig.wallMs();
+        rig.run(1_000);
+        assertThat(target.end).isEqualTo(10);
+
+        rig.quorumDown = false;
+        rig.run(10_000);
+        assertThat(target.end).isEqualTo(11);
+        assertThat(rig.status().transactions()).isEqualTo(CopyStatus.Transactions.BEYOND_CUT);
+        assertThat(cutFromOffset()).isEqualTo(10);
+
+        rig.cutMs = commitMs;
+        rig.run(10_000);
+        assertThat(rig.status().transactions()).isEqualTo(CopyStatus.Transactions.VISIBLE);
+        assertThat(cutFromOffset()).isEqualTo(11);
+    }
+
+    private long cutFromOffset() {
+        return Objects.requireNonNull(rig.stored(rig.status().partition())).getCutFromOffset();
     }
 
     @Test

@@ -43,6 +43,7 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
     boolean quorumDown;
     long roundTripMs = 2;
     double importLoss;
+    long cutMs = -1;
 
     private final Random random = new Random(1);
     private final TreeMap<Long, List<Runnable>> events = new TreeMap<>();
@@ -181,6 +182,11 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
     @Override
     public @Nullable MirrorPartitionRecord stored(PartitionKey key) {
         return rows.get(key.partition());
+    }
+
+    @Override
+    public long cutMs(String link) {
+        return cutMs;
     }
 
     @Override

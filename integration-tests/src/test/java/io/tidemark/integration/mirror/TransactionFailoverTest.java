@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.integration.mirror;
+
+import static io.tidemark.integration.mirror.LinkSite.eventually;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.consumer.Consumer;
+import io.tidemark.client.consumer.ConsumerGroupMetadata;
+import io.tidemark.client.consumer.OffsetAndMetadata;
+import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.client.producer.TransactionalProducer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * An open transaction in one topic keeps a later, committed one from being copied there, while its other topic is copied. That
+ * tears it, however long the mirror runs.
+ */
+@Timeout(180)
+class TransactionFailoverTest {
+    private static final Map<String, String> SETTINGS = Map.of(
+            "offsets.topic.num.partitions",
+            "1",
+            "transaction.state.log.num.partitions",
+            "1",
+            "log.retention.check.interval.ms",
+            "100");
+    private static final TopicPartition INPUT = new TopicPartition("bank-in", 0);
+    private static final TopicPartition DEBITS = new TopicPartition("bank-debits", 0);
+    private static final TopicPartition CREDITS = new TopicPartition("bank-credits", 0);
+    private static final String GROUP = "bank";
+
+    private final LinkSite east = new LinkSite(1, SETTINGS);
+    private final LinkSite west = new LinkSite(1, SETTINGS);
+
+    @AfterEach
+    void stop() {
+        try (east) {
+            west.close();
+        }
+    }
+
+    @Test
+    void aFailoverDropsTheTornTransactionThatNoReaderSaw() {
+        try (TransactionalProducer stuck = producer("stuck")) {
+            tear(stuck);
+            try (Consumer reader = Consumer.create(west.cluster.clientConfig())) {
+                reader.assign(List.of(DEBITS));
+                reader.seek(DEBITS, 0);
+                LinkSite.awaitPolled(reader, "whole");
+
+                west.mirrors.failover("bank");
+
+                west.write(DEBITS.topic(), "local");
+                LinkSite.awaitPolled(reader, "local");
+            }
+        }
+        assertThat(read(west, DEBITS)).containsExactly("whole", "local");
+        assertThat(read(west, CREDITS)).containsExactly("whole");
+        assertThat(west.committed(GROUP, INPUT.topic())).isOne();
+    }
+
+    @Test
+    @Tag("full")
+    void aSwitchoverWaitsForOpenTransactionsAndKeepsAllThatCommitted() {
+        try (TransactionalProducer stuck = producer("stuck")) {
+            tear(stuck);
+            west.start("bank", MIRROR_SWITCH_SWITCHOVER);
+            eventually(
+                    () -> assertThat(west.mirrors.describe("bank").getReport().getWaitingFor())
+                            .contains("open transactions"));
+            stuck.commit();
+        }
+        west.mirrors.awaitSwitch("bank", MIRROR_SWITCH_SWITCHOVER, LinkSite.LIMIT);
+
+        assertThat(read(west, DEBITS)).containsExactly("whole", "torn");
+        assertThat(read(west, CREDITS)).containsExactly("whole", "open", "torn");
+        assertThat(west.committed(GROUP, INPUT.topic())).isEqualTo(2);
+    }
+
+    @Test
+    @Tag("full")
+    void aWithheldOrVoidRecordReplacesNoKeyAndReachesNoKafkaClient() {
+        try (TransactionalProducer stuck = producer("stuck")) {
+            tear(stuck);
+            Map<String, String> compacted =
+                    Map.of("cleanup.policy", "compact", "segment.ms", "1", "min.cleanable.dirty.ratio", "0.0");
+            east.admin.alterConfigs(DEBITS.topic(), compacted, List.of());
+            eventually(
+                    () -> assertThat(west.topic(DEBITS.topic()).getConfigsMap()).containsAllEntriesOf(compacted));
+            west.mirrors.failover("bank");
+        }
+        west.write(DEBITS.topic(), "local");
+        west.write(DEBITS.topic(), "local");
+
+        eventually(() -> assertThat(read(west, DEBITS)).containsExactly("whole", "local"));
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", west.cluster.kafkaBootstrap(), "isolation.level", "read_committed");
+        try (var kafka = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            var partition = new org.apache.kafka.common.TopicPartition(DEBITS.topic(), 0);
+            kafka.assign(List.of(partition));
+            kafka.seek(partition, 0);
+            List<String> values = new ArrayList<>();
+            eventually(() -> {
+                kafka.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
+                assertThat(values).contains("local");
+            });
+            assertThat(values).containsExactly("whole", "local");
+        }
+    }
+
+    private void tear(TransactionalProducer stuck) {
+        east.create(INPUT.topic(), "first", "second");
+        List.of(DEBITS, CREDITS).forEach(partition -> east.create(partition.topic()));
+        west.mirrors.create(east.spec("bank").build());
+        try (TransactionalProducer teller = producer("teller")) {
+            transfer(teller, "whole", 1);
+            west.awaitCommitted(GROUP, INPUT.topic(), 1);
+            stuck.begin();
+            stuck.send(LinkSite.record(CREDITS.topic(), "open")).join();
+            long tornOffset = transfer(teller, "torn", 2);
+            eventually(() -> assertThat(west.mirrors.describe("bank").getPartitionsList())
+                    .anyMatch(copy -> copy.getTopic().equals(DEBITS.topic()) && copy.getEndOffset() > tornOffset));
+        }
+    }
+
+    /** All transfers have the same key. Returns the debit's offset. */
+    private static long transfer(TransactionalProducer teller, String value, long position) {
+        teller.begin();
+        List<Long> offsets = Stream.of(DEBITS, CREDITS)
+                .map(partition -> new ProducerRecord(
+                        partition.topic(),
+                        OptionalInt.of(0),
+                        OptionalLong.empty(),
+                        new byte[1],
+                        value.getBytes(StandardCharsets.UTF_8),
+                        List.of()))
+                .map(record -> teller.send(record).join().offset())
+                .toList();
+        teller.sendOffsets(
+                Map.of(INPUT, new OffsetAndMetadata(position)),
+                new ConsumerGroupMetadata(GROUP, ConsumerGroupMetadata.NO_GENERATION, "", Optional.empty()));
+        teller.commit();
+        return offsets.get(0);
+    }
+
+    private TransactionalProducer producer(String id) {
+        return TransactionalProducer.create(
+                east.cluster.clientConfig().with("transactional.id", id).with("transaction.timeout.ms", "600000"));
+    }
+
+    private static List<String> read(LinkSite site, TopicPartition partition) {
+        List<String> values = new ArrayList<>();
+        try (Consumer consumer = Consumer.create(site.cluster.clientConfig())) {
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, 0);
+            eventually(() -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(LinkSite.text(record)));
+                assertThat(consumer.endOffsets(List.of(partition)))
+                        .containsEntry(partition, consumer.position(partition));
+            });
+        }
+        return values;
+    }
+}

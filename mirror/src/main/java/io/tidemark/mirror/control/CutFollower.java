@@ -1,0 +1,284 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.control;
+
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_NOT_AUTHORIZED;
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_STOPPED;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.client.TopicPartition;
+import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.MirrorCuts;
+import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.mirror.source.MirrorSource;
+import io.tidemark.mirror.source.SourceAddress;
+import io.tidemark.mirror.source.SourceOffset;
+import io.tidemark.mirror.sync.Cuts;
+import io.tidemark.mirror.sync.GroupSync;
+import io.tidemark.mirror.sync.LinkException;
+import io.tidemark.mirror.sync.LinkFilter;
+import io.tidemark.mirror.sync.Links;
+import io.tidemark.mirror.sync.OffsetsAtCut;
+import io.tidemark.mirror.sync.TopicSync;
+import io.tidemark.v1.GroupOffsetKey;
+import io.tidemark.v1.GroupOffsetValue;
+import io.tidemark.v1.MirrorCut;
+import io.tidemark.v1.MirrorCutOffset;
+import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorPartitionStatus;
+import io.tidemark.v1.MirrorSpec;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves a link's cut, and the offsets of its groups with it. The offsets are stored in the same metadata entry as the cut, and
+ * then committed, so that a failover in between can complete that. Thread-safe; calls block.
+ */
+final class CutFollower implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(CutFollower.class);
+    private static final long READ_BUDGET_MS = 400;
+    private static final long PROBLEM_RETRY_MS = 30_000;
+    private static final int OFFSETS_MAX_BYTES = 256 << 10;
+
+    private final TargetCluster target;
+    private final LinkDescriptions descriptions;
+    private final MirrorSource source;
+    private final SourceAddress address;
+    private final CutCommits commits;
+
+    /** Held while offsets are committed, here or by the {@link GroupFollower}, so that an older cut never overwrites a newer one. */
+    private final Lock copying = new ReentrantLock(true);
+
+    private @Nullable SourceControl control;
+    private @Nullable Reading reading;
+    private volatile @Nullable OffsetsAtCut loaded;
+    private volatile String problem = "";
+    private long retryMs = Long.MIN_VALUE;
+
+    /** The stored cut whose offsets the groups are known to have. */
+    private long committedMs;
+
+    private record Reading(MirrorSpec spec, OffsetsReader reader, OffsetsAtCut offsets) {}
+
+    CutFollower(
+            TargetCluster target,
+            LinkDescriptions descriptions,
+            MirrorSource source,
+            SourceAddress address,
+            ExecutorService pool) {
+        this.target = target;
+        this.descriptions = descriptions;
+        this.source = source;
+        this.address = address;
+        this.commits = new CutCommits(target, pool);
+    }
+
+    Lock copying() {
+        return copying;
+    }
+
+    /** Whether group offsets must come from {@link #groups} and {@link #offsets}. A drain ends after the last cut, and asks the source. */
+    boolean suppliesOffsets(MirrorLink link) {
+        return link.getPhase() == MIRROR_PHASE_MIRRORING
+                && problem.isEmpty()
+                && MirrorCuts.isNeeded(target.image(), link.getSpec().getName());
+    }
+
+    /** Whether offsets that were read from the source must be dropped: a copier has met transactions, and the cut is about to begin. */
+    boolean isAboutToSupplyOffsets(MirrorLink link, List<MirrorPartitionStatus> partitions) {
+        return link.getPhase() == MIRROR_PHASE_MIRRORING
+                && problem.isEmpty()
+                && target.image().featureLevel() >= FeatureLevel.TRANSACTIONS
+                && partitions.stream().anyMatch(MirrorPartitionStatus::getHasTransactions);
+    }
+
+    /** The groups at the cut; none while the source's offsets are being loaded. */
+    List<String> groups() {
+        return query(OffsetsAtCut::groups);
+    }
+
+    /** A group's offsets at the cut. {@code topics} has the names of the source's topics by their ids. */
+    List<SourceOffset> offsets(String groupId, Map<ByteString, String> topics) {
+        return query(offsets -> offsets.of(groupId, topics));
+    }
+
+    private <T> List<T> query(Function<OffsetsAtCut, List<T>> question) {
+        OffsetsAtCut offsets = loaded;
+        if (offsets == null) {
+            return List.of();
+        }
+        synchronized (offsets) {
+            return question.apply(offsets);
+        }
+    }
+
+    /** Moves the cut of a link that is mirroring. A failure shows in its recovery point. */
+    void follow(MirrorLink opened) {
+        MirrorLink link =
+                target.image().rows(MirrorLinks.TABLE).get(opened.getSpec().getName());
+        try {
+            if (link != null
+                    && link.getCreatedVersion() == opened.getCreatedVersion()
+                    && link.getPhase() == MIRROR_PHASE_MIRRORING) {
+                advance(link);
+            }
+        } catch (RuntimeException failure) {
+            LOG.debug("Failed to move the cut of mirror {}", opened.getSpec().getName(), failure);
+        }
+    }
+
+    /** Moves the cut as far as the copies allow, if the link needs one. */
+    synchronized void advance(MirrorLink link) {
+        String name = link.getSpec().getName();
+        if (link.getPaused() || !MirrorCuts.isNeeded(target.image(), name)) {
+            return;
+        }
+        MirrorDescription mirror = descriptions.describe(target.image(), link);
+        long copiedMs = Cuts.copiedUntilMs(mirror, target.broker().clock().wallMs());
+        long timeMs = Math.min(copiedMs, readOffsets(link, copiedMs));
+        OffsetsAtCut offsets = reading == null ? new OffsetsAtCut(0) : reading.offsets();
+        Map<GroupOffsetKey, GroupOffsetValue> due = offsets.dueBy(timeMs);
+        MirrorCut stored = MirrorCuts.of(target.image(), name);
+        // A cut is a metadata entry, so it stays while no transaction waits for it.
+        boolean isAwaited = !due.isEmpty()
+                || stored.getTimeMs() != committedMs
+                || !problem.equals(stored.getOffsetsProblem())
+                || mirror.getPartitionsList().stream().anyMatch(MirrorPartitionStatus::getBeyondCut);
+        if (!isAwaited || timeMs <= stored.getTimeMs() || !offsets.canMoveTo(timeMs)) {
+            return;
+        }
+        TopicSync sync = TopicSync.of(target.image(), link, source.topics());
+        Links.requireSource(link, source.clusterId());
+        if (Cuts.coversSource(mirror, sync)) {
+            move(
+                    link,
+                    MirrorCut.newBuilder()
+                            .setName(name)
+                            .setTimeMs(timeMs)
+                            .addAllOffsets(changes(stored, due, sync, mirror))
+                            .setOffsetsProblem(problem)
+                            .build(),
+                    offsets);
+        }
+    }
+
+    private void move(MirrorLink link, MirrorCut cut, OffsetsAtCut offsets) {
+        copying.lock();
+        try {
+            target.submit(Links.change(link)
+                    .setCut(
+                            cut.getSerializedSize() <= OFFSETS_MAX_BYTES
+                                    ? cut
+                                    : cut.toBuilder()
+                                            .clearOffsets()
+                                            .setOffsetsProblem(
+                                                    "they commit more offsets at a time than a cut can store")
+                                            .build()));
+            synchronized (offsets) {
+                offsets.moveTo(cut.getTimeMs());
+            }
+            if (commits.commit(link, cut.getOffsetsList()).isEmpty()) {
+                committedMs = cut.getTimeMs();
+            }
+        } finally {
+            copying.unlock();
+        }
+    }
+
+    /** The offsets that are due, and those of the stored cut unless they are known to be committed. */
+    private List<MirrorCutOffset> changes(
+            MirrorCut stored, Map<GroupOffsetKey, GroupOffsetValue> due, TopicSync sync, MirrorDescription mirror) {
+        Map<MirrorCutOffset, MirrorCutOffset> byKey = new LinkedHashMap<>();
+        Consumer<MirrorCutOffset> add = offset ->
+                byKey.put(offset.toBuilder().clearOffset().clearMetadata().build(), offset);
+        if (stored.getTimeMs() != committedMs) {
+            stored.getOffsetsList().forEach(add);
+        }
+        Map<ByteString, String> names = sync.followed().stream()
+                .collect(Collectors.toMap(pair -> Uuids.toBytes(pair.source().topicId()), pair -> pair.local()
+                        .name()));
+        Map<TopicPartition, MirrorPartitionStatus> copies = mirror.getPartitionsList().stream()
+                .collect(Collectors.toMap(
+                        copy -> new TopicPartition(copy.getTopic(), copy.getPartition()), copy -> copy));
+        due.forEach((key, value) -> {
+            String topic = names.get(key.getTopicId());
+            MirrorPartitionStatus copy =
+                    topic == null ? null : copies.get(new TopicPartition(topic, key.getPartition()));
+            // The offsets of a stopped copy may refer to other records.
+            if (copy != null
+                    && copy.getState() != MIRROR_PARTITION_STATE_STOPPED
+                    && Math.min(value.getOffset(), copy.getEndOffset()) >= 0) {
+                add.accept(MirrorCutOffset.newBuilder()
+                        .setGroupId(key.getGroupId())
+                        .setTopicId(copy.getTopicId())
+                        .setPartition(key.getPartition())
+                        .setOffset(GroupSync.clamp(value.getOffset(), copy.getEndOffset()))
+                        .setMetadata(value.getMetadata())
+                        .build());
+            }
+        });
+        return List.copyOf(byKey.values());
+    }
+
+    /** Returns the commit time up to which the offsets are known. A cut does not wait for offsets that cannot be read at all. */
+    private long readOffsets(MirrorLink link, long timeMs) {
+        long nowMs = target.broker().clock().monotonicMs();
+        if (link.getSpec().getSkipGroups() || nowMs < retryMs) {
+            return Long.MAX_VALUE;
+        }
+        Reading current = reading != null && reading.spec().equals(link.getSpec()) ? reading : open(link);
+        try {
+            long untilMs = current.reader().readUntil(timeMs, READ_BUDGET_MS);
+            if (current.offsets().isFull()) {
+                return giveUp(
+                        "the source has too many group offsets to follow; narrow the mirror's group filter", nowMs);
+            }
+            problem = "";
+            loaded = current.reader().isLoaded() ? current.offsets() : null;
+            return untilMs;
+        } catch (LinkException failure) {
+            reading = null;
+            loaded = null;
+            return failure.error() == ERROR_CODE_NOT_AUTHORIZED
+                    ? giveUp(String.valueOf(failure.getMessage()), nowMs)
+                    : 0;
+        }
+    }
+
+    private Reading open(MirrorLink link) {
+        control = control == null ? new SourceControl(address) : control;
+        OffsetsAtCut offsets = new OffsetsAtCut(
+                MirrorCuts.of(target.image(), link.getSpec().getName()).getTimeMs());
+        loaded = null;
+        reading = new Reading(
+                link.getSpec(), new OffsetsReader(control, new LinkFilter(link)::selectsGroup, offsets), offsets);
+        return reading;
+    }
+
+    private long giveUp(String cause, long nowMs) {
+        reading = null;
+        loaded = null;
+        problem = cause;
+        retryMs = nowMs + PROBLEM_RETRY_MS;
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public synchronized void close() {
+        if (control != null) {
+            control.close();
+        }
+    }
+}

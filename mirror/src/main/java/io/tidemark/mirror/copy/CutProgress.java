@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.copy;
+
+import io.tidemark.mirror.source.SourceRead;
+import io.tidemark.record.CommitTimes;
+import io.tidemark.v1.MirrorPartitionRecordOrBuilder;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A partition's relation to its link's cut. The checkpoint says from which offset on the cut applies. That offset is stored before
+ * the first batch with a commit time is imported, and then follows the cut, which bounds compaction and the search at a failover.
+ */
+final class CutProgress {
+    /** A new leader does not know the commit times in its log, and the source's clock may be ahead. */
+    private static final long UNKNOWN_COMMITS_MS = 2_000;
+
+    /** Negative if this cluster has no cuts yet. */
+    private long cutMs = -1;
+
+    private boolean hasTransactions;
+
+    /** No batch that was fetched has a later commit time. */
+    private long lastCommitMs;
+
+    /** No batch beyond the cut has an earlier commit time. */
+    private long firstCommitMs;
+
+    /** Negative while the cut does not apply. */
+    private long fromOffset;
+
+    /** The next {@link #fromOffset}, and the cut that it needs. */
+    private long nextOffset;
+
+    private long nextMs;
+
+    CutProgress(MirrorPartitionRecordOrBuilder row, long wallMs) {
+        hasTransactions = row.hasCutFromOffset();
+        fromOffset = hasTransactions ? row.getCutFromOffset() : -1;
+        lastCommitMs = hasTransactions ? wallMs + UNKNOWN_COMMITS_MS : 0;
+    }
+
+    /** Takes the batches that continue the copy at {@code offset}, before they are queued. */
+    void onFetched(List<ByteBuffer> batches, SourceRead.@Nullable History history, long offset, Checkpoint checkpoint) {
+        for (ByteBuffer batch : history == null ? List.<ByteBuffer>of() : batches) {
+            long commitMs = CommitTimes.of(batch);
+            if (commitMs > Math.max(0, cutMs)) {
+                firstCommitMs = lastCommitMs > Math.max(0, cutMs) ? Math.min(firstCommitMs, commitMs) : commitMs;
+            }
+            lastCommitMs = Math.max(lastCommitMs, commitMs);
+        }
+        hasTransactions |= lastCommitMs > 0 || (history != null && history.hasTransactions());
+        if (hasTransactions && fromOffset < 0 && cutMs >= 0) {
+            fromOffset = offset;
+            checkpoint.putCutFrom(offset);
+        }
+    }
+
+    /** Takes the link's cut, as {@link CopyPorts#cutMs} returns it. */
+    void onCut(long timeMs, long committedOffset) {
+        cutMs = timeMs;
+        if (fromOffset >= 0 && cutMs >= nextMs) {
+            fromOffset = Math.max(fromOffset, nextOffset);
+            nextOffset = committedOffset;
+            nextMs = lastCommitMs;
+        }
+    }
+
+    long fromOffset() {
+        return fromOffset;
+    }
+
+    /** The time up to which a failover would keep a copy that is complete until {@code copiedUntilMs}. */
+    long keptUntilMs(long copiedUntilMs) {
+        return status() == CopyStatus.Transactions.BEYOND_CUT
+                ? Math.min(copiedUntilMs, Math.max(cutMs, firstCommitMs - 1))
+                : copiedUntilMs;
+    }
+
+    CopyStatus.Transactions status() {
+        if (fromOffset >= 0 && lastCommitMs > cutMs) {
+            return CopyStatus.Transactions.BEYOND_CUT;
+        }
+        return hasTransactions ? CopyStatus.Transactions.VISIBLE : CopyStatus.Transactions.NONE;
+    }
+}

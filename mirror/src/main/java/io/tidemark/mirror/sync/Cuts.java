@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.sync;
+
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING;
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_PAUSED;
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_STOPPED;
+
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.MirrorCuts;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.record.CommitTimes;
+import io.tidemark.v1.MirrorCut;
+import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorPartitionStatus;
+import io.tidemark.v1.MirrorPlan;
+import io.tidemark.v1.MirrorProblem;
+import io.tidemark.v1.MirrorSpec;
+import io.tidemark.v1.MirrorVoid;
+import io.tidemark.v1.TopicStatus;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Decides how far a link's cut can move, and what a switch can promise about transactions. */
+public final class Cuts {
+    /** A partition that has not been copying for this long no longer holds back the transactions of all others. */
+    private static final long BYPASS_MS = 5_000;
+
+    private static final String TORN = "A transaction can be torn: ";
+
+    private Cuts() {}
+
+    /**
+     * The commit time up to which the partitions have every transaction; 0 if that is unknown. A record arrives before its
+     * transaction commits, so this is the time up to which all are complete, less the clock error.
+     */
+    public static long copiedUntilMs(MirrorDescription mirror, long wallMs) {
+        return mirror.getPartitionsList().stream()
+                .filter(partition -> !isBypassed(partition, wallMs))
+                .mapToLong(partition -> Math.max(0, partition.getCopiedUntilMs() - CommitTimes.CLOCK_ERROR_MS))
+                .min()
+                .orElse(0);
+    }
+
+    /** Whether a description has every partition of a later listing of the source, except those that cannot be copied. */
+    public static boolean coversSource(MirrorDescription mirror, TopicSync sync) {
+        Set<String> refused = mirror.getReport().getProblemsList().stream()
+                .map(MirrorProblem::getSubject)
+                .collect(Collectors.toSet());
+        Map<String, Long> described = mirror.getPartitionsList().stream()
+                .collect(Collectors.groupingBy(MirrorPartitionStatus::getTopic, Collectors.counting()));
+        return sync.resumable().isEmpty()
+                && refused.containsAll(sync.missing().keySet())
+                && sync.followed().stream()
+                        .allMatch(pair -> described.getOrDefault(pair.local().name(), 0L)
+                                        >= pair.source().partitions()
+                                || refused.contains(pair.local().name()));
+    }
+
+    /** Whether the cut moves on without a partition. */
+    private static boolean isBypassed(MirrorPartitionStatus partition, long wallMs) {
+        return (partition.getState() == MIRROR_PARTITION_STATE_STOPPED
+                        || partition.getState() == MIRROR_PARTITION_STATE_PAUSED)
+                && wallMs - partition.getCopiedUntilMs() > BYPASS_MS;
+    }
+
+    /** The offset below which a promoted partition has all its source's records: its fork, or the first that the failover voided. */
+    public static long commonEnd(ClusterImage image, TopicImage topic, int partition) {
+        int forkEpoch =
+                partition < topic.status().getForkEpochsCount() ? topic.status().getForkEpochs(partition) : -1;
+        return MirrorCuts.visibility(image, new PartitionKey(topic.topicId(), partition)).voids().stream()
+                .filter(range -> range.getLeaderEpoch() == forkEpoch)
+                .mapToLong(MirrorVoid::getOffset)
+                .findFirst()
+                .orElse(topic.forkOffset(partition));
+    }
+
+    /** A promoted topic as a failback sees it: the old source's unmirrored records begin with the first that is void here. */
+    public static TopicImage forkedAtVoids(ClusterImage image, TopicImage topic) {
+        TopicStatus.Builder status = topic.status().toBuilder();
+        for (int partition = 0; partition < status.getForkOffsetsCount(); partition++) {
+            status.setForkOffsets(partition, commonEnd(image, topic, partition));
+        }
+        return topic.withStatus(status.build());
+    }
+
+    /** Adds to a plan what happens to transactions, and where they may not stay whole. */
+    static void explain(ClusterImage image, MirrorDescription mirror, boolean failover, MirrorPlan.Builder plan) {
+        MirrorLink link = mirror.getLink();
+        MirrorSpec spec = link.getSpec();
+        boolean isCut = MirrorCuts.isNeeded(image, spec.getName());
+        if (!Links.controlsSource(link)) {
+            if (failover) {
+                plan.addWarnings(
+                        TORN
+                                + "a Kafka source has no commit times, so each partition keeps the committed records that it has copied.");
+            }
+            return;
+        } else if (!isCut && mirror.getPartitionsList().stream().noneMatch(MirrorPartitionStatus::getHasTransactions)) {
+            return;
+        }
+        if (spec.getTopicsCount() + spec.getExcludeTopicsCount() > 0) {
+            plan.addWarnings(TORN
+                    + "if it also wrote to a topic that this mirror does not select, only its other records move.");
+        }
+        if (spec.getSkipGroups() || spec.getGroupsCount() + spec.getExcludeGroupsCount() > 0) {
+            plan.addWarnings(
+                    "An application whose group this mirror does not select can skip or repeat the input of its transactions.");
+        }
+        if (!failover) {
+            plan.addWarnings(
+                    "Nobody can write until the source's open transactions have ended or timed out. Stop their producers first.");
+        } else if (isCut) {
+            explainCut(image, mirror, plan);
+        } else {
+            plan.addWarnings(
+                    TORN + "this cluster needs feature level " + FeatureLevel.TRANSACTIONS + " to keep them whole.");
+        }
+    }
+
+    private static void explainCut(ClusterImage image, MirrorDescription mirror, MirrorPlan.Builder plan) {
+        MirrorCut cut = MirrorCuts.of(image, mirror.getLink().getSpec().getName());
+        plan.addSteps("Drop the copied records of transactions that committed after the recovery point.");
+        List<String> behind = mirror.getPartitionsList().stream()
+                .filter(partition -> partition.getCopiedUntilMs() < cut.getTimeMs()
+                        && (partition.getState() == MIRROR_PARTITION_STATE_COPYING
+                                || isBypassed(partition, cut.getTimeMs() + BYPASS_MS)))
+                .map(partition -> partition.getTopic() + "-" + partition.getPartition())
+                .toList();
+        if (!behind.isEmpty()) {
+            plan.addWarnings(TORN + "the copy of " + behind.get(0)
+                    + (behind.size() > 1 ? " and " + (behind.size() - 1) + " more partitions" : "")
+                    + " is behind the others.");
+        }
+        boolean chained = Links.topicsOf(image, mirror.getLink()).stream()
+                .anyMatch(topic -> topic.status().getOriginsCount() > 1);
+        if (chained || !cut.getOffsetsProblem().isEmpty()) {
+            plan.addWarnings(offsetsWarning(chained ? "the source is itself a mirror" : cut.getOffsetsProblem()));
+        }
+    }
+
+    /** The warning that group offsets may not match the cut. */
+    public static String offsetsWarning(String cause) {
+        return "Applications can skip or repeat the input of their last transactions: " + cause + ".";
+    }
+}

@@ -1,0 +1,221 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.sync;
+
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING;
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_PAUSED;
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_RETRYING;
+import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_STOPPED;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.metadata.image.MirrorCuts;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.mirror.source.SourceTopic;
+import io.tidemark.record.CommitTimes;
+import io.tidemark.v1.MirrorCut;
+import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorPartitionRecord;
+import io.tidemark.v1.MirrorPartitionState;
+import io.tidemark.v1.MirrorPartitionStatus;
+import io.tidemark.v1.MirrorSpec;
+import io.tidemark.v1.MirrorSplit;
+import io.tidemark.v1.PartitionFork;
+import io.tidemark.v1.SwitchMirrorRequest;
+import io.tidemark.v1.TopicAlteration;
+import io.tidemark.v1.TopicStatus;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** A link's cut, from the decision to move it to what readers see before and after a failover. */
+class CutsTest {
+    private static final long CUT_MS = 100_000;
+
+    private final MetadataSite east = new MetadataSite("east");
+    private final MetadataSite west = new MetadataSite("west");
+    private final PartitionKey key;
+
+    CutsTest() {
+        east.create("t", TopicStatus.getDefaultInstance());
+        west.linkTo(east, "");
+        west.follow(east);
+        key = new PartitionKey(west.topic("t").topicId(), 0);
+    }
+
+    @Test
+    void theCutFollowsTheSlowestCopyLessTheClockError() {
+        MirrorPartitionStatus copied = status("t", MIRROR_PARTITION_STATE_COPYING, CUT_MS + CommitTimes.CLOCK_ERROR_MS);
+
+        assertThat(copiedUntil(copied, status("u", MIRROR_PARTITION_STATE_COPYING, 2 * CUT_MS)))
+                .isEqualTo(CUT_MS);
+        assertThat(copiedUntil(copied, status("u", MIRROR_PARTITION_STATE_RETRYING, 0)))
+                .isZero();
+        assertThat(copiedUntil(copied, status("u", MIRROR_PARTITION_STATE_STOPPED, CUT_MS)))
+                .as("stopped just now")
+                .isLessThan(CUT_MS);
+        assertThat(copiedUntil(copied, status("u", MIRROR_PARTITION_STATE_STOPPED, 1)))
+                .isEqualTo(CUT_MS);
+        assertThat(coversSource(copied)).isTrue();
+        assertThat(coversSource()).as("before the partition is described").isFalse();
+        east.create("new", TopicStatus.getDefaultInstance());
+        assertThat(coversSource(copied)).as("before a new topic is copied").isFalse();
+    }
+
+    @Test
+    void laterTransactionsAreWithheldAndTheCutNeverMovesBack() {
+        beginCut();
+        cut(CUT_MS - 1);
+
+        assertThat(visibility().withholds(6, CUT_MS)).isFalse();
+        assertThat(visibility().withholds(6, CUT_MS + 1)).isTrue();
+        assertThat(visibility().withholds(5, CUT_MS + 1))
+                .as("copied before the cut applied")
+                .isFalse();
+    }
+
+    @Test
+    void aFailoverVoidsThemButNotWhatIsCopiedToTheirOffsetsLater() {
+        beginCut();
+        west.start(MIRROR_SWITCH_FAILOVER);
+        cut(2 * CUT_MS);
+        int epoch = west.topic("t").partitions().get(0).leaderEpoch();
+        assertThat(visibility().withholds(7, CUT_MS + 1)).isTrue();
+
+        west.apply(new TopicStateCommands.Promote(List.of(PartitionFork.newBuilder()
+                .setTopicId(Uuids.toBytes(key.topicId()))
+                .setLeaderEpoch(epoch)
+                .setOffset(9)
+                .setVoidOffset(6)
+                .build())));
+        west.apply(Links.change(west.link()).setDelete(true));
+
+        assertThat(visibility().isCut()).isFalse();
+        assertThat(visibility().isVoid(7, 0, CUT_MS + 1)).isTrue();
+        assertThat(visibility().isVoid(8, 0, CUT_MS)).isFalse();
+        assertThat(visibility().isVoid(7, epoch + 1, CUT_MS + 1)).isFalse();
+        assertThat(Cuts.forkedAtVoids(west.image, west.topic("t")).forkOffset(0))
+                .isEqualTo(6);
+    }
+
+    @Test
+    void aSplitKeepsTheCut() {
+        beginCut();
+
+        new LinkEdit(west.image, west.link())
+                .split(MirrorSplit.newBuilder().setName("part").addTopics("t").build())
+                .forEach(change -> {
+                    west.apply(change);
+                    assertThat(visibility()).isEqualTo(new MirrorCuts.Visibility(5, CUT_MS, List.of()));
+                });
+    }
+
+    @Test
+    void whatADeletedLinkHasRevealedStaysVisibleUnderItsSuccessor() {
+        beginCut();
+
+        west.apply(Links.change(west.link()).setDelete(true));
+        west.linkTo(east, "");
+        west.apply(Links.change(west.link())
+                .addTopics(TopicAlteration.newBuilder()
+                        .setTopicId(Uuids.toBytes(key.topicId()))
+                        .setState(TOPIC_STATE_MIRROR)));
+
+        assertThat(visibility()).isEqualTo(MirrorCuts.Visibility.ALL);
+        assertThat(MirrorCuts.isNeeded(west.image, "dr")).isFalse();
+    }
+
+    @Test
+    void thePlanOfAFailoverSaysWhenTransactionsCanBeTorn() {
+        MirrorPartitionStatus copied = status("t", MIRROR_PARTITION_STATE_COPYING, 2 * CUT_MS);
+        assertThat(warnings(spec -> spec.addTopics("t"), copied))
+                .as("without transactions")
+                .isEmpty();
+        assertThat(warnings(spec -> spec.setSource("kafka://k:1"), copied))
+                .singleElement()
+                .asString()
+                .contains("torn: a Kafka source");
+        assertThat(warnings(
+                        spec -> {}, copied.toBuilder().setHasTransactions(true).build()))
+                .singleElement()
+                .asString()
+                .contains("feature level 9");
+
+        beginCut();
+        assertThat(warnings(spec -> {}, copied)).isEmpty();
+        assertThat(warnings(spec -> spec.addTopics("t"), copied))
+                .singleElement()
+                .asString()
+                .contains("does not select");
+        assertThat(warnings(spec -> spec.setSkipGroups(true), copied))
+                .singleElement()
+                .asString()
+                .contains("skip or repeat");
+        assertThat(warnings(spec -> {}, status("t", MIRROR_PARTITION_STATE_PAUSED, 1)))
+                .singleElement()
+                .asString()
+                .contains("t-0 is behind");
+    }
+
+    private List<String> warnings(Consumer<MirrorSpec.Builder> change, MirrorPartitionStatus partition) {
+        MirrorDescription.Builder mirror =
+                MirrorDescription.newBuilder().setLink(west.link()).addPartitions(partition);
+        change.accept(mirror.getLinkBuilder().getSpecBuilder());
+        return new SwitchDecision(
+                        west.image,
+                        mirror.build(),
+                        SwitchMirrorRequest.newBuilder()
+                                .setKind(MIRROR_SWITCH_FAILOVER)
+                                .build())
+                .plan().getWarningsList().stream()
+                        .filter(line -> line.contains("transaction"))
+                        .toList();
+    }
+
+    private static long copiedUntil(MirrorPartitionStatus... partitions) {
+        return Cuts.copiedUntilMs(
+                MirrorDescription.newBuilder()
+                        .addAllPartitions(List.of(partitions))
+                        .build(),
+                CUT_MS);
+    }
+
+    private boolean coversSource(MirrorPartitionStatus... partitions) {
+        List<SourceTopic> topics = east.image.topics().values().stream()
+                .map(topic -> new SourceTopic(topic.name(), topic.topicId(), 1, List.of()))
+                .toList();
+        return Cuts.coversSource(
+                MirrorDescription.newBuilder()
+                        .addAllPartitions(List.of(partitions))
+                        .build(),
+                TopicSync.of(west.image, west.link(), topics));
+    }
+
+    private void beginCut() {
+        west.apply(new TopicStateCommands.PutPartitions(List.of(MirrorPartitionRecord.newBuilder()
+                .setTopicId(Uuids.toBytes(key.topicId()))
+                .setLeaderEpoch(west.topic("t").partitions().get(0).leaderEpoch())
+                .setCutFromOffset(5)
+                .build())));
+        cut(CUT_MS);
+    }
+
+    private void cut(long timeMs) {
+        west.apply(Links.change(west.link())
+                .setCut(MirrorCut.newBuilder().setName("dr").setTimeMs(timeMs)));
+    }
+
+    private MirrorCuts.Visibility visibility() {
+        return MirrorCuts.visibility(west.image, key);
+    }
+
+    private static MirrorPartitionStatus status(String topic, MirrorPartitionState state, long copiedUntilMs) {
+        return MirrorPartitionStatus.newBuilder()
+                .setTopic(topic)
+                .setState(state)
+                .setCopiedUntilMs(copiedUntilMs)
+                .build();
+    }
+}
