@@ -24,13 +24,22 @@ import org.jspecify.annotations.Nullable;
 final class Cluster implements Site, AutoCloseable {
     /** A busy machine must not look like a failure, and a single voter need not wait for an election. */
     private static final Map<String, String> SETTINGS = Map.of(
-            "offsets.topic.num.partitions", "1",
-            "log.retention.check.interval.ms", "200",
-            "num.shards", "1",
-            "broker.session.timeout.ms", "60000",
-            "broker.stall.timeout.ms", "0",
-            "quorum.election.timeout.min.ms", "50",
-            "quorum.election.timeout.max.ms", "75");
+            "offsets.topic.num.partitions",
+            "1",
+            "transaction.state.log.num.partitions",
+            "1",
+            "log.retention.check.interval.ms",
+            "200",
+            "num.shards",
+            "1",
+            "broker.session.timeout.ms",
+            "60000",
+            "broker.stall.timeout.ms",
+            "0",
+            "quorum.election.timeout.min.ms",
+            "50",
+            "quorum.election.timeout.max.ms",
+            "75");
 
     private final EmbeddedCluster node = EmbeddedCluster.of(1, SETTINGS);
     private final Path copy;

@@ -14,9 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,7 +48,16 @@ class RecoveryModelTest {
     @Test
     @Tag("full")
     void newHistoriesMatchTheModel() {
-        runCampaign(null, 4 * Batch.SIZE);
+        runCampaign(seeds -> Batch.run(seeds, null, true, directory, tally), 4 * Batch.SIZE, "recovery point checked");
+    }
+
+    @Test
+    @Tag("full")
+    void newHistoriesKeepTransactionsWhole() {
+        runCampaign(
+                seeds -> TransactionBatch.run(seeds, TransactionBatch.schedule(seeds.get(0)), directory, tally),
+                4 * Batch.SIZE,
+                "restore");
     }
 
     @Test
@@ -62,11 +71,14 @@ class RecoveryModelTest {
                     throw new NotYet("Kafka has not started: " + e.getMessage());
                 }
             });
-            runCampaign(new KafkaSite(kafka.address()), 2 * Batch.SIZE);
+            runCampaign(
+                    seeds -> Batch.run(seeds, new KafkaSite(kafka.address()), true, directory, tally),
+                    2 * Batch.SIZE,
+                    "recovery point checked");
         }
     }
 
-    private void runCampaign(@Nullable KafkaSite kafka, int defaultCount) {
+    private void runCampaign(Function<List<Long>, List<String>> batches, int defaultCount, String expected) {
         long first = Long.getLong("recovery.seed", new SplittableRandom().nextLong(100_000_000) * Batch.SIZE);
         int count = Integer.getInteger("recovery.histories", defaultCount);
         System.out.println("histories " + first + " to " + (first + count - 1));
@@ -77,7 +89,7 @@ class RecoveryModelTest {
                     .collect(Collectors.groupingBy(seed -> seed / Batch.SIZE, TreeMap::new, Collectors.toList()))
                     .values()
                     .stream()
-                    .map(seeds -> CompletableFuture.supplyAsync(() -> runBatch(seeds, kafka), lanes))
+                    .map(seeds -> CompletableFuture.supplyAsync(() -> runBatch(seeds, batches), lanes))
                     .toList()
                     .stream()
                     .flatMap(batch -> batch.join().stream())
@@ -86,15 +98,15 @@ class RecoveryModelTest {
             assertThat(failures)
                     .as("repeat one with -Drecovery.seed=SEED -Drecovery.histories=1")
                     .isEmpty();
-            assertThat(tally.seen()).contains("recovery point checked");
+            assertThat(tally.seen()).contains(expected);
         } finally {
             lanes.shutdownNow();
         }
     }
 
     /** Prints each failure at once, and returns their first lines. */
-    private List<String> runBatch(List<Long> seeds, @Nullable KafkaSite kafka) {
-        List<String> reports = Batch.run(seeds, kafka, true, directory, tally);
+    private List<String> runBatch(List<Long> seeds, Function<List<Long>, List<String>> batches) {
+        List<String> reports = batches.apply(seeds);
         reports.forEach(report -> System.out.println("VIOLATION " + report + "\n"));
         System.out.println("batch from " + seeds.get(0) + ": " + reports.size() + " of " + seeds.size()
                 + " failed; CPU time so far "
