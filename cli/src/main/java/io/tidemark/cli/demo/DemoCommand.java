@@ -32,6 +32,7 @@ import picocli.CommandLine.Spec;
             "  tidemark demo",
             "  tidemark demo --scenario backup      undo bad writes and a deletion",
             "  tidemark demo --scenario mirror      lose a whole cluster and fail over",
+            "  tidemark demo --scenario bank        keep transactions whole through disasters",
             "  tidemark demo --input /var/log/syslog --records 100000",
             "  tidemark demo --victim controller -o json",
             "  tidemark demo --failovers 10 --median-below 1000"
@@ -109,12 +110,16 @@ public final class DemoCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         DemoPlan plan = plan();
         Narrator narrator = new Narrator(session.terminal(), output.isJson());
-        narrator.tell("input", String.format(Locale.ROOT, "%s, %,d lines to write", plan.input(), plan.recordCount()));
+        if (scenario != Scenario.bank) {
+            narrator.tell(
+                    "input", String.format(Locale.ROOT, "%s, %,d lines to write", plan.input(), plan.recordCount()));
+        }
         try (DemoCluster cluster = DemoCluster.create(plan, session)) {
             try {
                 return switch (scenario) {
                     case replication -> run(plan, narrator, cluster);
                     case backup -> new BackupDemo(plan, session, narrator, cluster).run(output.isJson());
+                    case bank -> new BankDemo(plan, session, narrator).run(cluster, output.isJson());
                     case mirror -> new MirrorDemo(plan, session, narrator).run(cluster, output.isJson());
                 };
             } catch (CommandException | TidemarkException e) {
@@ -153,6 +158,14 @@ public final class DemoCommand implements Callable<Integer> {
                     && spec != null
                     && spec.commandLine().getParseResult().hasMatchedOption(option)) {
                 throw CommandException.usage(option + " applies only to --scenario replication");
+            }
+        }
+        for (String option : List.of("--input", "--records", "--pace")) {
+            if (scenario == Scenario.bank
+                    && spec != null
+                    && spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw CommandException.usage(
+                        option + " does not apply to --scenario bank, which generates its payments");
             }
         }
     }

@@ -8,5 +8,7 @@ enum Scenario {
     /** A topic is corrupted and deleted, then restored to the millisecond before. */
     backup,
     /** A whole cluster is killed under load, and its mirror takes over. */
-    mirror
+    mirror,
+    /** Transactions stay whole through a killed broker, a lost site and a restore. */
+    bank
 }

@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.demo;
+
+import io.tidemark.cli.terminal.Clients;
+import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.consumer.Consumer;
+import io.tidemark.client.consumer.ConsumerRecord;
+import io.tidemark.client.consumer.GroupConsumer;
+import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.client.producer.Producer;
+import io.tidemark.client.producer.ProducerRecord;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+/**
+ * The data of the bank demo. Each record of {@code payments} is an order, {@code FROM TO AMOUNT}. One of the {@link Tellers} books it as two
+ * records of {@code ledger}, {@code PAYMENT ACCOUNT CHANGE}, in the partitions of the two accounts.
+ *
+ * @param prefix of the topics and the group
+ */
+record Bank(Clients clients, ClientConfig config, String prefix) {
+    static final int TELLERS = 3;
+
+    private static final int ACCOUNTS = 60;
+    private static final long TOTAL = ACCOUNTS * 1_000_000L;
+    private static final int PAYMENTS = 150_000;
+    private static final int AMOUNT_MAX = 100;
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static final long READ_LIMIT_MS = 120_000;
+
+    /**
+     * What a {@code read_committed} consumer finds.
+     *
+     * @param payments booked with exactly one debit and one credit
+     * @param broken booked in any other way
+     * @param skipped before the group's offsets, and not booked
+     * @param ahead booked, although the group would read them again
+     */
+    record Audit(long total, long payments, long broken, long skipped, long ahead) {
+        boolean isBalanced() {
+            return total == TOTAL && broken == 0 && skipped == 0 && ahead == 0;
+        }
+
+        String line() {
+            return String.format(
+                    Locale.ROOT,
+                    "the balances add up to %,d of %,d; %,d payments booked once, %d torn or repeated, %d skipped, %d ahead of the group",
+                    total,
+                    TOTAL,
+                    payments,
+                    broken,
+                    skipped,
+                    ahead);
+        }
+    }
+
+    String payments() {
+        return prefix + "payments";
+    }
+
+    String ledger() {
+        return prefix + "ledger";
+    }
+
+    ClientConfig groupConfig() {
+        return config.with("group.id", prefix + "tellers")
+                .with("enable.auto.commit", "false")
+                .with("auto.offset.reset", "earliest");
+    }
+
+    /** Creates the topics and writes the orders. */
+    void open() {
+        try (Admin admin = clients.admin(config);
+                Producer producer = clients.producer(config)) {
+            admin.createTopic(payments(), TELLERS, DemoPlan.REPLICATION_FACTOR, Map.of());
+            admin.createTopic(ledger(), DemoPlan.PARTITION_COUNT, DemoPlan.REPLICATION_FACTOR, Map.of());
+            Random random = new Random();
+            IntStream.range(0, PAYMENTS)
+                    .mapToObj(number -> producer.send(record(
+                            payments(),
+                            number % TELLERS,
+                            random.nextInt(ACCOUNTS) + " " + random.nextInt(ACCOUNTS) + " "
+                                    + (1 + random.nextInt(AMOUNT_MAX)))))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+    }
+
+    /** The debit and the credit of an order. */
+    List<ProducerRecord> bookings(ConsumerRecord order) {
+        long[] fields = fields(order);
+        long payment = order.offset() * TELLERS + order.partition();
+        return List.of(booking(payment, fields[0], -fields[2]), booking(payment, fields[1], fields[2]));
+    }
+
+    /** Reads the ledger and the group's offsets, while no teller runs. */
+    Audit audit() {
+        Map<Long, List<Long>> changes = new HashMap<>();
+        long[] positions = new long[TELLERS];
+        try (GroupConsumer consumer = clients.groupConsumer(groupConfig())) {
+            consumer.committed(consumer.partitionsFor(payments()))
+                    .forEach((partition, offset) -> positions[partition.partition()] = offset.offset());
+            readLedger(consumer).forEach(fields -> changes.computeIfAbsent(fields[0], absent -> new ArrayList<>())
+                    .add(fields[2]));
+        }
+        long whole = changes.values().stream()
+                .filter(both -> both.size() == 2 && both.get(0) + both.get(1) == 0)
+                .count();
+        long ahead = changes.keySet().stream()
+                .filter(payment -> payment / TELLERS >= positions[(int) (payment % TELLERS)])
+                .count();
+        return new Audit(
+                TOTAL
+                        + changes.values().stream()
+                                .flatMap(List::stream)
+                                .mapToLong(Long::longValue)
+                                .sum(),
+                whole,
+                changes.size() - whole,
+                LongStream.of(positions).sum() - (changes.size() - ahead),
+                ahead);
+    }
+
+    private List<long[]> readLedger(Consumer consumer) {
+        List<TopicPartition> partitions = consumer.partitionsFor(ledger());
+        consumer.assign(partitions);
+        consumer.seekToBeginning(partitions);
+        Map<TopicPartition, Long> ends;
+        // The last markers may still be on their way.
+        try (Consumer uncommitted = clients.consumer(config.with("isolation.level", "read_uncommitted"))) {
+            ends = uncommitted.endOffsets(partitions);
+        }
+        List<long[]> bookings = new ArrayList<>();
+        long deadlineMs = MonotonicClock.nowMs() + READ_LIMIT_MS;
+        while (ends.entrySet().stream().anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {
+            if (MonotonicClock.nowMs() > deadlineMs) {
+                throw CommandException.failed("timed out reading " + ledger());
+            }
+            consumer.poll(POLL).forEach(record -> bookings.add(fields(record)));
+        }
+        return bookings;
+    }
+
+    private ProducerRecord booking(long payment, long account, long change) {
+        return record(ledger(), (int) (account % DemoPlan.PARTITION_COUNT), payment + " " + account + " " + change);
+    }
+
+    private static ProducerRecord record(String topic, int partition, String value) {
+        return new ProducerRecord(
+                topic,
+                OptionalInt.of(partition),
+                OptionalLong.empty(),
+                null,
+                value.getBytes(StandardCharsets.UTF_8),
+                List.of());
+    }
+
+    private static long[] fields(ConsumerRecord record) {
+        return Pattern.compile(" ")
+                .splitAsStream(new String(Objects.requireNonNull(record.value()), StandardCharsets.UTF_8))
+                .mapToLong(Long::parseLong)
+                .toArray();
+    }
+}

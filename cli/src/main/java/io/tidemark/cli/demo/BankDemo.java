@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.demo;
+
+import io.tidemark.backup.repository.Repository;
+import io.tidemark.backup.restore.Restore;
+import io.tidemark.backup.restore.RestoreTarget;
+import io.tidemark.backup.restore.plan.RestoreOptions;
+import io.tidemark.backup.run.Backup;
+import io.tidemark.backup.run.BackupOptions;
+import io.tidemark.backup.store.DirectoryStore;
+import io.tidemark.backup.store.ObjectStore;
+import io.tidemark.cli.backup.BackupText;
+import io.tidemark.cli.cluster.LocalCluster;
+import io.tidemark.cli.cluster.LocalNode;
+import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.ExitCode;
+import io.tidemark.cli.terminal.Session;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.MirrorAdmin;
+import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorSpec;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/** {@code demo --scenario bank}: transfers between accounts survive a lost broker, a lost site and a restore, whole or not at all. */
+final class BankDemo {
+    private static final String LINK = "bank";
+    private static final int PAYMENTS_PER_PHASE = 1_000;
+    private static final long WAIT_LIMIT_MS = 120_000;
+    private static final long POLL_NANOS = 50_000_000;
+
+    private final DemoPlan plan;
+    private final Session session;
+    private final Narrator narrator;
+    private final Map<String, Bank.Audit> audits = new LinkedHashMap<>();
+
+    /** {@code audits} are in the order of the failures. */
+    record Report(boolean proven, String restoredTo, Map<String, Bank.Audit> audits) {}
+
+    BankDemo(DemoPlan plan, Session session, Narrator narrator) {
+        this.plan = plan;
+        this.session = session;
+        this.narrator = narrator;
+    }
+
+    /** Returns the exit code. */
+    int run(DemoCluster source, boolean asJson) throws IOException {
+        // The source binds its ports before the target chooses free ones.
+        Bank east = start("east", source.nodes());
+        String restoredTo;
+        try (DemoCluster target = DemoCluster.create(plan, session);
+                ObjectStore store = new DirectoryStore(source.directory().resolve("backup"))) {
+            Bank west = start("west", target.nodes());
+            east.open();
+            try (Admin admin = session.clients().admin(west.config())) {
+                admin.mirrors()
+                        .create(MirrorSpec.newBuilder()
+                                .setName(LINK)
+                                .setSource(source.nodes().layout().bootstrap())
+                                .build());
+                narrator.tell(
+                        "bank",
+                        Bank.TELLERS + " tellers debit and credit accounts in " + DemoPlan.PARTITION_COUNT
+                                + " partitions of east; west mirrors it");
+                long timeMs = loseBrokerAndSite(source.nodes(), east, admin.mirrors(), store);
+                failOver(west, admin.mirrors());
+                restoredTo = restore(west, store, timeMs);
+            }
+            if (plan.keepsFiles()) {
+                narrator.tell("kept", "east " + source.directory() + ", west " + target.directory());
+            }
+        }
+        boolean proven = audits.values().stream().allMatch(audit -> audit.isBalanced() && audit.payments() > 0);
+        if (asJson) {
+            session.terminal().json(new Report(proven, restoredTo, audits));
+        } else {
+            session.terminal()
+                    .line(
+                            proven
+                                    ? "PROVEN: after each failure the balances add up, and every payment is booked once."
+                                    : "FAILED: see the audits above.");
+        }
+        return proven ? ExitCode.OK : ExitCode.ERROR;
+    }
+
+    private Bank start(String site, LocalCluster nodes) throws IOException {
+        narrator.tell(
+                site,
+                "starting " + DemoPlan.NODE_COUNT + " nodes at "
+                        + nodes.layout().bootstrap());
+        nodes.startAll();
+        nodes.awaitReady();
+        return new Bank(session.clients(), ClientConfig.of(nodes.layout().bootstrap()), "");
+    }
+
+    /** Returns a random time at which the tellers were working, and that the backup covers. */
+    private long loseBrokerAndSite(LocalCluster nodes, Bank east, MirrorAdmin mirrors, ObjectStore store)
+            throws IOException {
+        LocalNode victim = nodes.layout().node(1 + new Random().nextInt(DemoPlan.NODE_COUNT));
+        try (Tellers tellers = new Tellers(east)) {
+            tellers.book(PAYMENTS_PER_PHASE, narrator);
+            nodes.kill(List.of(victim));
+            narrator.tell("kill -9", "the node at " + victim.address() + ", under load");
+            tellers.book(PAYMENTS_PER_PHASE, narrator);
+        }
+        audit("broker", east);
+        nodes.start(victim);
+        nodes.awaitReady();
+        try (Tellers tellers = new Tellers(east)) {
+            long timeMs = backUp(east, store, tellers);
+            await("the mirror to catch up", () -> isCaughtUp(mirrors.describe(LINK), timeMs));
+            nodes.kill(nodes.layout().nodes());
+            narrator.tell("kill -9", "every node of east, under load");
+            return timeMs;
+        }
+    }
+
+    private long backUp(Bank east, ObjectStore store, Tellers tellers) {
+        try (Backup backup = Backup.create(east.config(), store, BackupOptions.defaults())) {
+            long firstMs = backup.runOnce().lastRestorableMs();
+            tellers.book(PAYMENTS_PER_PHASE, narrator);
+            long lastMs = backup.runOnce().lastRestorableMs();
+            narrator.tell("backup", "east is restorable until " + BackupText.time(lastMs));
+            return new Random().nextLong(firstMs, lastMs + 1);
+        }
+    }
+
+    private static boolean isCaughtUp(MirrorDescription mirror, long timeMs) {
+        long ageMs = System.currentTimeMillis() - timeMs;
+        return mirror.getPartitionsCount() > 0
+                && mirror.getPartitionsList().stream()
+                        .allMatch(partition ->
+                                partition.getRecoveryPointMs() >= 0 && partition.getRecoveryPointMs() < ageMs);
+    }
+
+    private void failOver(Bank west, MirrorAdmin mirrors) {
+        narrator.tell("failover", "tidemark mirror failover " + LINK + " --yes");
+        mirrors.failover(LINK);
+        audit("site", west);
+        narrator.tell("resume", "the tellers continue on west, at their group's offsets");
+        try (Tellers tellers = new Tellers(west)) {
+            tellers.book(PAYMENTS_PER_PHASE, narrator);
+        }
+        audit("resumed", west);
+    }
+
+    private String restore(Bank west, ObjectStore store, long timeMs) {
+        Bank restored = new Bank(session.clients(), west.config(), "restored.");
+        narrator.tell("restore", "east's backup into west, as of a random millisecond: " + BackupText.time(timeMs));
+        try (RestoreTarget target = RestoreTarget.connect(west.config())) {
+            Restore.prepare(
+                            Repository.open(store, null),
+                            target,
+                            RestoreOptions.defaults().withTime(timeMs).withScratchPrefix(restored.prefix()))
+                    .run();
+        }
+        audit("restore", restored);
+        return BackupText.time(timeMs);
+    }
+
+    private void audit(String after, Bank bank) {
+        Bank.Audit audit = bank.audit();
+        audits.put(after, audit);
+        narrator.tell("audit", audit.line());
+    }
+
+    private static void await(String goal, BooleanSupplier condition) {
+        long deadlineMs = MonotonicClock.nowMs() + WAIT_LIMIT_MS;
+        while (!condition.getAsBoolean()) {
+            if (MonotonicClock.nowMs() > deadlineMs) {
+                throw CommandException.failed("timed out waiting for " + goal);
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+}

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.demo;
+
+import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.consumer.ConsumerRecord;
+import io.tidemark.client.consumer.GroupConsumer;
+import io.tidemark.client.consumer.OffsetAndMetadata;
+import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.client.producer.TransactionalProducer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+
+/** One thread for each partition of the orders. A transaction books a few payments and commits their offsets. */
+final class Tellers implements AutoCloseable {
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static final long PAUSE_NANOS = 20_000_000;
+    private static final long PROGRESS_LIMIT_MS = 120_000;
+
+    private final Bank bank;
+    private final AtomicLong booked = new AtomicLong();
+    private final List<Thread> threads;
+    private volatile boolean closed;
+    private volatile String lastFailure = "none";
+
+    Tellers(Bank bank) {
+        this.bank = bank;
+        this.threads = IntStream.range(0, Bank.TELLERS)
+                .mapToObj(partition -> new Thread(() -> work(partition), "demo-teller"))
+                .toList();
+        for (Thread thread : threads) {
+            thread.setDaemon(true);
+            thread.start();
+        }
+    }
+
+    /** The payments whose commit was acknowledged. */
+    long booked() {
+        return booked.get();
+    }
+
+    /** Waits until this many more are booked. */
+    void book(int payments, Narrator narrator) {
+        long goal = booked() + payments;
+        long deadlineMs = MonotonicClock.nowMs() + PROGRESS_LIMIT_MS;
+        while (booked() < goal) {
+            if (MonotonicClock.nowMs() > deadlineMs) {
+                throw CommandException.failed("the tellers make no progress; their last failure: " + lastFailure);
+            }
+            narrator.progress("book", String.format(Locale.ROOT, "%,d payments committed", booked()));
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+    }
+
+    /** After any failure a teller starts again: its new producer ends the open transaction, and its group says where to go on. */
+    private void work(int partition) {
+        while (!closed) {
+            try {
+                work(new TopicPartition(bank.payments(), partition));
+            } catch (TidemarkException failure) {
+                lastFailure = String.valueOf(failure.getMessage());
+                LockSupport.parkNanos(PAUSE_NANOS);
+            }
+        }
+    }
+
+    private void work(TopicPartition orders) {
+        TransactionalProducer producer = TransactionalProducer.create(bank.config()
+                .with("transactional.id", "teller-" + orders.partition())
+                .with("max.block.ms", "5000"));
+        try (GroupConsumer consumer = bank.clients()
+                .groupConsumer(
+                        bank.groupConfig().with("max.poll.records", "10").with("default.api.timeout.ms", "5000"))) {
+            consumer.assign(List.of(orders));
+            while (!closed) {
+                List<ConsumerRecord> polled = consumer.poll(POLL);
+                if (!polled.isEmpty()) {
+                    producer.begin();
+                    polled.stream()
+                            .flatMap(order -> bank.bookings(order).stream())
+                            .forEach(booking -> {
+                                var unused = producer.send(booking);
+                            });
+                    producer.sendOffsets(
+                            Map.of(orders, new OffsetAndMetadata(consumer.position(orders))), consumer.groupMetadata());
+                    producer.commit();
+                    booked.addAndGet(polled.size());
+                }
+                LockSupport.parkNanos(PAUSE_NANOS);
+            }
+        } finally {
+            producer.close(POLL);
+        }
+    }
+
+    /** Lets the open transactions end, or time out if the cluster is gone. */
+    @Override
+    public void close() {
+        closed = true;
+        try {
+            for (Thread thread : threads) {
+                thread.join();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
