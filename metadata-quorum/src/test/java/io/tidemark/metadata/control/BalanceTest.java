@@ -112,7 +112,7 @@ class BalanceTest {
                 assertThat(cluster.usedBytes(id)).isLessThanOrEqualTo(Math.max(usedBefore.get(id), total * 3 / 4)));
     }
 
-    /** Also prints the processor time of a pass, for the manual. */
+    /** Also prints the processor time of a pass. */
     @Test
     @Tag("full")
     void aPassOverTenThousandPartitionsStartsOnlyWhatTheBrokersCanTake() {
