@@ -179,8 +179,8 @@ public final class QuorumNode implements AutoCloseable {
                 .setOption(option)
                 .setParameters(
                         tls == null
-                                ? RecipientCheck.forNode(self().nodeId())
-                                : RaftTransport.forNode(self().nodeId(), tls))
+                                ? RecipientCheck.forNode(QuorumIdentity.peerId(self()))
+                                : RaftTransport.forNode(QuorumIdentity.peerId(self()), tls))
                 .setProperties(RaftSettings.of(config, bootstrap.quorumDirectory(), isFirstCandidate))
                 .build();
         origin = from;

@@ -7,6 +7,7 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiator;
 import org.apache.ratis.thirdparty.io.netty.buffer.ByteBufAllocator;
@@ -36,14 +37,14 @@ final class RaftTransport implements InternalProtocolNegotiator.ProtocolNegotiat
     }
 
     /** The parameters of a Raft server with TLS, including the {@link RecipientCheck}. */
-    static Parameters forNode(int nodeId, NodeTls tls) {
+    static Parameters forNode(RaftPeerId self, NodeTls tls) {
         Parameters parameters = new Parameters();
         if (tls.mode().dialsTls()) {
             GrpcConfigKeys.TLS.setConf(parameters, config(tls, SslProvider.OPENSSL));
         }
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters, (server, types) -> server.protocolNegotiator(new RaftTransport(tls))
-                        .intercept(new RecipientCheck(nodeId)));
+                        .intercept(new RecipientCheck(self)));
         return parameters;
     }
 

@@ -9,6 +9,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.Attributes;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -19,8 +20,9 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects Raft requests that are addressed to another node. Ratis does not check the recipient, so a node that took
- * over another voter's address would acknowledge entries for both and count twice towards a majority. With TLS, it also
+ * Rejects Raft requests that are addressed to another voter. Ratis does not check the recipient, so a node that took
+ * over another voter's address would acknowledge entries for both and count twice towards a majority. A new disk would
+ * vote as the old one, and receive its entries in the middle of a snapshot. With TLS, the check also
  * rejects requests whose sender is not the certificate's node, and Ratis' client and admin services, which no node
  * uses.
  */
@@ -28,17 +30,17 @@ final class RecipientCheck implements ServerInterceptor {
     /** The node id in the peer's certificate; absent on a plaintext connection. */
     static final Attributes.Key<Integer> SENDER = Attributes.Key.create("tidemark-node");
 
-    private final String peerIdPrefix;
+    private final RaftPeerId self;
 
-    RecipientCheck(int nodeId) {
-        this.peerIdPrefix = nodeId + "-";
+    RecipientCheck(RaftPeerId self) {
+        this.self = self;
     }
 
     /** Server parameters that install the check. */
-    static Parameters forNode(int nodeId) {
+    static Parameters forNode(RaftPeerId self) {
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(
-                parameters, (server, types) -> server.intercept(new RecipientCheck(nodeId)));
+                parameters, (server, types) -> server.intercept(new RecipientCheck(self)));
         return parameters;
     }
 
@@ -71,12 +73,13 @@ final class RecipientCheck implements ServerInterceptor {
                             Status.PERMISSION_DENIED.withDescription(
                                     "node " + sender + " cannot send requests as another node"),
                             new Metadata());
-                } else if (header == null || header.getReplyId().toStringUtf8().startsWith(peerIdPrefix)) {
+                } else if (header == null || header.getReplyId().equals(self.toByteString())) {
                     super.onMessage(request);
                 } else {
                     rejected = true;
                     call.close(
-                            Status.UNAVAILABLE.withDescription("another node listens at this address"), new Metadata());
+                            Status.UNAVAILABLE.withDescription("another voter listens at this address"),
+                            new Metadata());
                 }
             }
 

@@ -13,6 +13,7 @@ import io.tidemark.metadata.remote.QuorumMember;
 import io.tidemark.metadata.remote.RemoteMetadataClient;
 import io.tidemark.v1.ErrorCode;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -24,6 +25,30 @@ import org.junit.jupiter.api.io.TempDir;
 /** Who votes: disks, not node ids; and only with each other's knowledge. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class QuorumMembershipTest {
+    @Test
+    @Tag("full")
+    void aFreshDiskDoesNotCountAsTheVoterThatItReplaces(@TempDir Path root) throws Exception {
+        try (TestQuorum quorum = TestQuorum.started(root)) {
+            int controller = quorum.awaitController();
+            List<Integer> followers =
+                    quorum.runningIds().stream().filter(id -> id != controller).toList();
+            int lost = followers.get(0);
+            quorum.stop(lost);
+            quorum.reformat(lost);
+            QuorumNode fresh = quorum.start(lost).node();
+            Await.until(
+                    "the fresh disk learns of the quorum", () -> fresh.view().founded());
+            Await.holdsFor(
+                    2_000,
+                    "it gets no entry of the old voter",
+                    () -> fresh.view().appliedIndex() <= 0);
+
+            quorum.kill(followers.get(1));
+
+            Await.until("the controller has no majority", () -> quorum.activeController() < 0);
+        }
+    }
+
     @Test
     @Tag("full")
     void aMajorityWithFreshDisksFoundsNoEmptyQuorumBesideTheRest(@TempDir Path root) throws Exception {
