@@ -50,11 +50,11 @@ final class MirrorSimulation {
     private boolean paused;
     private long throttleBytesPerS;
 
-    private MirrorSimulation(long seed, Stage source) {
+    private MirrorSimulation(long seed, Stage source, SimulationConfig config) {
         this.source = source;
         this.prng = new Prng(seed).fork("mirror");
-        this.target = Simulation.empty(
-                ~seed, source.config(), without(without(FaultPlan.of(~seed, source.config()), EXCLUDED), SOURCE_ONLY));
+        this.target =
+                Simulation.empty(~seed, config, without(without(FaultPlan.of(~seed, config), EXCLUDED), SOURCE_ONLY));
         this.sync = new SimLinkSync(source, target, prng.fork("sync"));
         // The oracle's log invariants assume local producers. The comparison with the source replaces them.
         target.oracle().beyondBudget();
@@ -62,25 +62,26 @@ final class MirrorSimulation {
         changeLink();
     }
 
-    static Simulation.Outcome run(long seed, boolean swarm) {
-        SimulationConfig config = SimulationConfig.of(seed, swarm);
+    static Simulation.Outcome run(long seed, boolean swarm, boolean transactions) {
+        SimulationConfig config = SimulationConfig.of(seed, swarm, transactions);
         List<MirrorSimulation> started = new ArrayList<>();
         Simulation.observe(
                 seed,
                 config,
                 without(FaultPlan.of(seed, config), EXCLUDED),
-                source -> started.add(new MirrorSimulation(seed, source)));
+                source -> started.add(new MirrorSimulation(seed, source, config.withoutTransactions())));
         return started.get(0).finish(seed);
     }
 
     /** Runs seeds until their number or a time limit other than 0 is reached, and returns whether all passed. */
-    static boolean campaign(long first, long seeds, long limitMs, boolean swarm, Consumer<String> out) {
+    static boolean campaign(
+            long first, long seeds, long limitMs, boolean swarm, boolean transactions, Consumer<String> out) {
         long startNs = System.nanoTime();
         SortedMap<String, Long> reached = new TreeMap<>();
         long failures = 0;
         long done = 0;
         for (; done < seeds && (limitMs == 0 || (System.nanoTime() - startNs) / 1_000_000 < limitMs); done++) {
-            Simulation.Outcome outcome = run(first + done, swarm);
+            Simulation.Outcome outcome = run(first + done, swarm, transactions);
             outcome.coverage().keySet().stream()
                     .filter(what -> what.startsWith("mirror"))
                     .forEach(what -> reached.merge(what, 1L, Long::sum));
@@ -152,6 +153,9 @@ final class MirrorSimulation {
             report("no group is ahead of its data", partition.checkGroup(sync.groupOffset(key)));
             if (source.world().nowMs() % PREFIX_CHECK_MS == 0) {
                 report("a mirror is a prefix of its source", partition.checkPrefix());
+                if (source.config().transactions() && sync.isCut(key)) {
+                    report("a cut holds whole transactions", partition.checkCut(sync.cutMs()));
+                }
             }
         });
     }

@@ -7,6 +7,7 @@ import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.chaos.simulation.invariants.MirroredPartition;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -15,10 +16,14 @@ import io.tidemark.mirror.copy.CopyState;
 import io.tidemark.mirror.copy.CopyStatus;
 import io.tidemark.mirror.source.SourceOffset;
 import io.tidemark.mirror.source.SourceTopic;
+import io.tidemark.mirror.sync.Cuts;
 import io.tidemark.mirror.sync.GroupSync;
+import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.DescribeGroupResponse;
+import io.tidemark.v1.MirrorCut;
+import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionState;
 import io.tidemark.v1.MirrorPartitionStatus;
@@ -31,22 +36,27 @@ import io.tidemark.v1.TopicStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
- * Stands in for a link's coordinator: creates the link and its topics, and mirrors one group's offsets with the production
- * decision, from the statuses of current and former leaders.
+ * Stands in for a link's coordinator: creates the link and its topics, and moves one group's offsets and the cut with the production
+ * decisions, from the statuses of current and former leaders.
  */
 final class SimLinkSync {
     private static final String LINK = "link";
     private static final long TIMEOUT_MS = 1_000;
+    private static final double CUT_CHANCE = 0.2;
 
     private final Stage source;
     private final Stage target;
     private final Prng prng;
     private final SortedMap<PartitionKey, MirroredPartition> partitions = new TreeMap<>();
+    private final Set<PartitionKey> everStopped = new TreeSet<>();
     private final Map<PartitionKey, Long> groupOffsets = new TreeMap<>();
 
     SimLinkSync(Stage source, Stage target, Prng prng) {
@@ -91,11 +101,53 @@ final class SimLinkSync {
                             .build()));
             return;
         }
-        source.quorum().image().topics().values().stream()
-                .filter(topic ->
-                        topic.status().getOwner().isEmpty() && broker.image().topic(topic.name()) == null)
+        sourceTopics()
+                .filter(topic -> broker.image().topic(topic.name()) == null)
                 .forEach(topic -> create(broker, topic, wanted.getVersion()));
         MirrorLinks.topicsOf(broker.image(), LINK).forEach(topic -> syncGroup(topic, statuses));
+        moveCut(broker, current, statuses);
+    }
+
+    /** The cut that the target's quorum has committed. */
+    long cutMs() {
+        return MirrorCuts.of(target.quorum().image(), LINK).getTimeMs();
+    }
+
+    /** Whether a partition has never stopped, so that the cut has always waited for it. */
+    boolean isCut(PartitionKey key) {
+        return !everStopped.contains(key);
+    }
+
+    private void moveCut(SimBroker broker, MirrorLink link, List<CopyStatus> statuses) {
+        if (!MirrorCuts.isNeeded(broker.image(), LINK)
+                || !prng.chance(CUT_CHANCE)
+                || sourceTopics().anyMatch(topic -> broker.image().topic(topic.name()) == null)) {
+            return;
+        }
+        MirrorDescription.Builder mirror = MirrorDescription.newBuilder();
+        for (PartitionKey key : partitions.keySet()) {
+            MirrorPartitionStatus.Builder described = mirror.addPartitionsBuilder();
+            statuses.stream().filter(status -> status.partition().equals(key)).forEach(status -> {
+                described.setCopiedUntilMs(Math.max(described.getCopiedUntilMs(), status.copiedUntilMs()));
+                if (status.state().isStopped()) {
+                    described.setState(MirrorPartitionState.MIRROR_PARTITION_STATE_STOPPED);
+                    everStopped.add(key);
+                }
+            });
+        }
+        long timeMs =
+                Cuts.copiedUntilMs(mirror.build(), broker.machine().clock().wallMs());
+        submit(
+                broker,
+                new TopicStateCommands.ChangeLink(Links.change(link)
+                        .setCut(MirrorCut.newBuilder().setName(LINK).setTimeMs(timeMs))
+                        .build()));
+    }
+
+    private Stream<TopicImage> sourceTopics() {
+        return source.quorum().image().topics().values().stream()
+                .filter(topic ->
+                        topic.status().getOwner().isEmpty() && !topic.name().startsWith("__"));
     }
 
     private void create(SimBroker broker, TopicImage topic, long linkVersion) {

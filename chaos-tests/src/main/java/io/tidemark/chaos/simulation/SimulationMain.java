@@ -39,7 +39,8 @@ public final class SimulationMain {
         boolean mirror = options.containsKey("mirror");
         if (mirror && options.containsKey("seed")) {
             System.exit(
-                    MirrorSimulation.campaign(Long.parseLong(options.get("seed")), 1, 0, swarm, System.out::println)
+                    MirrorSimulation.campaign(
+                                    Long.parseLong(options.get("seed")), 1, 0, swarm, transactions, System.out::println)
                             ? 0
                             : 1);
         }
@@ -54,7 +55,10 @@ public final class SimulationMain {
         long minutes = Long.parseLong(options.getOrDefault("minutes", "0"));
         long seeds = Long.parseLong(options.getOrDefault("seeds", minutes > 0 ? "1000000000" : "100"));
         if (mirror) {
-            System.exit(MirrorSimulation.campaign(first, seeds, minutes * 60_000, swarm, System.out::println) ? 0 : 1);
+            System.exit(
+                    MirrorSimulation.campaign(first, seeds, minutes * 60_000, swarm, transactions, System.out::println)
+                            ? 0
+                            : 1);
         }
         Campaign campaign = new Campaign(swarm, transactions, System.out::println);
         campaign.run(first, seeds, minutes * 60_000, Integer.parseInt(options.getOrDefault("threads", "1")));

@@ -16,7 +16,7 @@ class MirrorSimulationTest {
         boolean full = Boolean.getBoolean("tidemark.full");
         List<String> lines = new ArrayList<>();
 
-        boolean passed = MirrorSimulation.campaign(1, full ? 40 : 1, 0, false, lines::add);
+        boolean passed = MirrorSimulation.campaign(1, full ? 40 : 1, 0, false, false, lines::add);
 
         assertThat(passed).as("%s", lines).isTrue();
         assertThat(String.join("\n", lines)).contains("COPYING", "group offset");
@@ -34,7 +34,19 @@ class MirrorSimulationTest {
 
     @Test
     @Tag("full")
+    @Timeout(600)
+    void aMirrorHoldsOnlyCommittedRecordsAndItsCutWholeTransactions() {
+        List<String> lines = new ArrayList<>();
+
+        boolean passed = MirrorSimulation.campaign(1, 10, 0, false, true, lines::add);
+
+        assertThat(passed).as("%s", lines).isTrue();
+        assertThat(String.join("\n", lines)).contains("cut holds a transaction");
+    }
+
+    @Test
+    @Tag("full")
     void aSeedRepeatsExactly() {
-        assertThat(MirrorSimulation.run(1, false)).isEqualTo(MirrorSimulation.run(1, false));
+        assertThat(MirrorSimulation.run(1, false, false)).isEqualTo(MirrorSimulation.run(1, false, false));
     }
 }

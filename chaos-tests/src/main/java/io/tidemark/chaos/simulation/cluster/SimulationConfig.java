@@ -83,6 +83,28 @@ public record SimulationConfig(
                 false);
     }
 
+    /** The same shape for a cluster without coordinators. */
+    public SimulationConfig withoutTransactions() {
+        return new SimulationConfig(
+                brokers,
+                topics,
+                partitions,
+                minIsr,
+                flushed,
+                unclean,
+                lagMaxMs,
+                leaseMs,
+                segmentBytes,
+                retentionMs,
+                retentionBytes,
+                faultsMs,
+                faults,
+                requestCapacity,
+                forgets,
+                waits,
+                swarm);
+    }
+
     /** The common schedule. */
     public static SimulationConfig of(long seed, boolean swarm) {
         Prng prng = new Prng(seed).fork("config");

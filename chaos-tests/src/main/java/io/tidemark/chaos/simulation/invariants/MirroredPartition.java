@@ -36,6 +36,7 @@ public final class MirroredPartition {
     /** The source's committed end by wall clock time. */
     private final TreeMap<Long, Long> committedAt = new TreeMap<>();
 
+    private final MirroredTransactions transactions;
     private long sourceStartOffset;
 
     public MirroredPartition(Stage source, PartitionKey from, Stage target, PartitionKey to) {
@@ -43,6 +44,7 @@ public final class MirroredPartition {
         this.from = from;
         this.target = target;
         this.to = to;
+        this.transactions = new MirroredTransactions(source, from, target, to);
     }
 
     /** Samples the source. */
@@ -66,6 +68,10 @@ public final class MirroredPartition {
      * records, a replica may continue with those, but never returns to the new history.
      */
     public @Nullable String checkPrefix() {
+        if (source.config().transactions()) {
+            // A copy has other checksums, and placeholders for aborted records.
+            return transactions.checkRecords();
+        }
         for (Machine machine : target.machines()) {
             PartitionLog log = machine.disk().log(to);
             String fault = log == null || source.quorum().image().partition(from) == null ? null : checkPrefix(log);
@@ -99,6 +105,11 @@ public final class MirroredPartition {
             }
         }
         return lostAt < 0 || mayHaveLost(source, from) ? null : "the source never committed the batch at " + lostAt;
+    }
+
+    /** A cut holds whole transactions. */
+    public @Nullable String checkCut(long cutMs) {
+        return transactions.checkCut(cutMs);
     }
 
     /** The recovery point is an upper bound, and a stop has a cause. */
@@ -156,7 +167,8 @@ public final class MirroredPartition {
                     + original.logEndOffset();
         }
         target.world().reached("mirror compared with its source");
-        boolean same = table(copy, copy.logStartOffset()).equals(table(original, copy.logStartOffset()));
+        boolean same = source.config().transactions()
+                || table(copy, copy.logStartOffset()).equals(table(original, copy.logStartOffset()));
         return same || mayHaveLost(source, from) ? null : to + " has other values than its source";
     }
 
@@ -187,7 +199,7 @@ public final class MirroredPartition {
                 : stage.machines().get(partition.leader()).disk().log(key);
     }
 
-    private static List<ByteBuffer> batches(PartitionLog log) {
+    static List<ByteBuffer> batches(PartitionLog log) {
         List<ByteBuffer> batches = new ArrayList<>();
         try {
             log.scan(log.logStartOffset(), batch -> batches.add(batch.duplicate()));

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.chaos.simulation.invariants;
+
+import io.tidemark.chaos.simulation.cluster.Machine;
+import io.tidemark.chaos.simulation.cluster.SimBroker;
+import io.tidemark.chaos.simulation.cluster.Stage;
+import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.replication.ReplicaState;
+import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.record.CommitTimes;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.record.TransactionMarker;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The invariants between a source's transactions and their mirror. Each check returns a violation, or null. */
+final class MirroredTransactions {
+    private final Stage source;
+    private final Stage target;
+    private final PartitionKey from;
+    private final PartitionKey to;
+
+    /** The end offsets of each producer's batches that have no marker yet. */
+    private final Map<Long, List<Long>> open = new TreeMap<>();
+
+    /** The commit time of each batch that is data, by its end offset; {@link CommitTimes#NONE} outside a transaction. */
+    private final TreeMap<Long, Long> committed = new TreeMap<>();
+
+    private long endOffset;
+
+    MirroredTransactions(Stage source, PartitionKey from, Stage target, PartitionKey to) {
+        this.source = source;
+        this.from = from;
+        this.target = target;
+        this.to = to;
+    }
+
+    /** No replica holds an aborted or undecided record, or one with another commit time than its marker's. */
+    @Nullable
+    String checkRecords() {
+        for (Machine machine : catchUp() ? target.machines() : List.<Machine>of()) {
+            PartitionLog log = machine.disk().log(to);
+            for (ByteBuffer batch : log == null ? List.<ByteBuffer>of() : MirroredPartition.batches(log)) {
+                Long commitMs = committed.get(RecordBatch.endOffset(batch));
+                long copiedMs = CommitTimes.of(batch);
+                // A producer's last batch loses its commit time if the source compacts it before it is copied.
+                boolean mayLackTime = copiedMs == CommitTimes.NONE
+                        && source.oracle().truth(from).originals().compactedEndOffset() > RecordBatch.baseOffset(batch);
+                if (RecordBatch.count(batch) > 0 && (commitMs == null || (commitMs != copiedMs && !mayLackTime))) {
+                    return to + " has offset " + RecordBatch.baseOffset(batch) + " with commit time " + copiedMs
+                            + ", the source with " + commitMs;
+                }
+            }
+        }
+        return null;
+    }
+
+    /** The mirror has committed every batch of the transactions up to a cut. */
+    @Nullable
+    String checkCut(long cutMs) {
+        PartitionImage partition = target.quorum().image().partition(to);
+        if (!catchUp() || partition == null || partition.lastUncleanLeaderEpoch() >= 0) {
+            return null;
+        }
+        SimBroker leader = partition.hasLeader()
+                ? target.machines().get(partition.leader()).broker()
+                : null;
+        ReplicaState state = leader == null ? null : leader.stateOf(to);
+        if (state == null
+                || state.role() != ReplicaState.Role.LEADER
+                || state.leaderEpoch() != partition.leaderEpoch()) {
+            return null;
+        }
+        if (committed.headMap(state.logEndOffset(), true).values().stream()
+                .anyMatch(commitMs -> commitMs > 0 && commitMs <= cutMs)) {
+            target.world().reached("mirror cut holds a transaction");
+        }
+        return committed.tailMap(state.logEndOffset(), false).entrySet().stream()
+                .filter(batch -> batch.getValue() != CommitTimes.NONE && batch.getValue() <= cutMs)
+                .map(batch -> to + " ends at " + state.logEndOffset() + " and lacks offset " + (batch.getKey() - 1)
+                        + ", which committed at " + batch.getValue() + ", by the cut " + cutMs)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns false if the source may have lost records. */
+    private boolean catchUp() {
+        if (!source.isIntact(from) || !source.keepsTransactionState()) {
+            return false;
+        }
+        endOffset = source.oracle().truth(from).replay(endOffset, this::add);
+        return true;
+    }
+
+    private void add(ByteBuffer batch) {
+        if (RecordBatch.isControl(batch)) {
+            TransactionMarker marker = TransactionMarker.of(batch);
+            List<Long> ends = open.remove(marker.producerId());
+            if (ends != null && marker.isCommit()) {
+                ends.forEach(end -> committed.put(end, marker.commitTimeMs()));
+            }
+        } else if (RecordBatch.isTransactional(batch)) {
+            open.computeIfAbsent(RecordBatch.producerId(batch), absent -> new ArrayList<>())
+                    .add(RecordBatch.endOffset(batch));
+        } else {
+            committed.put(RecordBatch.endOffset(batch), CommitTimes.NONE);
+        }
+    }
+}
