@@ -24,9 +24,6 @@ public record TopicSettings(
     /** The internal topic of committed group offsets, which every backup includes. */
     public static final String GROUP_OFFSETS = "__consumer_offsets";
 
-    /** The internal topic of the transaction coordinators. A backup holds only decided transactions, so it leaves this out. */
-    public static final String TRANSACTION_STATE = "__transaction_state";
-
     public TopicSettings {
         configs = Collections.unmodifiableSortedMap(new TreeMap<>(configs));
         inheritedConfigs = Collections.unmodifiableSortedMap(new TreeMap<>(inheritedConfigs));

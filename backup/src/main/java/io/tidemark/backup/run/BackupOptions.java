@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.run;
 
-import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.format.ChunkCompression;
 import java.time.Duration;
 import java.util.List;
@@ -99,10 +98,8 @@ public final class BackupOptions {
     }
 
     boolean selects(String topic) {
-        return !topic.equals(TopicSettings.TRANSACTION_STATE)
-                && (topics.isEmpty()
-                        || topics.stream()
-                                .anyMatch(pattern -> pattern.matcher(topic).matches()));
+        return topics.isEmpty()
+                || topics.stream().anyMatch(pattern -> pattern.matcher(topic).matches());
     }
 
     private BackupOptions copy(Consumer<BackupOptions> change) {

@@ -4,6 +4,8 @@ package io.tidemark.backup.source;
 import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.backup.source.BackupSource.Position;
+import io.tidemark.backup.source.BackupSource.Read;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
@@ -36,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads a Tidemark cluster through the client API. */
 public final class ClusterSource implements BackupSource {
     private static final int ARRIVAL_TIMES_FEATURE_LEVEL = 5;
+    private static final int TRANSACTIONS_FEATURE_LEVEL = 9;
+    private static final String TRANSACTION_STATE = "__transaction_state";
     private static final long CLOCK_CHECK_MS = 60_000;
 
     /** In place of a metadata index, after a node has responded with an older state than the last listing. */
@@ -45,6 +49,7 @@ public final class ClusterSource implements BackupSource {
     private final LeaderReads reads;
     private @Nullable String clusterId;
     private int brokerCount = 1;
+    private boolean hasTransactions;
     private long clockOffsetMs;
     private long nextClockCheckMs = Long.MIN_VALUE;
     private long metadataIndex = -1;
@@ -105,7 +110,9 @@ public final class ClusterSource implements BackupSource {
                 .collect(Collectors.toMap(ConfigEntry::getName, ConfigEntry::getValue));
         Map<UUID, TopicSettings> topics = new LinkedHashMap<>();
         for (TopicDescription topic : admin.describeTopics(List.of())) {
-            if (topic.getPartitionsCount() > 0 && topic.getStatus().getState() != TopicState.TOPIC_STATE_RESTORING) {
+            if (topic.getPartitionsCount() > 0
+                    && !isTransactionState(topic.getName())
+                    && topic.getStatus().getState() != TopicState.TOPIC_STATE_RESTORING) {
                 PartitionRecord first = topic.getPartitions(0);
                 topics.put(
                         TopicIds.of(topic.getTopicId()),
@@ -150,6 +157,15 @@ public final class ClusterSource implements BackupSource {
         }
         reads.read(present, maxBytes, brokerCount).forEach(results::putIfAbsent);
         return results;
+    }
+
+    /** A backup holds only decided transactions, and needs no coordinator's state. Before they existed, the name was a user's. */
+    private boolean isTransactionState(String topic) {
+        if (!topic.equals(TRANSACTION_STATE)) {
+            return false;
+        }
+        hasTransactions = hasTransactions || admin.describeQuorum().getFeatureLevel() >= TRANSACTIONS_FEATURE_LEVEL;
+        return hasTransactions;
     }
 
     private boolean isUnlisted(Missing partition) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.backup.catalog.ArrivedBatch;
-import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.run.BackupOptions;
@@ -143,13 +142,11 @@ class RestoreTransactionsTest {
     }
 
     @Test
-    void theCoordinatorsStateIsNotBackedUp() {
-        source.create(TopicSettings.TRANSACTION_STATE, 1).write(0, 1);
+    void aUsersTopicWithTheNameOfTheCoordinatorsStateIsRestored() {
+        source.create("__transaction_state", 1).write(0, 1);
         source.backUp();
 
-        assertThat(source.repository().catalog().topics())
-                .extracting(TopicHistory::name)
-                .doesNotContain(TopicSettings.TRANSACTION_STATE);
+        assertThat(restore(RestoreOptions.defaults()).views()).isEqualTo(source.views());
     }
 
     private long writePlain(int number) {

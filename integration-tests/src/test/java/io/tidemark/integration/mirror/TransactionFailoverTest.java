@@ -4,7 +4,17 @@ package io.tidemark.integration.mirror;
 import static io.tidemark.integration.mirror.LinkSite.eventually;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.backup.repository.Repository;
+import io.tidemark.backup.restore.Restore;
+import io.tidemark.backup.restore.RestoreTarget;
+import io.tidemark.backup.restore.plan.RestoreOptions;
+import io.tidemark.backup.restore.plan.RestorePlan;
+import io.tidemark.backup.restore.plan.TopicPlan;
+import io.tidemark.backup.run.Backup;
+import io.tidemark.backup.run.BackupOptions;
+import io.tidemark.backup.store.MemoryStore;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerGroupMetadata;
@@ -91,6 +101,37 @@ class TransactionFailoverTest {
         assertThat(read(west, DEBITS)).containsExactly("whole", "torn");
         assertThat(read(west, CREDITS)).containsExactly("whole", "open", "torn");
         assertThat(west.committed(GROUP, INPUT.topic())).isEqualTo(2);
+    }
+
+    @Test
+    @Tag("full")
+    void aBackupWaitsForAnOpenTransactionAndLeavesOutTheCoordinatorsState() {
+        MemoryStore store = new MemoryStore();
+        try (TransactionalProducer stuck = producer("stuck");
+                Backup backup = Backup.create(
+                        east.cluster.clientConfig(),
+                        store,
+                        BackupOptions.defaults().withTimeout(Duration.ofSeconds(2)))) {
+            tear(stuck);
+            assertThatThrownBy(backup::runOnce).hasMessageContaining("made no progress");
+            stuck.abort();
+        }
+        try (Backup backup = Backup.create(east.cluster.clientConfig(), store, BackupOptions.defaults());
+                RestoreTarget target = RestoreTarget.connect(west.cluster.clientConfig())) {
+            backup.runOnce();
+            RestorePlan plan = Restore.prepare(
+                            Repository.open(store, null),
+                            target,
+                            RestoreOptions.defaults().withScratchPrefix("r."))
+                    .run()
+                    .plan();
+
+            assertThat(plan.topics())
+                    .extracting(TopicPlan::sourceName)
+                    .containsExactlyInAnyOrder(INPUT.topic(), DEBITS.topic(), CREDITS.topic());
+        }
+        assertThat(read(west, new TopicPartition("r." + CREDITS.topic(), 0))).containsExactly("whole", "torn");
+        assertThat(west.committed("r." + GROUP, "r." + INPUT.topic())).isEqualTo(2);
     }
 
     @Test

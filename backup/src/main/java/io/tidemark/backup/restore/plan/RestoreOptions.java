@@ -133,10 +133,9 @@ public final class RestoreOptions {
         return flags.contains(flag);
     }
 
-    /** Whether the topic filter includes this name. It never includes an internal topic. */
+    /** Whether the topic filter includes this name. It never includes the topic of group offsets. */
     public boolean selects(String name) {
         return !name.equals(TopicSettings.GROUP_OFFSETS)
-                && !name.equals(TopicSettings.TRANSACTION_STATE)
                 && (filters.isEmpty()
                         || filters.stream()
                                 .anyMatch(pattern -> pattern.matcher(name).matches()));
