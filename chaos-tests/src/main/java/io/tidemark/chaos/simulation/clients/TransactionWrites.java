@@ -76,11 +76,14 @@ final class TransactionWrites {
         while (first < lane.size() && errors.get(first) == ErrorCode.ERROR_CODE_UNSPECIFIED) {
             first++;
         }
+        // A batch can overtake one that the network has delayed.
+        boolean overtook =
+                first > 0 && first < lane.size() && errors.get(first) == ErrorCode.ERROR_CODE_OUT_OF_ORDER_SEQUENCE;
         if (first == lane.size()) {
             if (--lanes == 0) {
                 giveUp(ErrorCode.ERROR_CODE_UNSPECIFIED);
             }
-        } else if (Calls.isRetriable(errors.get(first)) && failures + 1 < ATTEMPTS) {
+        } else if (overtook || (Calls.isRetriable(errors.get(first)) && failures + 1 < ATTEMPTS)) {
             List<TransactionJournal.Batch> left = lane.subList(first, lane.size());
             calls.backOff(failures, () -> send(left, failures + 1));
         } else {
