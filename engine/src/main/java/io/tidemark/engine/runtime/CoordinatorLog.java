@@ -119,10 +119,16 @@ final class CoordinatorLog<R> implements Executor {
      * Without a lease, a newly committed record does (R15).
      */
     void confirm(Consumer<Boolean> isLeader) {
-        offset(OffsetInput.Spec.LATEST, end -> isLeader.accept(true), reason -> {
-            unconfirmed.add(isLeader);
-            confirmByWriting();
-        });
+        offset(OffsetInput.Spec.LATEST, end -> isLeader.accept(true), reason -> prove(isLeader));
+    }
+
+    /**
+     * Confirms the leadership by committing a record. A lease is weaker: a live leader that was replaced and left the ISR keeps
+     * its own until its metadata catches up, while its successor already writes.
+     */
+    void prove(Consumer<Boolean> isLeader) {
+        unconfirmed.add(isLeader);
+        confirmByWriting();
     }
 
     private void confirmByWriting() {

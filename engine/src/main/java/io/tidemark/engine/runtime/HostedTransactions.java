@@ -125,7 +125,7 @@ final class HostedTransactions extends HostedCoordinator<StateRecord, Transactio
         if (known() == null) {
             answer(token, Results.LOADING);
         } else {
-            answerAsLeader(token, Results.DONE);
+            log().confirm(isLeader -> answer(token, isLeader ? Results.DONE : UNCONFIRMED));
         }
     }
 
@@ -186,8 +186,9 @@ final class HostedTransactions extends HostedCoordinator<StateRecord, Transactio
                 () -> guarded(() -> coordinator.onMarkerDeferred(id, marker, nowMs(), wallMs(), effects::add)));
     }
 
+    /** A producer takes the result for final, so a lease is not enough. */
     private void answerAsLeader(long token, TransactionResult result) {
-        log().confirm(isLeader -> answer(token, isLeader ? result : UNCONFIRMED));
+        log().prove(isLeader -> answer(token, isLeader ? result : UNCONFIRMED));
     }
 
     private void answer(long token, TransactionResult result) {
