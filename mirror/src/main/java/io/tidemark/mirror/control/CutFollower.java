@@ -104,6 +104,11 @@ final class CutFollower implements AutoCloseable {
                 && partitions.stream().anyMatch(MirrorPartitionStatus::getHasTransactions);
     }
 
+    /** Whether the source's offsets have been read to their end once. */
+    boolean isLoaded() {
+        return loaded != null;
+    }
+
     /** The groups at the cut; none while the source's offsets are being loaded. */
     List<String> groups() {
         return query(OffsetsAtCut::groups);
@@ -133,6 +138,8 @@ final class CutFollower implements AutoCloseable {
                     && link.getCreatedVersion() == opened.getCreatedVersion()
                     && link.getPhase() == MIRROR_PHASE_MIRRORING) {
                 advance(link);
+            } else if (link != null && !MirrorLinks.isFollowing(link)) {
+                close();
             }
         } catch (RuntimeException failure) {
             LOG.debug("Failed to move the cut of mirror {}", opened.getSpec().getName(), failure);
@@ -275,10 +282,14 @@ final class CutFollower implements AutoCloseable {
         return Long.MAX_VALUE;
     }
 
+    /** Releases the offsets and the connections. */
     @Override
     public synchronized void close() {
+        reading = null;
+        loaded = null;
         if (control != null) {
             control.close();
+            control = null;
         }
     }
 }

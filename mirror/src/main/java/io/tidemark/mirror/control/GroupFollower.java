@@ -62,6 +62,7 @@ final class GroupFollower {
     private final Map<String, Long> copiedRounds = new ConcurrentHashMap<>();
 
     private volatile @Nullable Scope latest;
+    private volatile boolean awaitsCut;
 
     /** What a synchronization applies to. Copying fails once the link has changed. */
     private record Scope(
@@ -93,6 +94,11 @@ final class GroupFollower {
         return followed;
     }
 
+    /** Whether {@link #followed} may lack groups, because the offsets at the cut were not known yet. */
+    boolean awaitsCut() {
+        return awaitsCut;
+    }
+
     /** Returns whether every group that is not in local use is up to date. */
     boolean sync(
             MirrorLink link,
@@ -100,6 +106,7 @@ final class GroupFollower {
             Supplier<List<MirrorPartitionStatus>> partitions,
             MirrorReport.Builder report) {
         followed.clear();
+        awaitsCut = false;
         if (link.getSpec().getSkipGroups() || topics.isEmpty()) {
             latest = null;
             return true;
@@ -110,6 +117,7 @@ final class GroupFollower {
         boolean complete = true;
         List<String> groupIds = (cut.suppliesOffsets(link) ? cut.groups() : source.groups())
                 .stream().filter(filter::selectsGroup).toList();
+        awaitsCut = cut.suppliesOffsets(link) && groupIds.isEmpty() && !cut.isLoaded();
         copiedRounds.keySet().retainAll(Set.copyOf(groupIds));
         for (List<String> chunk : Tasks.chunks(groupIds, TopicFollower.CHUNK)) {
             for (Work work : copy(scope, chunk, pool)) {
@@ -159,7 +167,8 @@ final class GroupFollower {
             // The partitions are described afterwards. One that is still copying then has the history that the offsets
             // refer to.
             List<MirrorPartitionStatus> partitions = scope.partitions().get();
-            if (!atCut && cut.isAboutToSupplyOffsets(scope.link(), partitions)) {
+            if (atCut ? !cut.isLoaded() : cut.isAboutToSupplyOffsets(scope.link(), partitions)) {
+                awaitsCut = true;
                 return List.of();
             }
             GroupSync sync = new GroupSync(

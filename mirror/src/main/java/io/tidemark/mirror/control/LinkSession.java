@@ -121,7 +121,10 @@ final class LinkSession implements AutoCloseable {
         }
         groups.sync(link, sync.followed(), () -> partitions(link), report);
         topics.syncConfigs(link, sync.followed(), report);
-        acls.sync(link, sync.followed(), groups.followed(), report);
+        // The copied ACLs of a group that is not followed would be removed.
+        if (!groups.awaitsCut()) {
+            acls.sync(link, sync.followed(), groups.followed(), report);
+        }
         if (Links.controlsSource(link)) {
             var sourceTopics =
                     sync.followed().stream().map(TopicSync.Pair::source).toList();

@@ -16,6 +16,9 @@ final class CutProgress {
     /** A new leader does not know the commit times in its log, and the source's clock may be ahead. */
     private static final long UNKNOWN_COMMITS_MS = 2_000;
 
+    private final long startedMs;
+    private boolean isPositioned;
+
     /** Negative if this cluster has no cuts yet. */
     private long cutMs = -1;
 
@@ -38,7 +41,7 @@ final class CutProgress {
     CutProgress(MirrorPartitionRecordOrBuilder row, long wallMs) {
         hasTransactions = row.hasCutFromOffset();
         fromOffset = hasTransactions ? row.getCutFromOffset() : -1;
-        lastCommitMs = hasTransactions ? wallMs + UNKNOWN_COMMITS_MS : 0;
+        startedMs = wallMs;
     }
 
     /** Takes the batches that continue the copy at {@code offset}, before they are queued. */
@@ -60,6 +63,13 @@ final class CutProgress {
     /** Takes the link's cut, as {@link CopyPorts#cutMs} returns it. */
     void onCut(long timeMs, long committedOffset) {
         cutMs = timeMs;
+        if (committedOffset < 0) {
+            return;
+        }
+        if (!isPositioned && fromOffset >= 0 && fromOffset < committedOffset) {
+            lastCommitMs = Math.max(lastCommitMs, startedMs + UNKNOWN_COMMITS_MS);
+        }
+        isPositioned = true;
         if (fromOffset >= 0 && cutMs >= nextMs) {
             fromOffset = Math.max(fromOffset, nextOffset);
             nextOffset = committedOffset;
@@ -79,7 +89,7 @@ final class CutProgress {
     }
 
     CopyStatus.Transactions status() {
-        if (fromOffset >= 0 && lastCommitMs > cutMs) {
+        if (fromOffset >= 0 && (lastCommitMs > cutMs || !isPositioned)) {
             return CopyStatus.Transactions.BEYOND_CUT;
         }
         return hasTransactions ? CopyStatus.Transactions.VISIBLE : CopyStatus.Transactions.NONE;

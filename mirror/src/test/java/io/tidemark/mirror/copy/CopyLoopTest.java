@@ -135,7 +135,7 @@ class CopyLoopTest {
         source.append(1, 10);
         RecordBatch.setProducer(source.batches.get(10), 7, (short) 0, 0);
         CommitTimes.stamp(source.batches.get(10), rig.wallMs());
-        long commitMs = rig.wallMs();
+
         rig.run(1_000);
         assertThat(target.end).isEqualTo(10);
 
@@ -144,11 +144,17 @@ class CopyLoopTest {
         assertThat(target.end).isEqualTo(11);
         assertThat(rig.status().transactions()).isEqualTo(CopyStatus.Transactions.BEYOND_CUT);
         assertThat(cutFromOffset()).isEqualTo(10);
+        rig.changeTargetLeader();
+        rig.run(1_000);
+        assertThat(rig.status().transactions()).isEqualTo(CopyStatus.Transactions.BEYOND_CUT);
 
-        rig.cutMs = commitMs;
+        rig.cutMs = rig.wallMs() + 1_000;
         rig.run(10_000);
         assertThat(rig.status().transactions()).isEqualTo(CopyStatus.Transactions.VISIBLE);
         assertThat(cutFromOffset()).isEqualTo(11);
+        rig.changeTargetLeader();
+        rig.run(1_000);
+        assertThat(rig.status().transactions()).isEqualTo(CopyStatus.Transactions.VISIBLE);
     }
 
     private long cutFromOffset() {
