@@ -53,9 +53,11 @@ class ExactlyOnceTest {
             status.storage.topic=connect-status
             """;
 
+    /** After a full batch, this connector keeps the file's last lines back until it grows. Its transactions span an interval instead. */
     private static final String CONNECTOR = """
-            {"connector.class": "FileStreamSource", "file": "in.txt", "topic": "out", "batch.size": "10",
-             "exactly.once.support": "required"}""";
+            {"connector.class": "FileStreamSource", "file": "in.txt", "topic": "out", "batch.size": "100000",
+             "exactly.once.support": "required", "transaction.boundary": "interval",
+             "transaction.boundary.interval.ms": "3000"}""";
 
     @TempDir
     Path directory = Path.of("");
