@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.cli.Polling;
 import io.tidemark.client.consumer.GroupConsumer;
+import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.client.producer.TransactionalProducer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -87,6 +91,34 @@ class SecuredMirrorTest {
             east.addUser("bob", "--operation read --topic orders. --prefixed");
             assertThat(east.run("bob", 1, "consume orders.diverged.1 --from earliest"))
                     .contains("orders.diverged.1");
+        }
+    }
+
+    @Test
+    void aUserThatMayNotReadTheOffsetsTopicStillCopiesTransactionsAndOffsets(@TempDir Path directory)
+            throws IOException {
+        try (SecuredSite east = new SecuredSite(directory.resolve("east"), 1);
+                SecuredSite west = new SecuredSite(directory.resolve("west"), 1)) {
+            east.admin("topic create orders --partitions 1");
+            try (TransactionalProducer producer =
+                    TransactionalProducer.create(east.cluster.clientConfig().with("transactional.id", "shop"))) {
+                producer.begin();
+                producer.send(new ProducerRecord(
+                                "orders", OptionalInt.of(0), OptionalLong.empty(), null, new byte[] {'a'}, List.of()))
+                        .join();
+                producer.commit();
+            }
+            east.admin("consume orders --group billing --from earliest --max 1");
+            east.addUser("link", COPYING);
+            east.admin("acl add --user link --operation describe --topic __consumer_offsets");
+            west.addSource(east, "link");
+            west.admin("mirror create dr --sync-interval 200ms --source " + east.cluster.bootstrapServers());
+
+            west.await("mirror failover dr --dry-run -o json", plan -> plan.contains("needs Read on"));
+            west.await("group list", groups -> groups.contains("billing"));
+            west.await("consume orders --from earliest", "a\n"::equals);
+            west.admin("mirror failover dr --yes");
+            assertThat(west.admin("consume orders --from earliest")).isEqualTo("a\n");
         }
     }
 
