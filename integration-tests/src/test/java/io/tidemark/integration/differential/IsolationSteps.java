@@ -4,7 +4,9 @@ package io.tidemark.integration.differential;
 import io.tidemark.integration.differential.TransactionSteps.Producer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
@@ -64,16 +66,17 @@ final class IsolationSteps {
         client.<FetchResponseData>call(request, client.version(ApiKeys.FETCH), response -> {
             var result = response.responses().get(0).partitions().get(0);
             ((MemoryRecords) result.records()).batches().forEach(batch -> batches.add(describe(batch)));
-            long lastOffset = ((MemoryRecords) result.records())
-                    .lastBatch()
-                    .map(RecordBatch::lastOffset)
-                    .orElse(-1L);
+            Map<Long, Long> lastOffsets = new HashMap<>();
+            ((MemoryRecords) result.records())
+                    .batches()
+                    .forEach(batch -> lastOffsets.put(batch.producerId(), batch.lastOffset()));
             result.setRecords(MemoryRecords.EMPTY);
             if (result.abortedTransactions() == null) {
                 result.setAbortedTransactions(new ArrayList<>());
             }
-            // Kafka also lists transactions that begin after the returned batches.
-            result.abortedTransactions().removeIf(aborted -> aborted.firstOffset() > lastOffset);
+            // Kafka also lists transactions of which the response has no batch.
+            result.abortedTransactions()
+                    .removeIf(aborted -> aborted.firstOffset() > lastOffsets.getOrDefault(aborted.producerId(), -1L));
             result.abortedTransactions().forEach(aborted -> aborted.setProducerId(alias(aborted.producerId())));
             result.abortedTransactions().sort(Comparator.comparingLong(aborted -> aborted.firstOffset()));
         });
