@@ -149,6 +149,20 @@ class RestoreTransactionsTest {
         assertThat(restore(RestoreOptions.defaults()).views()).isEqualTo(source.views());
     }
 
+    @Test
+    void theCoordinatorsStateThatAnOlderReleaseBackedUpIsLeftOut() {
+        SourceModel.Topic state = source.create("__transaction_state", 1);
+        state.configs.putAll(Map.of("cleanup.policy", "compact", "unclean.leader.election.enable", "false"));
+        state.write(0, 1);
+        source.backUp();
+
+        assertThat(restore(RestoreOptions.defaults()).views()).containsOnlyKeys("debits", "credits");
+        assertThat(warnings(RestoreOptions.defaults()))
+                .singleElement()
+                .asString()
+                .contains("__transaction_state");
+    }
+
     private long writePlain(int number) {
         effectiveMs.put(
                 "plain" + number, debits.put(0, ("plain" + number).getBytes(StandardCharsets.UTF_8), new byte[1]));

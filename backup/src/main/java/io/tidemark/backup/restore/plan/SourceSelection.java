@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 
 /** Chooses the topics and timelines of a point in time, and checks that the backup covers it. */
 final class SourceSelection {
+    private static final String TRANSACTION_STATE = "__transaction_state";
     private static final int WINDOWS_SHOWN = 3;
     /** Topics of a healthy backup differ by one interval. */
     private static final long LAG_WARNING_MS = 60_000;
@@ -83,7 +84,9 @@ final class SourceSelection {
         for (long atMs : options.byRecordTime() ? List.of(timeMs, horizonMs) : List.of(timeMs)) {
             holders.at(atMs).forEach((name, holder) -> {
                 TopicHistory topic = holder.topic();
-                if (options.selects(name)
+                if (options.selects(name) && isTransactionState(topic)) {
+                    findings.warning("Topic " + name + " is left out, because a cluster creates its own.");
+                } else if (options.selects(name)
                         && !isAbandoned(topic, atMs)
                         && !sources.containsKey(name)
                         && taken.add(topic.id())) {
@@ -215,9 +218,19 @@ final class SourceSelection {
 
     private List<TopicHistory> candidates() {
         return catalog.topics().stream()
+                .filter(topic -> !isTransactionState(topic))
                 .filter(topic -> topic.versions().stream()
                         .anyMatch(version -> options.selects(version.settings().name())))
                 .toList();
+    }
+
+    /** Release 0.2.0 backs up the coordinators' state like a user's topic of that name. Only the fixed settings tell them apart. */
+    private boolean isTransactionState(TopicHistory topic) {
+        TopicSettings settings = topic.latest().settings();
+        return settings.name().equals(TRANSACTION_STATE)
+                && settings.isCompacted()
+                && "false".equals(settings.configs().get("unclean.leader.election.enable"))
+                && !options.renames().containsKey(TRANSACTION_STATE);
     }
 
     private boolean isExact(TopicHistory topic, long timeMs) {
