@@ -10,11 +10,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.engine.log.memory.MemoryLogStore;
+import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.transaction.TransactionRequests;
+import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.TransactionTopic;
 import io.tidemark.engine.transaction.Participants;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.AbortTransactionRequest;
+import io.tidemark.v1.ListTransactionsRequest;
 import io.tidemark.v1.ProducerEpoch;
 import io.tidemark.v1.TransactionCall;
 import io.tidemark.v1.TransactionCallBatch;
@@ -33,7 +38,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -208,6 +215,32 @@ class TransactionBrokersTest {
         ClusterClient.await("both are counted", () -> orphans() == 2);
         assertThat(known.end(true)).isEqualTo(ERROR_CODE_UNSPECIFIED);
         assertCommitted(known, "known", "kept");
+    }
+
+    @Test
+    void aSlowListingHoldsUpNoCommit() throws Exception {
+        create("listed", 1);
+        TransactionClient producer = new TransactionClient(BROKERS, client, "listed");
+        producer.write("listed", "value");
+        int node = producer.coordinator();
+        CompletableFuture<Boolean> committed = new CompletableFuture<>();
+        AtomicBoolean isListing = new AtomicBoolean();
+        Authorizer slow = (context, permission, id) -> {
+            isListing.set(true);
+            return committed.join();
+        };
+        TransactionRequests requests = new TransactionRequests(
+                BROKERS.role(node).transactions().host(), () -> BROKERS.imageOf(node), Clock.system(), slow);
+
+        try {
+            ClusterClient.await("a listing is under way", () -> {
+                var unused = requests.list(RequestContext.LOCAL, ListTransactionsRequest.getDefaultInstance());
+                return isListing.get();
+            });
+            assertThat(producer.end(true)).isEqualTo(ERROR_CODE_UNSPECIFIED);
+        } finally {
+            committed.complete(true);
+        }
     }
 
     @Test

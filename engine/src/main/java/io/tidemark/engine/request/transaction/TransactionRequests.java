@@ -13,6 +13,7 @@ import io.tidemark.engine.request.RejectedRequestException;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.TopicAccess;
 import io.tidemark.engine.runtime.Clock;
+import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.engine.runtime.TransactionHost;
 import io.tidemark.engine.runtime.TransactionTopic;
 import io.tidemark.engine.transaction.Participants;
@@ -44,6 +45,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +69,10 @@ public final class TransactionRequests {
     private final Authorizer authorizer;
     private final TopicAccess topics;
     private final TransactionViews views;
+
+    /** A listing visits every id and needs no permission, so it must not use the coordinators' thread. This one ends when idle. */
+    private final Executor listings = new ThreadPoolExecutor(
+            0, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new NamedThreads("tidemark-transaction-list"));
 
     /** Creates the operations on one broker's coordinators. */
     public TransactionRequests(TransactionHost host, Supplier<ClusterImage> image, Clock clock, Authorizer authorizer) {
@@ -204,7 +213,7 @@ public final class TransactionRequests {
     public CompletionStage<ListTransactionsResponse> list(RequestContext context, ListTransactionsRequest request) {
         ControlLimits.check(
                 (long) request.getProducerIdsCount() + request.getStatesCount(), ControlLimits.ENTRIES_MAX, "filters");
-        return host.readAll().thenApply(read -> views.listing(context, request, read));
+        return host.readAll().thenApplyAsync(read -> views.listing(context, request, read), listings);
     }
 
     /** Describes an id, without the topics and groups that the caller may not describe. */
