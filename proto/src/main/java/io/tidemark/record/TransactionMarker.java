@@ -8,7 +8,7 @@ import java.util.List;
  * The end of a transaction in one partition. It is stored as Kafka's control batch, with the commit time as its timestamp. The
  * record has one header, {@code txn}: the number and the transaction's first offset in the partition, both int64.
  *
- * @param number counts the producer's transactions; not negative
+ * @param number rises with each of the producer's transactions; not negative
  * @param commitTimeMs when the outcome was decided, in epoch milliseconds; the same in all markers of a transaction
  */
 public record TransactionMarker(

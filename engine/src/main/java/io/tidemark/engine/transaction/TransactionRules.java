@@ -144,8 +144,9 @@ final class TransactionRules {
         }
         TransactionRecord.Builder next = record.toBuilder().addAllParticipants(fresh);
         if (!isOpen(record)) {
+            // Participants refuse a number that has ended, so it must rise even if this record's successors were lost.
             next.setState(TRANSACTION_STATE_ONGOING)
-                    .setNumber(record.getNumber() + 1)
+                    .setNumber(Math.max(record.getNumber() + 1, wallMs))
                     .setStartTimeMs(wallMs)
                     .clearPrevious()
                     .setForced(false);

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** One coordinator with its log and its participants. Appends and markers complete only when the test says so. */
 final class CoordinatorDriver {
     static final String ID = "app";
+    static final long START_MS = 1_000_000_000;
     static final int TIMEOUT_MS = 10_000;
     static final int MAX_TIMEOUT_MS = 60_000;
     static final long EXPIRATION_MS = 600_000;
@@ -31,7 +32,7 @@ final class CoordinatorDriver {
     final List<TransactionMarker> sent = new ArrayList<>();
     final List<List<StateRecord>> batches = new ArrayList<>();
     long nextProducerId = 100;
-    long wallMs = 1_000_000_000;
+    long wallMs = START_MS;
 
     private final Map<Long, Reply> replies = new HashMap<>();
     private final Deque<TransactionEffect.SendMarker> undelivered = new ArrayDeque<>();
@@ -225,6 +226,12 @@ final class CoordinatorDriver {
         TransactionRecord.Builder record = record().toBuilder();
         record.getProducerBuilder().setEpoch(epoch);
         stored = stored.with(new StateRecord.Id(ID, record.build()));
+        failOver();
+    }
+
+    /** Loses everything that was stored after this state. */
+    void rollBack(Transactions earlier) {
+        stored = earlier;
         failOver();
     }
 

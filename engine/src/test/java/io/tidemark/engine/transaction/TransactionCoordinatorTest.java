@@ -2,6 +2,7 @@
 package io.tidemark.engine.transaction;
 
 import static io.tidemark.engine.transaction.CoordinatorDriver.ID;
+import static io.tidemark.engine.transaction.CoordinatorDriver.START_MS;
 import static io.tidemark.engine.transaction.CoordinatorDriver.TIMEOUT_MS;
 import static io.tidemark.engine.transaction.CoordinatorDriver.addOn;
 import static io.tidemark.engine.transaction.CoordinatorDriver.end;
@@ -43,7 +44,7 @@ class TransactionCoordinatorTest {
         driver.commitAppends();
 
         assertThat(List.of(first, repeated, verified))
-                .allMatch(reply -> reply.result().getNumber() == 1);
+                .allMatch(reply -> reply.result().getNumber() == START_MS);
         assertThat(driver.record().getParticipantsList()).containsExactly(partition(0));
     }
 
@@ -60,7 +61,7 @@ class TransactionCoordinatorTest {
         assertThat(commit.result().getProducer()).isEqualTo(pair(100, 1));
         TransactionMarker.Builder marker = TransactionMarker.newBuilder()
                 .setProducer(pair(100, 1))
-                .setNumber(1)
+                .setNumber(START_MS)
                 .setCommit(true)
                 .setCommitTimeMs(driver.wallMs);
         assertThat(driver.sent)
@@ -85,8 +86,23 @@ class TransactionCoordinatorTest {
         assertThat(next).allMatch(Reply::isWaiting);
         driver.settle();
 
-        assertThat(next).allMatch(reply -> reply.result().getNumber() == 2);
+        assertThat(next).allMatch(reply -> reply.result().getNumber() == START_MS + 1);
         assertThat(driver.batches).singleElement().matches(batch -> batch.size() == 1);
+    }
+
+    @Test
+    void aCoordinatorThatLostRecordsGrantsNumbersThatParticipantsHaveNotEnded() {
+        Transactions earlier = driver.stored();
+        for (int i = 0; i < 10; i++) {
+            driver.call(addOn(1, producer, List.of(partition(0))));
+            driver.call(endOn(1, producer, true));
+            driver.pass(1);
+        }
+
+        driver.rollBack(earlier);
+
+        long number = driver.call(grant(driver.start(), partition(0))).getNumber();
+        assertThat(driver.sent).hasSize(10).allMatch(marker -> marker.getNumber() < number);
     }
 
     @Test
@@ -121,7 +137,7 @@ class TransactionCoordinatorTest {
         driver.settle();
 
         assertThat(driver.sent).containsExactly(driver.sent.get(0), driver.sent.get(0));
-        assertThat(driver.call(grant(pair(100, 1), partition(0))).getNumber()).isEqualTo(2);
+        assertThat(driver.call(grant(pair(100, 1), partition(0))).getNumber()).isEqualTo(START_MS + 500);
     }
 
     @ParameterizedTest
@@ -220,7 +236,7 @@ class TransactionCoordinatorTest {
         Reply granted = driver.send(grant(producer, partition(0)));
         driver.load();
         driver.commitAppends();
-        assertThat(granted.result().getNumber()).isEqualTo(1);
+        assertThat(granted.result().getNumber()).isEqualTo(START_MS);
 
         List<Reply> open = List.of(
                 driver.send(grant(producer, partition(1))), driver.send(end(producer, true)), driver.send(init(null)));
@@ -237,7 +253,7 @@ class TransactionCoordinatorTest {
         driver.commitAppends();
         driver.deferMarker();
         driver.deferMarker();
-        assertThat(driver.call(grant(pair(100, 1), partition(2))).getNumber()).isEqualTo(2);
+        assertThat(driver.call(grant(pair(100, 1), partition(2))).getNumber()).isEqualTo(START_MS + 1);
         driver.call(end(pair(100, 1), false));
         driver.pass(0);
         driver.commitAppends();
@@ -257,7 +273,7 @@ class TransactionCoordinatorTest {
         driver.settle();
 
         assertThat(driver.sent).isEqualTo(due);
-        assertThat(blocked.result().getNumber()).isEqualTo(3);
+        assertThat(blocked.result().getNumber()).isEqualTo(driver.wallMs);
         restoreOther.run();
         driver.settle();
         driver.call(end(pair(100, 2), true));

@@ -3,6 +3,7 @@ package io.tidemark.engine.transaction;
 
 import static io.tidemark.engine.transaction.CoordinatorDriver.ID;
 import static io.tidemark.engine.transaction.CoordinatorDriver.MAX_TIMEOUT_MS;
+import static io.tidemark.engine.transaction.CoordinatorDriver.START_MS;
 import static io.tidemark.engine.transaction.CoordinatorDriver.TIMEOUT_MS;
 import static io.tidemark.engine.transaction.CoordinatorDriver.addOn;
 import static io.tidemark.engine.transaction.CoordinatorDriver.end;
@@ -111,7 +112,7 @@ class TransactionRulesTest {
         var verify = new TransactionRequest.Verify(ID, producer, partition(0));
         assertThat(driver.errorOf(verify)).isEqualTo(ERROR_CODE_INVALID_TRANSACTION_STATE);
         driver.call(addOn(1, producer, List.of(partition(0))));
-        assertThat(driver.call(verify).getNumber()).isEqualTo(1);
+        assertThat(driver.call(verify).getNumber()).isEqualTo(START_MS);
 
         Reply aborted = driver.send(endOn(1, producer, false));
         driver.commitAppends();
@@ -125,13 +126,13 @@ class TransactionRulesTest {
         driver.call(addOn(1, producer, List.of(partition(0))));
         driver.send(endOn(1, producer, true));
 
-        assertThat(driver.call(grant(producer, partition(0))).getNumber()).isEqualTo(2);
+        assertThat(driver.call(grant(producer, partition(0))).getNumber()).isEqualTo(START_MS + 1);
         assertThat(driver.errorOf(endOn(1, producer, true))).isEqualTo(ERROR_CODE_CONCURRENT_TRANSACTIONS);
         driver.call(end(producer, false));
 
         assertThat(driver.sent)
-                .extracting(marker -> marker.getNumber() + " " + marker.getCommit())
-                .containsExactly("1 true", "2 false");
+                .extracting(marker -> (marker.getNumber() - START_MS) + " " + marker.getCommit())
+                .containsExactly("0 true", "1 false");
     }
 
     @Test
