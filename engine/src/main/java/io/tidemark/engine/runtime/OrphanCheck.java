@@ -3,14 +3,22 @@ package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.transaction.Participants;
 import io.tidemark.engine.transaction.Results;
+import io.tidemark.v1.TransactionInfo;
 import io.tidemark.v1.TransactionMarker;
 import io.tidemark.v1.TransactionParticipant;
 import io.tidemark.v1.TransactionResult;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,23 +32,25 @@ final class OrphanCheck {
     private static final Logger LOG = LoggerFactory.getLogger(OrphanCheck.class);
 
     private final Clock clock;
-    private final LocalParticipants participants;
-    private final TransactionCaller caller;
+    private final Calls calls;
     private final TransactionCounts counts;
     private final long intervalMs;
+    /** For each old transaction, the start times of the coordinator's transactions that it can be. */
+    private final Map<TransactionMarker, Set<Long>> possibleStarts = new HashMap<>();
+
     private volatile boolean isChecking;
     private volatile Set<TransactionMarker> seen = new HashSet<>();
     private long nextMs = Long.MIN_VALUE;
 
-    OrphanCheck(
-            Clock clock,
-            LocalParticipants participants,
-            TransactionCaller caller,
-            TransactionCounts counts,
-            long intervalMs) {
+    /** {@link LocalParticipants#open}, {@link TransactionCaller#lookUp} and {@link LocalParticipants#write}. */
+    record Calls(
+            Supplier<CompletionStage<List<TransactionMarker>>> open,
+            Function<List<Long>, CompletionStage<TransactionResult>> lookUp,
+            BiConsumer<TransactionMarker, Consumer<TransactionResult>> write) {}
+
+    OrphanCheck(Clock clock, Calls calls, TransactionCounts counts, long intervalMs) {
         this.clock = clock;
-        this.participants = participants;
-        this.caller = caller;
+        this.calls = calls;
         this.counts = counts;
         this.intervalMs = intervalMs;
     }
@@ -49,8 +59,7 @@ final class OrphanCheck {
         if (nowMs >= nextMs && !isChecking) {
             nextMs = nowMs + intervalMs;
             isChecking = true;
-            var unused =
-                    participants.open().thenCompose(this::check).whenComplete((done, failure) -> isChecking = false);
+            var unused = calls.open.get().thenCompose(this::check).whenComplete((done, failure) -> isChecking = false);
         }
     }
 
@@ -58,6 +67,7 @@ final class OrphanCheck {
     private CompletionStage<Void> check(List<TransactionMarker> open) {
         List<TransactionMarker> old = open.stream().filter(seen::contains).toList();
         seen = new HashSet<>(open);
+        possibleStarts.keySet().retainAll(seen);
         CompletionStage<Void> done = CompletableFuture.allOf();
         for (int from = 0; from < old.size(); from += PRODUCERS_MAX) {
             List<TransactionMarker> some = old.subList(from, Math.min(old.size(), from + PRODUCERS_MAX));
@@ -68,16 +78,26 @@ final class OrphanCheck {
 
     /** None unless every coordinator responds. */
     private CompletionStage<List<TransactionMarker>> unknownOf(List<TransactionMarker> old) {
-        return caller.lookUp(
-                        old.stream().map(OrphanCheck::producerOf).distinct().toList())
-                .thenApply(result -> {
-                    Set<Long> known = new HashSet<>();
-                    result.getTransactionsList()
-                            .forEach(each -> known.add(each.getProducer().getProducerId()));
-                    return old.stream()
-                            .filter(abort -> Results.isOk(result) && !known.contains(producerOf(abort)))
-                            .toList();
-                });
+        return calls.lookUp
+                .apply(old.stream().map(OrphanCheck::producerOf).distinct().toList())
+                .thenApply(result -> Results.isOk(result) ? unknownOf(old, result.getTransactionsList()) : List.of());
+    }
+
+    /** A busy producer always has some transaction. The one that is open here would be the same in every lookup. */
+    private List<TransactionMarker> unknownOf(List<TransactionMarker> old, List<TransactionInfo> known) {
+        Map<Long, Set<Long>> starts = new HashMap<>();
+        known.forEach(each -> starts.computeIfAbsent(each.getProducer().getProducerId(), id -> new HashSet<>())
+                .add(each.getStartTimeMs()));
+        List<TransactionMarker> unknown = new ArrayList<>();
+        for (TransactionMarker abort : old) {
+            Set<Long> now = starts.getOrDefault(producerOf(abort), Set.of());
+            Set<Long> possible = possibleStarts.computeIfAbsent(abort, first -> new HashSet<>(now));
+            possible.retainAll(now);
+            if (possible.isEmpty()) {
+                unknown.add(abort);
+            }
+        }
+        return unknown;
     }
 
     private static long producerOf(TransactionMarker marker) {
@@ -88,8 +108,8 @@ final class OrphanCheck {
     private CompletionStage<Void> abortIfStillOpen(List<TransactionMarker> unknown) {
         return unknown.isEmpty()
                 ? CompletableFuture.allOf()
-                : participants
-                        .open()
+                : calls.open
+                        .get()
                         .thenCompose(open -> CompletableFuture.allOf(unknown.stream()
                                 .filter(new HashSet<>(open)::contains)
                                 .map(this::abort)
@@ -98,12 +118,12 @@ final class OrphanCheck {
 
     private CompletableFuture<TransactionResult> abort(TransactionMarker abort) {
         CompletableFuture<TransactionResult> done = new CompletableFuture<>();
-        participants.write(abort.toBuilder().setCommitTimeMs(clock.wallMs()).build(), result -> {
+        calls.write.accept(abort.toBuilder().setCommitTimeMs(clock.wallMs()).build(), result -> {
             if (Results.isOk(result)) {
                 counts.onOrphanAborted();
                 TransactionParticipant where = abort.getParticipant();
                 LOG.warn(
-                        "Aborted a transaction of producer {} in {} that no coordinator knows; {} has lost records",
+                        "Aborted a transaction of producer {} in {} that no coordinator knows; its marker or records of {} were lost",
                         producerOf(abort),
                         where.hasGroupId() ? "group " + where.getGroupId() : Participants.partition(where),
                         TransactionTopic.NAME);

@@ -125,7 +125,11 @@ public final class TransactionHost implements ImageListener {
         pending = new PendingRequests(settings.memoryBytes());
         participants = new LocalParticipants(parts.partitions(), parts.groups(), parts.metadata()::image);
         caller = new TransactionCaller(thread, this::send, parts.groups(), parts.metadata()::image);
-        orphans = new OrphanCheck(parts.clock(), participants, caller, counts, settings.orphanCheckIntervalMs());
+        orphans = new OrphanCheck(
+                parts.clock(),
+                new OrphanCheck.Calls(participants::open, caller::lookUp, participants::write),
+                counts,
+                settings.orphanCheckIntervalMs());
     }
 
     /** Follows the image from here on. */
