@@ -111,6 +111,7 @@ final class LeaderTransactions {
         if (number < 0) {
             refuse(producerId, waiting.claim::equals, ReplicaError.INVALID_TRANSACTION_STATE, nowMs, out);
         } else if (isAboveLastMarker(producerId, number)) {
+            abortAbandoned(producerId, waiting.claim, number, nowMs, out);
             grants.put(producerId, waiting.claim);
             parked.remove(producerId);
             waiting.inputs.forEach(input -> resume(input, nowMs, out));
@@ -122,6 +123,22 @@ final class LeaderTransactions {
         } else {
             // A deposed coordinator may have answered, so the producer retries.
             refuse(producerId, waiting.claim::equals, ReplicaError.NOT_ENOUGH_REPLICAS, nowMs, out);
+        }
+    }
+
+    /**
+     * A transaction that is still open when a later epoch gets a grant has lost its marker, for example in an unclean election.
+     * Its outcome is unknown, and must not become that of the granted transaction.
+     */
+    private void abortAbandoned(long producerId, Claim claim, long number, long nowMs, Effects out) {
+        ProducerTransaction known = log.producers().transactionOf(producerId);
+        short epoch = log.producers().epochOf(producerId);
+        if (known.isOpen() && epoch < claim.producerEpoch && number > 0 && leadership.isWritable()) {
+            long wallMs = log.arrivals().wallMs();
+            writes.append(
+                    new TransactionMarker(producerId, epoch, number - 1, false, wallMs).toBatch(known.openOffset()),
+                    nowMs,
+                    out);
         }
     }
 
@@ -157,7 +174,12 @@ final class LeaderTransactions {
                 ProduceInput.ACKS_ALL,
                 OptionalInt.empty(),
                 input.deadlineMs());
-        if (!isAboveLastMarker(marker.producerId(), marker.number())) {
+        // Only the leader that granted the open transaction knows its number, and can tell a delayed marker from its
+        // own.
+        ReplicaError fenced = LeaderWrites.fence(input.leaderEpoch(), leadership.leaderEpoch);
+        if (fenced != null) {
+            leadership.reject(input.replyToken(), fenced, false, out);
+        } else if (!isAboveLastMarker(marker.producerId(), marker.number())) {
             // As for any duplicate, the original may not be committed yet (guard G11).
             writes.await(write, known.markerOffset(), known.markerOffset() + 1, true, out);
         } else if (!log.transactions().isOpen(known) && !(leadership.isWritable() && input.hasRoom())) {

@@ -112,13 +112,17 @@ final class LeaderWrites {
     }
 
     void append(ProduceInput input, long nowMs, Effects out) {
-        ByteBuffer batch = input.batch();
         long baseOffset = log.nextOffset();
-        RecordBatch.setBaseOffset(batch, baseOffset);
+        append(input.batch(), nowMs, out);
+        await(input, baseOffset, log.nextOffset(), false, out);
+    }
+
+    /** Appends a batch for which nobody waits. */
+    void append(ByteBuffer batch, long nowMs, Effects out) {
+        RecordBatch.setBaseOffset(batch, log.nextOffset());
         RecordBatch.setLeaderEpoch(batch, leadership.leaderEpoch);
         int flags = leadership.assignment().access().exactArrivals() ? ArrivalStamp.EXACT : 0;
         log.append(batch, log.arrivals().stamp(flags), nowMs, out);
-        await(input, baseOffset, log.nextOffset(), false, out);
     }
 
     void await(ProduceInput input, long baseOffset, long endOffset, boolean duplicate, Effects out) {

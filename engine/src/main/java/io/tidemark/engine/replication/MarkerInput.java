@@ -2,17 +2,20 @@
 package io.tidemark.engine.replication;
 
 import io.tidemark.record.TransactionMarker;
+import java.util.OptionalInt;
 
 /**
  * A request to end a transaction. It is answered like an acks=all write.
  *
+ * @param leaderEpoch the leader epoch that the sender has addressed, if any
  * @param deadlineMs when waiting for replicas ends, in the shard's clock
  * @param hasRoom false if the marker would add a producer for which there is no memory
  */
-public record MarkerInput(long replyToken, TransactionMarker marker, long deadlineMs, boolean hasRoom) {
+public record MarkerInput(
+        long replyToken, TransactionMarker marker, OptionalInt leaderEpoch, long deadlineMs, boolean hasRoom) {
 
-    /** A marker for which there is room. */
+    /** A marker for any leader epoch, for which there is room. */
     public MarkerInput(long replyToken, TransactionMarker marker, long deadlineMs) {
-        this(replyToken, marker, deadlineMs, true);
+        this(replyToken, marker, OptionalInt.empty(), deadlineMs, true);
     }
 }

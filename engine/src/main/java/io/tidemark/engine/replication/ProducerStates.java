@@ -187,6 +187,12 @@ public final class ProducerStates {
                 .map(id -> Objects.requireNonNull(windows.get(id)).snapshot());
     }
 
+    /** -1 for an unknown producer. */
+    short epochOf(long producerId) {
+        ProducerWindow window = windows.get(producerId);
+        return window == null ? -1 : window.producerEpoch;
+    }
+
     ProducerTransaction transactionOf(long producerId) {
         ProducerWindow window = windows.get(producerId);
         return window == null ? ProducerTransaction.NONE : window.transaction;

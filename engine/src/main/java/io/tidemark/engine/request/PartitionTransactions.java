@@ -17,6 +17,7 @@ import io.tidemark.v1.ErrorCode;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -46,7 +47,12 @@ public final class PartitionTransactions implements LedPartitions {
      *     with an error after which the marker has to be sent again, to the current leader
      */
     @Override
-    public void writeMarker(PartitionKey key, TransactionMarker marker, int timeoutMs, Consumer<ErrorCode> answer) {
+    public void writeMarker(
+            PartitionKey key,
+            TransactionMarker marker,
+            OptionalInt leaderEpoch,
+            int timeoutMs,
+            Consumer<ErrorCode> answer) {
         ProduceReply reply = new ProduceReply() {
             @Override
             public void completed(Effect.CompleteProduce result) {
@@ -61,7 +67,8 @@ public final class PartitionTransactions implements LedPartitions {
         PartitionShard shard = directory.shardFor(key);
         shard.deliver(key, reply, (host, nowMs) -> {
             boolean hasRoom = shard.producerQuota().admitsMarker(host, marker.producerId(), limits, nowMs);
-            host.writeMarker(reply, token -> new MarkerInput(token, marker, nowMs + timeoutMs, hasRoom), nowMs);
+            host.writeMarker(
+                    reply, token -> new MarkerInput(token, marker, leaderEpoch, nowMs + timeoutMs, hasRoom), nowMs);
         });
     }
 

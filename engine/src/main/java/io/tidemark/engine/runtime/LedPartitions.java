@@ -7,13 +7,19 @@ import io.tidemark.record.TransactionMarker;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** The transactions in the partitions that this broker leads. Thread-safe and non-blocking. */
 public interface LedPartitions {
     /** Writes a marker. {@code done} gets {@code ERROR_CODE_UNSPECIFIED} once it, or an earlier copy, is committed. */
-    void writeMarker(PartitionKey key, TransactionMarker marker, int timeoutMs, Consumer<ErrorCode> done);
+    void writeMarker(
+            PartitionKey key,
+            TransactionMarker marker,
+            OptionalInt leaderEpoch,
+            int timeoutMs,
+            Consumer<ErrorCode> done);
 
     /** The open transactions of each partition. */
     CompletionStage<Map<PartitionKey, List<OpenTransaction>>> open();

@@ -20,6 +20,7 @@ import io.tidemark.v1.TransactionParticipant;
 import io.tidemark.v1.TransactionResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -60,8 +61,14 @@ record LocalParticipants(LedPartitions partitions, GroupHost groups, Supplier<Cl
                     marker.getNumber(),
                     marker.getCommit(),
                     marker.getCommitTimeMs());
+            OptionalInt leaderEpoch =
+                    marker.hasLeaderEpoch() ? OptionalInt.of(marker.getLeaderEpoch()) : OptionalInt.empty();
             partitions.writeMarker(
-                    key, stored, TransactionCoordinator.WAIT_MS, error -> done.accept(Results.failed(error, "")));
+                    key,
+                    stored,
+                    leaderEpoch,
+                    TransactionCoordinator.WAIT_MS,
+                    error -> done.accept(Results.failed(error, "")));
         }
     }
 

@@ -230,12 +230,24 @@ public final class TransactionCaller implements TransactionGrants {
         Consumer<TransactionResult> done = result -> thread.execute(() -> onResult(call, attempt, result));
         BrokerImage broker = image.brokers().get(call.leader);
         if (broker != null) {
-            peers.send(broker, call.call, done);
+            peers.send(broker, addressed(call.call), done);
         } else if (call.call.hasMarker() && isGone(call.call.getMarker().getParticipant())) {
             done.accept(Results.DONE);
         } else {
             done.accept(UNREACHABLE);
         }
+    }
+
+    /** A partition's marker names the leader epoch, so that a delayed copy has no effect on a later leader. */
+    private TransactionCall addressed(TransactionCall call) {
+        PartitionKey key =
+                call.hasMarker() ? Participants.partition(call.getMarker().getParticipant()) : null;
+        PartitionImage partition = key == null ? null : image.partition(key);
+        return partition == null
+                ? call
+                : call.toBuilder()
+                        .setMarker(call.getMarker().toBuilder().setLeaderEpoch(partition.leaderEpoch()))
+                        .build();
     }
 
     /**

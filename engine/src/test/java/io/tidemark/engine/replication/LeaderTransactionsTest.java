@@ -172,6 +172,43 @@ class LeaderTransactionsTest {
     }
 
     @Test
+    void aDelayedMarkerThatWasNeverWrittenLeavesAnInheritedTransactionOpen() {
+        ProducerStates.Snapshot producer =
+                new ProducerStates.Snapshot(PRODUCER, (short) 1, List.of(), -1, -1, new ProducerTransaction(3, -1, -1));
+        EpochHistory epochs = new EpochHistory();
+        epochs.assign(1, 0);
+        ReplicaFixture successor =
+                ReplicaFixture.over(new RecoveredLog(0, 4, 4, 4, epochs, ProducerStates.of(List.of(producer))));
+        successor.assign(assigned().epochs(2, 2));
+
+        assertOnlyRefuses(successor.marker(90, marker(1, 4, false), 1), ReplicaError.FENCED_LEADER_EPOCH);
+        assertThat(successor.replica.transactions().open()).hasSize(1);
+
+        successor.marker(91, marker(2, 5, true), 2);
+        assertThat(successor.replica.transactions().open()).isEmpty();
+    }
+
+    @Test
+    void aTransactionWhoseMarkerWasLostIsAbortedBeforeTheNextEpochWrites() {
+        append(leader.grant(asked(send(0, 0, VERSION_2)), 3));
+
+        List<Effect> next = leader.grant(asked(send(1, 0, VERSION_2)), 4);
+
+        assertThat(all(Effect.AppendBatch.class, next))
+                .map(Effect.AppendBatch::batch)
+                .satisfiesExactly(
+                        abort -> assertThat(TransactionMarker.of(abort).isCommit())
+                                .isFalse(),
+                        data -> assertThat(RecordBatch.isTransactionalData(data))
+                                .isTrue());
+        append(next);
+        replicate();
+        assertThat(stableOffset()).isEqualTo(2);
+        end(marker(2, 4, true));
+        assertThat(stableOffset()).isEqualTo(4);
+    }
+
+    @Test
     void aRepeatedMarkerSucceedsAndTheStableOffsetMovesOnlyWhenTheOriginalCommits() {
         open(0, 0);
         append(leader.marker(90, marker(0, 0, true)));

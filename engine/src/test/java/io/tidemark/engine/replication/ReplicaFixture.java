@@ -109,6 +109,11 @@ final class ReplicaFixture {
         return take(() -> replica.onMarker(new MarkerInput(token, marker, FAR), nowMs, effects::add));
     }
 
+    List<Effect> marker(long token, TransactionMarker marker, int leaderEpoch) {
+        MarkerInput input = new MarkerInput(token, marker, OptionalInt.of(leaderEpoch), FAR, true);
+        return take(() -> replica.onMarker(input, nowMs, effects::add));
+    }
+
     List<Effect> importing(ImportInput input) {
         return take(() -> replica.onImport(input, nowMs, effects::add));
     }

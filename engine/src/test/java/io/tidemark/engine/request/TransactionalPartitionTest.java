@@ -116,7 +116,11 @@ class TransactionalPartitionTest {
         long number = numbers.merge(producerId, 1L, Long::sum) - 1;
         Outcome<ErrorCode> outcome = new Outcome<>();
         transactions.writeMarker(
-                KEY, new TransactionMarker(producerId, (short) 0, number, isCommit, TIME_MS), 1_000, outcome::respond);
+                KEY,
+                new TransactionMarker(producerId, (short) 0, number, isCommit, TIME_MS),
+                OptionalInt.empty(),
+                1_000,
+                outcome::respond);
         assertThat(await(outcome)).isEqualTo(ERROR_CODE_UNSPECIFIED);
     }
 
@@ -312,14 +316,24 @@ class TransactionalPartitionTest {
                 new PartitionTransactions(broker.path().directory(), new MemoryLimits(40_000, 40_000));
         List<ErrorCode> answers = new ArrayList<>();
         for (int id = 0; id < 100; id++) {
-            small.writeMarker(KEY, new TransactionMarker(id, (short) 0, 0, true, TIME_MS), 1_000, answers::add);
+            small.writeMarker(
+                    KEY,
+                    new TransactionMarker(id, (short) 0, 0, true, TIME_MS),
+                    OptionalInt.empty(),
+                    1_000,
+                    answers::add);
         }
         broker.run();
         broker.advance(2_000);
         answers.clear();
 
         for (int id = 0; id < 100; id++) {
-            small.writeMarker(KEY, new TransactionMarker(id, (short) 0, 0, true, TIME_MS), 1_000, answers::add);
+            small.writeMarker(
+                    KEY,
+                    new TransactionMarker(id, (short) 0, 0, true, TIME_MS),
+                    OptionalInt.empty(),
+                    1_000,
+                    answers::add);
         }
         broker.run();
 
