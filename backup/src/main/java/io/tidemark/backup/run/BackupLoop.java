@@ -155,6 +155,7 @@ final class BackupLoop implements AutoCloseable {
             Map<UUID, TopicSettings> topics = source.topics();
             long afterMs = source.nowMs();
             requireVisible(topics.keySet());
+            requireSameHistory(topics.keySet());
             source.acls().ifPresent(current -> acls.save(beforeMs, current));
             capture.onListing(topics, new Window(Math.min(beforeMs, afterMs), afterMs));
             listingProblem = null;
@@ -178,6 +179,24 @@ final class BackupLoop implements AutoCloseable {
                                 + "; grant Read on it, or leave it out of the topic filter",
                         Outcome.NOT_WRITTEN);
             }
+        }
+    }
+
+    /**
+     * A cluster that is formatted again may keep its id. Its backup would record every topic as deleted, and a prune would
+     * remove them. The topic of group offsets reveals this, because nobody can delete it.
+     */
+    private void requireSameHistory(Set<UUID> listed) {
+        List<TopicHistory> active = capture.catalog().topics().stream()
+                .filter(TopicHistory::isActive)
+                .toList();
+        if (active.stream().anyMatch(topic -> topic.name().equals(TopicSettings.GROUP_OFFSETS))
+                && active.stream().noneMatch(topic -> listed.contains(topic.id()))) {
+            throw new BackupException(
+                    BackupException.Kind.WRONG_CLUSTER,
+                    "The cluster has none of the repository's topics, not even " + TopicSettings.GROUP_OFFSETS
+                            + ", so it was created again under the same id. Restore from this repository, and back up"
+                            + " to a new location.");
         }
     }
 

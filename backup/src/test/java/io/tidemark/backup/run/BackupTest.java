@@ -228,6 +228,23 @@ class BackupTest {
     }
 
     @Test
+    void refusesAClusterThatWasCreatedAgainUnderTheSameId() {
+        orders.fill(5);
+        source.define(TopicSettings.GROUP_OFFSETS, 1, Map.of());
+        source.backUp(store);
+        ModelSource reinstalled = new ModelSource("east");
+
+        Stored.assertFails(BackupException.Kind.WRONG_CLUSTER, "created again", () -> reinstalled.backUp(store));
+
+        assertThat(Stored.catalog(store).topics()).hasSize(2).allMatch(topic -> topic.isActive());
+        source.delete("orders");
+        source.backUp(store);
+        assertThat(Stored.catalog(store).topicsAt(source.nowMs()))
+                .as("deleting every topic is not mistaken for it")
+                .doesNotContainKey("orders");
+    }
+
+    @Test
     void anOfflinePartitionFailsASingleRunAfterTheOthersAreSaved() {
         orders.fill(5);
         source.logs("orders").get(1).setOffline(true);
