@@ -273,6 +273,9 @@ final class BrokerRole {
             parts.fatal().onFatal("log recovery failed: " + failed.getMessage(), failed);
             return;
         }
+        if (config.get(ConfigKey.FORMAT_IF_EMPTY) && !mayRegister(recovered)) {
+            return;
+        }
         VolumeStamp.Found volume;
         StopReport report;
         try {
@@ -300,6 +303,19 @@ final class BrokerRole {
         started.start(health.checks(), outage);
         groups.start();
         transactions.host().start();
+    }
+
+    private boolean mayRegister(List<RecoveredPartition> recovered) {
+        try {
+            String problem = new OrphanedVolume(directory, recovered).check(parts.metadata(), progress);
+            if (!problem.isEmpty()) {
+                parts.fatal().onFatal(problem, null);
+            }
+            return problem.isEmpty();
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     /** The order matters: while the boot id is the old one, a lost report is no loss. */

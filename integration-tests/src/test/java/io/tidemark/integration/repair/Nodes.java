@@ -105,6 +105,18 @@ final class Nodes implements AutoCloseable {
         Files.move(volume(id), directory.resolve("lost-" + id));
     }
 
+    /** Undoes {@link #loseVolume}. */
+    void findVolume(int id) throws IOException {
+        Files.move(volume(id), directory.resolve("interim-" + id));
+        Files.move(directory.resolve("lost-" + id), volume(id));
+    }
+
+    /** Waits for a node to fail, and returns why. */
+    String awaitFault() {
+        await("a node fails", () -> !faults.isEmpty());
+        return faults.remove(0);
+    }
+
     boolean passes(int id, String probe) {
         return !page(id, probe).isEmpty();
     }
