@@ -12,6 +12,7 @@ import io.tidemark.v1.AlterBalancerRequest;
 import io.tidemark.v1.BalancerBroker;
 import io.tidemark.v1.BalancerWait;
 import io.tidemark.v1.DescribeBalancerResponse;
+import io.tidemark.v1.QuorumVoter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -169,8 +170,17 @@ final class BrokerDecommission implements Callable<Integer> {
     }
 
     private int finish(Admin admin, DescribeBalancerResponse status) {
+        List<Integer> voters = admin.describeQuorum().getVotersList().stream()
+                .map(QuorumVoter::getNodeId)
+                .filter(brokerIds::contains)
+                .toList();
+        if (!voters.isEmpty()) {
+            session.terminal()
+                    .warn("nodes " + voters + " still vote, so the metadata quorum may fail without them;"
+                            + " run 'tidemark quorum remove' for each");
+        }
         if (!unregister) {
-            return done("empty", "are empty and can be stopped.");
+            return done("empty", voters.isEmpty() ? "are empty and can be stopped." : "are empty.");
         }
         named(status).forEach(broker -> admin.unregisterBroker(broker.getBrokerId()));
         return done("unregistered", "are empty and unregistered.");

@@ -20,6 +20,7 @@ class BalancerCommandTest {
 
     @Test
     void waitsUntilCurrentMetadataShowsTheBrokerEmpty() {
+        cluster.brokerCount = 2;
         cluster.balancer.add(status(broker(0)).setMetadataIndex(9).build());
         cluster.balancer.add(status(broker(2)).build());
         cluster.balancer.add(status(broker(0)).build());
@@ -29,6 +30,17 @@ class BalancerCommandTest {
         assertThat(run.exitCode()).isZero();
         assertThat(run.err()).contains("broker 3 has 2 replica(s)");
         assertThat(run.out()).isEqualTo("Brokers [3] are empty and can be stopped.\n");
+    }
+
+    @Test
+    void anEmptyBrokerThatStillVotesIsNotCalledSafeToStop() {
+        cluster.balancer.add(status(broker(0)).build());
+
+        CommandRun run = CommandRun.of(cluster, "broker", "decommission", "3", "--wait");
+
+        assertThat(run.exitCode()).isZero();
+        assertThat(run.out()).isEqualTo("Brokers [3] are empty.\n");
+        assertThat(run.err()).contains("nodes [3] still vote", "tidemark quorum remove");
     }
 
     @Test

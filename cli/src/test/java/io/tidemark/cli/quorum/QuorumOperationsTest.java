@@ -112,6 +112,35 @@ class QuorumOperationsTest {
         }
     }
 
+    @Test
+    @Tag("full")
+    void aDecommissionedVoterHandsOverItsOnlyCopiesAndIsThenRemoved(@TempDir Path root) throws Exception {
+        try (TestNodes nodes = new TestNodes(root)) {
+            nodes.format(1, 2, 3, 4);
+            nodes.start(1, 2, 3, 4);
+            for (int id = 1; id <= 4; id++) {
+                nodes.awaitOutput("balancer status", id + "       live");
+            }
+            nodes.await("balancer set --disk-max-percent 100");
+            nodes.await("topic create orders --partitions 4 --replication-factor 1");
+            for (int partition = 0; partition < 4; partition++) {
+                write(nodes, partition, "record-" + partition);
+            }
+
+            CommandRun emptied = nodes.run("broker decommission 3 --wait --timeout 90");
+            assertThat(emptied.out()).as(emptied.err()).isEqualTo("Brokers [3] are empty.\n");
+            assertThat(emptied.err()).contains("nodes [3] still vote");
+
+            nodes.await("quorum remove 3");
+            nodes.kill(3);
+            assertThat(nodes.await("broker decommission 3 --wait --unregister --ignore-unknown")
+                            .out())
+                    .contains("unregistered");
+            assertThat(nodes.await("consume orders").out().lines())
+                    .containsExactlyInAnyOrder("record-0", "record-1", "record-2", "record-3");
+        }
+    }
+
     private void startCluster(TestNodes nodes) throws Exception {
         nodes.format(1, 2, 3, 4);
         nodes.start(1, 2, 3, 4);
