@@ -101,6 +101,10 @@ public final class SilentNodes {
         }
         String text = (silent.size() == 1 ? "node " : "nodes ") + String.join(", ", silent)
                 + (silent.size() == 1 ? " does" : " do") + " not answer";
+        if (silent.size() == nodes.size()) {
+            // Wrong addresses look the same from here, and the quorum may be fine.
+            return text + ": the cluster is down, or its advertised.listeners do not reach it from this machine";
+        }
         return voters.isEmpty() || votersLeft.size() * 2 > voters.size()
                 ? text
                 : text + ": only " + votersLeft.size() + " of " + voters.size()

@@ -104,5 +104,10 @@ final class ForegroundNode {
             LockSupport.parkNanos(POLL.toNanos());
         }
         session.terminal().line(readyLine);
+        NodeConfig config = running.config();
+        if (config.effective().getOrDefault("process.roles", "").contains("broker")) {
+            AdvertisedAddress.warning(config.listener(), config.advertisedListener())
+                    .ifPresent(session.terminal()::warn);
+        }
     }
 }

@@ -56,6 +56,17 @@ class StallWatchTest {
     }
 
     @Test
+    void suspectsTheAdvertisedAddressesIfNoNodeResponds() {
+        cluster.fenced.add(1);
+        cluster.fenced.add(2);
+        cluster.fenced.add(3);
+        try (StallWatch watch = watch(PATIENCE_MS)) {
+            watch.start();
+            awaitTold("the cluster is down, or its advertised.listeners do not reach it from this machine\n");
+        }
+    }
+
+    @Test
     void reportsALeaderlessQuorumAlthoughAllKnownNodesRespond() {
         cluster.controllerId = -1;
         try (StallWatch watch = watch(PATIENCE_MS)) {
