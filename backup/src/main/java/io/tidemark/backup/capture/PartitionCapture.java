@@ -218,7 +218,7 @@ public final class PartitionCapture {
                             .anyMatch(version -> version.settings().isCompacted());
             dateNewHistory(draft, records);
             List<ArrivedBatch> batches = draft.append(records, compacted, nowMs);
-            draft.noteTransactions(batches, topic.name().equals(TopicSettings.GROUP_OFFSETS));
+            draft.noteTransactions(batches, topic.name().equals(TopicSettings.GROUP_OFFSETS), nowMs);
             if (!batches.isEmpty()) {
                 output.store(timeline.id(), batches);
             }

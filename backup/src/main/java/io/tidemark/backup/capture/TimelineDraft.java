@@ -18,6 +18,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A timeline that is being extended. */
 final class TimelineDraft {
+    /** A commit time that is further ahead of the backup's estimate of the cluster's clock is wrong. */
+    private static final long CLOCK_SKEW_MS = 60_000;
+
+    private static final int MISDATED_MAX = 16;
+
     private static final long BASE_AGE_MS = 7 * 86_400_000L;
     private static final long BASE_GROWTH_BYTES = 1 << 20;
 
@@ -35,6 +40,7 @@ final class TimelineDraft {
     private long bytes;
     private @Nullable BatchMark lastBatch;
     private final OffsetsLog offsets;
+    private final List<Window> misdated;
 
     /** Negative while no transaction has been seen. */
     private long latenessMs;
@@ -55,6 +61,7 @@ final class TimelineDraft {
         lastBatch = lastBatch(timeline);
         Timeline.Transactions seen = timeline.resume().transactions();
         offsets = new OffsetsLog(seen == null ? Collections.emptyMap() : seen.pendingOffsets());
+        misdated = new ArrayList<>(seen == null ? List.of() : seen.misdated());
         latenessMs = seen == null ? -1 : seen.latenessMs();
     }
 
@@ -139,17 +146,18 @@ final class TimelineDraft {
     }
 
     /** Takes the result of {@link #append}. Pending offsets may still commit with an earlier time, so they hold the timeline back. */
-    void noteTransactions(List<ArrivedBatch> batches, boolean areGroupOffsets) {
+    void noteTransactions(List<ArrivedBatch> batches, boolean areGroupOffsets, long nowMs) {
         for (ArrivedBatch arrived : batches) {
             // A mirror raises the arrival times of delayed records. A restore reports those as approximate.
             boolean exact = RecordBatch.baseOffset(arrived.batch()) >= approximateEndOffset;
             noteCommit(CommitTimes.of(arrived.batch()), exact ? arrived.arrivalMs() : 0);
+            noteIfMisdated(CommitTimes.of(arrived.batch()), arrived.arrivalMs(), nowMs);
             if (areGroupOffsets) {
-                offsets.read(
-                        arrived.batch(),
-                        arrived.arrivalMs(),
-                        (key, value) ->
-                                noteCommit(value == null ? 0 : value.getTransactionCommitMs(), arrived.arrivalMs()));
+                offsets.read(arrived.batch(), arrived.arrivalMs(), (key, value) -> {
+                    long commitMs = value == null ? 0 : value.getTransactionCommitMs();
+                    noteCommit(commitMs, arrived.arrivalMs());
+                    noteIfMisdated(commitMs, arrived.arrivalMs(), nowMs);
+                });
             }
         }
         if (offsets.decidedUntilMs() != Long.MAX_VALUE) {
@@ -161,6 +169,20 @@ final class TimelineDraft {
     private void noteCommit(long commitMs, long arrivalMs) {
         if (commitMs > 0) {
             latenessMs = Math.max(latenessMs, Math.max(0, arrivalMs - commitMs));
+        }
+    }
+
+    private void noteIfMisdated(long commitMs, long arrivalMs, long nowMs) {
+        if (commitMs > nowMs + CLOCK_SKEW_MS) {
+            Window window = new Window(Math.min(arrivalMs, nowMs), commitMs - 1);
+            int last = misdated.size() - 1;
+            if (last >= 0
+                    && (misdated.size() == MISDATED_MAX || misdated.get(last).lastMs() >= window.firstMs())) {
+                Window earlier = misdated.remove(last);
+                window = new Window(
+                        Math.min(earlier.firstMs(), window.firstMs()), Math.max(earlier.lastMs(), window.lastMs()));
+            }
+            misdated.add(window);
         }
     }
 
@@ -180,7 +202,9 @@ final class TimelineDraft {
                 baseBytes,
                 bytes,
                 lastBatch,
-                latenessMs < 0 ? null : new Timeline.Transactions(latenessMs, offsets.pending()));
+                latenessMs < 0
+                        ? null
+                        : new Timeline.Transactions(latenessMs, offsets.pending(), List.copyOf(misdated)));
         return new Timeline(
                 origin.id(),
                 origin.topicId(),

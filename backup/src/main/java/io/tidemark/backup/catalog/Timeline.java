@@ -79,8 +79,10 @@ public record Timeline(
      * @param latenessMs the longest time by which a record has arrived after its commit time. Group offsets are written after the
      *     commit, and other records seem to be if clocks differ.
      * @param pendingOffsets the open transactions at the end of a timeline of group offsets; see {@code OffsetsLog}
+     * @param misdated the times at which a transaction may have committed although its commit time is later, because a clock was
+     *     far ahead; oldest first
      */
-    public record Transactions(long latenessMs, Map<String, Long> pendingOffsets) {}
+    public record Transactions(long latenessMs, Map<String, Long> pendingOffsets, List<Window> misdated) {}
 
     public Timeline {
         gaps = List.copyOf(gaps);

@@ -142,11 +142,36 @@ class RestoreTransactionsTest {
     }
 
     @Test
+    void aRestoreReportsTheTransactionsThatAClockHasPutAfterItsTime() {
+        commit(begin(1), source.nowMs());
+        long beforeMs = source.backUp();
+        source.shiftClock(1_000);
+        commit(begin(2), source.nowMs() + 3_600_000);
+        long duringMs = source.backUp();
+        assertThat(omissions(RestoreOptions.defaults())).anyMatch(line -> line.contains("clock was ahead"));
+
+        source.shiftClock(3_601_000);
+        source.backUp();
+        assertThat(omissions(RestoreOptions.defaults().withTime(duringMs))).isNotEmpty();
+        assertThat(omissions(RestoreOptions.defaults().withTime(beforeMs))).isEmpty();
+        assertThat(omissions(RestoreOptions.defaults())).isEmpty();
+    }
+
+    private List<String> omissions(RestoreOptions options) {
+        return Restore.prepare(source.repository(), new TargetModel(), options)
+                .plan()
+                .omissions();
+    }
+
+    @Test
     void aUsersTopicWithTheNameOfTheCoordinatorsStateIsRestored() {
         source.create("__transaction_state", 1).write(0, 1);
         source.backUp();
 
         assertThat(restore(RestoreOptions.defaults()).views()).isEqualTo(source.views());
+        assertThat(warnings(RestoreOptions.defaults()))
+                .as("it may also be the coordinator's, in a backup that does not know transactions")
+                .anyMatch(line -> line.contains("release 0.2.0"));
     }
 
     @Test

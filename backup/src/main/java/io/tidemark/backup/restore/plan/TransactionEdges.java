@@ -4,10 +4,13 @@ package io.tidemark.backup.restore.plan;
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.record.CommitTimes;
+import io.tidemark.text.Times;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -15,8 +18,14 @@ import java.util.stream.Collectors;
 /** Warns where a restore can keep one part of a transaction without another. */
 record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings findings) {
     private static final String TORN = "Transactions may be restored in part: ";
+    private static final String TRANSACTION_STATE = "__transaction_state";
 
     void check(List<Source> sources, long timeMs) {
+        if (catalog.topicsAt(timeMs).containsKey(TRANSACTION_STATE)) {
+            findings.warning(
+                    TORN + "the backup has " + TRANSACTION_STATE + ". Unless that was a user's topic, release 0.2.0"
+                            + " has backed up a cluster with transactions, and that release does not track their commits.");
+        }
         List<Timeline> timelines = sources.stream()
                 .flatMap(source -> source.timelines().stream())
                 .filter(Timeline::hasTransactions)
@@ -25,6 +34,7 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
             return;
         }
         checkOtherTopics(sources, timeMs);
+        timelines.forEach(timeline -> checkCommitTimes(timeline, timeMs));
         if (options.byRecordTime() || !options.endOffsets().isEmpty()) {
             findings.warning(TORN + (options.byRecordTime() ? "--by record-time" : "--to-offset")
                     + " selects single records. Use only --to-time to keep them whole.");
@@ -42,6 +52,18 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
                                 TORN + "records of " + catalog.nameOf(timeline) + " have arrived up to "
                                         + timeline.latenessMs()
                                         + " ms after their commit, as when the brokers' clocks differ. Choose a time that much earlier."));
+    }
+
+    private void checkCommitTimes(Timeline timeline, long timeMs) {
+        for (Window window :
+                Objects.requireNonNull(timeline.resume().transactions()).misdated()) {
+            if (window.contains(timeMs)) {
+                findings.omission("Partition " + catalog.nameOf(timeline)
+                        + " has transactions that committed while a clock was ahead, at up to "
+                        + Times.format(window.lastMs() + 1)
+                        + ". To include them, pass that --to-time, with --allow-gaps if it is still to come.");
+            }
+        }
     }
 
     private void checkOtherTopics(List<Source> sources, long timeMs) {
