@@ -16,6 +16,7 @@ final class CutProgress {
     /** A new leader does not know the commit times in its log, and the source's clock may be ahead. */
     private static final long UNKNOWN_COMMITS_MS = 2_000;
 
+    private final CommitsAhead ahead = new CommitsAhead();
     private final long startedMs;
     private boolean isPositioned;
 
@@ -45,7 +46,15 @@ final class CutProgress {
     }
 
     /** Takes the batches that continue the copy at {@code offset}, before they are queued. */
-    void onFetched(List<ByteBuffer> batches, SourceRead.@Nullable History history, long offset, Checkpoint checkpoint) {
+    void onFetched(
+            List<ByteBuffer> batches,
+            SourceRead.@Nullable History history,
+            long offset,
+            Checkpoint checkpoint,
+            long wallMs) {
+        if (history != null) {
+            ahead.onFetched(batches, history, wallMs);
+        }
         for (ByteBuffer batch : history == null ? List.<ByteBuffer>of() : batches) {
             long commitMs = CommitTimes.of(batch);
             if (commitMs > Math.max(0, cutMs)) {
@@ -63,6 +72,7 @@ final class CutProgress {
     /** Takes the link's cut, as {@link CopyPorts#cutMs} returns it. */
     void onCut(long timeMs, long committedOffset) {
         cutMs = timeMs;
+        ahead.onCut(timeMs);
         if (committedOffset < 0) {
             return;
         }
@@ -84,8 +94,13 @@ final class CutProgress {
     /** The time up to which a failover would keep a copy that is complete until {@code copiedUntilMs}. */
     long keptUntilMs(long copiedUntilMs) {
         return status() == CopyStatus.Transactions.BEYOND_CUT
-                ? Math.min(copiedUntilMs, Math.max(cutMs, firstCommitMs - 1))
+                ? Math.min(Math.min(copiedUntilMs, ahead.keptUntilMs()), Math.max(cutMs, firstCommitMs - 1))
                 : copiedUntilMs;
+    }
+
+    /** Why a failover would drop more than the cut suggests; empty if it would not. */
+    String describe() {
+        return ahead.describe();
     }
 
     CopyStatus.Transactions status() {

@@ -295,7 +295,7 @@ final class PartitionCopier {
         SourceRead.History history = records.history();
         long sequence = checkpoint.row().getSequence();
         int accepted = accept(batches, history, answered.sentWallMs());
-        cut.onFetched(batches, history, queue.endOffset(), checkpoint);
+        cut.onFetched(batches, history, queue.endOffset(), checkpoint, clock.wallMs());
         if (checkpoint.row().getSequence() != sequence) {
             requiredSequence = checkpoint.row().getSequence();
         }
@@ -461,10 +461,8 @@ final class PartitionCopier {
         if (side.message().isEmpty() && unverified > sourceStartOffset) {
             return status(link, side.state(), StopReasons.unverified(unverified));
         }
-        return status(
-                link,
-                side.state(),
-                side.message().isEmpty() ? standstill.describe(clock.monotonicMs()) : side.message());
+        String delay = cut.describe().isEmpty() ? standstill.describe(clock.monotonicMs()) : cut.describe();
+        return status(link, side.state(), side.message().isEmpty() ? delay : side.message());
     }
 
     private CopyStatus status(String link, CopyState state, String message) {

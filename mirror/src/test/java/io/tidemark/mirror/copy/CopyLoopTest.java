@@ -157,6 +157,30 @@ class CopyLoopTest {
         assertThat(rig.status().transactions()).isEqualTo(CopyStatus.Transactions.VISIBLE);
     }
 
+    @Test
+    void theRecoveryPointStaysBeforeATransactionWhoseCommitTimeIsAhead() {
+        rig.cutMs = 0;
+        rig.confirmsCompleteness = true;
+        rig.keepsHistory = true;
+        copy(10);
+        source.append(1, 10);
+        long committedMs = rig.wallMs();
+        RecordBatch.setProducer(source.batches.get(10), 7, (short) 0, 0);
+        CommitTimes.stamp(source.batches.get(10), committedMs + 30_000);
+        rig.run(10_000);
+        rig.cutMs = rig.wallMs();
+        rig.run(1_000);
+
+        assertThat(rig.status().completeUntilMs()).isBetween(committedMs - 1_000, committedMs + 1_000);
+        assertThat(rig.status().message()).contains("clock");
+
+        rig.run(20_000);
+        rig.cutMs = rig.wallMs();
+        rig.run(1_000);
+        assertThat(rig.status().completeUntilMs()).isGreaterThan(committedMs + 20_000);
+        assertThat(rig.status().message()).isEmpty();
+    }
+
     private long cutFromOffset() {
         return Objects.requireNonNull(rig.stored(rig.status().partition())).getCutFromOffset();
     }

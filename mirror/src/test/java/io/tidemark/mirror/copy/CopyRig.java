@@ -40,6 +40,7 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
     int sourceLeader;
     int frozenBroker = -2;
     boolean keepsHistory;
+    boolean confirmsCompleteness;
     boolean quorumDown;
     long roundTripMs = 2;
     double importLoss;
@@ -139,7 +140,10 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
                     position,
                     Math.min(fetch.partitionMaxBytes(), fetch.maxBytes() - bytes),
                     bytes == 0,
-                    keepsHistory ? new SourceRead.History(List.of(), 0, 0, log.compactedEnd) : null);
+                    keepsHistory
+                            ? new SourceRead.History(
+                                    List.of(), 0, confirmsCompleteness ? wallMs() : 0, log.compactedEnd)
+                            : null);
             bytes += read instanceof SourceRead.Records records
                     ? records.batches().remaining()
                     : 0;
