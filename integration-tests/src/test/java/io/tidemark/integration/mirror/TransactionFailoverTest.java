@@ -87,6 +87,24 @@ class TransactionFailoverTest {
 
     @Test
     @Tag("full")
+    void aFailoverKeepsAnOffsetThatWasResetAfterTheLastTransaction() {
+        east.create(INPUT.topic(), "first", "second");
+        List.of(DEBITS, CREDITS).forEach(partition -> east.create(partition.topic()));
+        west.mirrors.create(east.spec("bank").build());
+        try (TransactionalProducer teller = producer("teller")) {
+            transfer(teller, "whole", 2);
+        }
+        west.awaitCommitted(GROUP, INPUT.topic(), 2);
+        east.commit(GROUP, INPUT.topic(), 0);
+        west.awaitCommitted(GROUP, INPUT.topic(), 0);
+
+        west.mirrors.failover("bank");
+
+        assertThat(west.committed(GROUP, INPUT.topic())).isZero();
+    }
+
+    @Test
+    @Tag("full")
     void aSwitchoverWaitsForOpenTransactionsAndKeepsAllThatCommitted() {
         try (TransactionalProducer stuck = producer("stuck")) {
             tear(stuck);

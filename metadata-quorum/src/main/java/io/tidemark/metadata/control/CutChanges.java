@@ -11,6 +11,7 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.ChangeMirror;
+import io.tidemark.v1.MirrorCut;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionRecord;
 import io.tidemark.v1.MirrorVoid;
@@ -27,13 +28,17 @@ final class CutChanges {
         boolean wasFollowing = before == null || MirrorLinks.isFollowing(before);
         if (change.getDelete() || (!wasFollowing && change.hasLink() && MirrorLinks.isFollowing(change.getLink()))) {
             cluster.remove(MirrorCuts.TABLE, change.getName());
-        } else if (change.hasCut()
-                && wasFollowing
-                && isSupported(cluster)
-                && change.getCut().getTimeMs()
-                        >= MirrorCuts.of(cluster.before(), change.getCut().getName())
-                                .getTimeMs()) {
-            cluster.put(MirrorCuts.TABLE, change.getCut());
+        } else if (change.hasCut() && wasFollowing && isSupported(cluster)) {
+            String name = change.getCut().getName();
+            // A cut moves without changing the link's version, so only the quorum knows the one that a split takes
+            // along.
+            MirrorCut cut = name.equals(change.getName())
+                    ? change.getCut()
+                    : cluster.before().rows(MirrorCuts.TABLE).get(change.getName());
+            if (cut != null
+                    && cut.getTimeMs() >= MirrorCuts.of(cluster.before(), name).getTimeMs()) {
+                cluster.put(MirrorCuts.TABLE, cut.toBuilder().setName(name).build());
+            }
         }
     }
 

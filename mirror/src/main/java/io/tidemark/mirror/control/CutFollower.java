@@ -29,6 +29,7 @@ import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorSpec;
+import io.tidemark.v1.OffsetToCommit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -129,6 +130,15 @@ final class CutFollower implements AutoCloseable {
         }
     }
 
+    /** Stores later commits, given by group id, in place of the cut's. Call it under {@link #copying}, before they are made. */
+    void supersede(MirrorLink link, Map<String, List<OffsetToCommit>> later) {
+        MirrorCut stored = MirrorCuts.of(target.image(), link.getSpec().getName());
+        MirrorCut next = Cuts.superseded(stored, later);
+        if (!next.equals(stored)) {
+            target.submit(Links.change(link).setCut(limited(next)));
+        }
+    }
+
     /** Moves the cut of a link that is mirroring. A failure shows in its recovery point. */
     void follow(MirrorLink opened) {
         MirrorLink link =
@@ -184,15 +194,7 @@ final class CutFollower implements AutoCloseable {
     private void move(MirrorLink link, MirrorCut cut, OffsetsAtCut offsets) {
         copying.lock();
         try {
-            target.submit(Links.change(link)
-                    .setCut(
-                            cut.getSerializedSize() <= OFFSETS_MAX_BYTES
-                                    ? cut
-                                    : cut.toBuilder()
-                                            .clearOffsets()
-                                            .setOffsetsProblem(
-                                                    "they commit more offsets at a time than a cut can store")
-                                            .build()));
+            target.submit(Links.change(link).setCut(limited(cut)));
             synchronized (offsets) {
                 offsets.moveTo(cut.getTimeMs());
             }
@@ -202,6 +204,15 @@ final class CutFollower implements AutoCloseable {
         } finally {
             copying.unlock();
         }
+    }
+
+    private static MirrorCut limited(MirrorCut cut) {
+        return cut.getSerializedSize() <= OFFSETS_MAX_BYTES
+                ? cut
+                : cut.toBuilder()
+                        .clearOffsets()
+                        .setOffsetsProblem("they commit more offsets at a time than a cut can store")
+                        .build();
     }
 
     /** The offsets that are due, and those of the stored cut unless they are known to be committed. */

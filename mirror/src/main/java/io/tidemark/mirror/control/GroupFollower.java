@@ -178,6 +178,11 @@ final class GroupFollower {
                     .anyMatch(
                             work -> !work.offsets().isEmpty() || !work.failure().isEmpty())) {
                 TopicFollower.requireUnchanged(source, scope.topics());
+                cut.supersede(
+                        scope.link(),
+                        pending.stream()
+                                .collect(Collectors.toMap(
+                                        Work::groupId, work -> sync.fromSource(work.offsets()), (same, last) -> last)));
             }
             return Tasks.map(calls, pending, this::commit);
         } finally {

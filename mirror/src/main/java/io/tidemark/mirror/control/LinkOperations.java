@@ -207,7 +207,11 @@ final class LinkOperations {
 
     /** Pauses a link, which stops its cut, and gives the groups the offsets of that cut. Returns the link's new version. */
     private long freezeCut(MirrorLink link, MirrorPlan.Builder plan) {
-        target.submit(Links.change(link).setLink(link.toBuilder().setPaused(true)));
+        // A new version would make an earlier attempt fail, which may still be waiting for a group coordinator.
+        target.submit(
+                link.getPaused()
+                        ? Links.change(link)
+                        : Links.change(link).setLink(link.toBuilder().setPaused(true)));
         ClusterImage image = target.image();
         MirrorLink paused = find(image, link.getSpec().getName());
         if (!paused.equals(

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.sync;
 
-import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING;
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_PAUSED;
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_STOPPED;
+import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_NAME_CLASH;
 
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
@@ -12,6 +12,7 @@ import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.v1.MirrorCut;
+import io.tidemark.v1.MirrorCutOffset;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
@@ -19,7 +20,9 @@ import io.tidemark.v1.MirrorPlan;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.MirrorVoid;
+import io.tidemark.v1.OffsetToCommit;
 import io.tidemark.v1.TopicStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,7 +43,7 @@ public final class Cuts {
      */
     public static long copiedUntilMs(MirrorDescription mirror, long wallMs) {
         return mirror.getPartitionsList().stream()
-                .filter(partition -> !isBypassed(partition, wallMs))
+                .filter(partition -> !isBypassed(mirror.getLink(), partition, wallMs))
                 .mapToLong(partition -> Math.max(0, partition.getCopiedUntilMs() - CommitTimes.CLOCK_ERROR_MS))
                 .min()
                 .orElse(0);
@@ -61,11 +64,26 @@ public final class Cuts {
                                 || refused.contains(pair.local().name()));
     }
 
-    /** Whether the cut moves on without a partition. */
-    private static boolean isBypassed(MirrorPartitionStatus partition, long wallMs) {
-        return (partition.getState() == MIRROR_PARTITION_STATE_STOPPED
-                        || partition.getState() == MIRROR_PARTITION_STATE_PAUSED)
+    /** Whether the cut moves on without a partition. Its leader can report a pause that has already ended. */
+    private static boolean isBypassed(MirrorLink link, MirrorPartitionStatus partition, long wallMs) {
+        boolean isPaused = partition.getState() == MIRROR_PARTITION_STATE_PAUSED
+                && link.getPausedTopicsList().contains(partition.getTopicId());
+        return (isPaused || partition.getState() == MIRROR_PARTITION_STATE_STOPPED)
                 && wallMs - partition.getCopiedUntilMs() > BYPASS_MS;
+    }
+
+    /** A cut whose offsets have given way to later commits, given by group id. A failover would otherwise undo those. */
+    public static MirrorCut superseded(MirrorCut cut, Map<String, List<OffsetToCommit>> commits) {
+        MirrorCut.Builder next = cut.toBuilder();
+        for (MirrorCutOffset.Builder stored : next.getOffsetsBuilderList()) {
+            for (OffsetToCommit later : commits.getOrDefault(stored.getGroupId(), List.of())) {
+                if (later.getPartition() == stored.getPartition()
+                        && later.getTopicId().equals(stored.getTopicId())) {
+                    stored.setOffset(later.getOffset()).setMetadata(later.getMetadata());
+                }
+            }
+        }
+        return next.build();
     }
 
     /** The offset below which a promoted partition has all its source's records: its fork, or the first that the failover voided. */
@@ -107,6 +125,14 @@ public final class Cuts {
             plan.addWarnings(TORN
                     + "if it also wrote to a topic that this mirror does not select, only its other records move.");
         }
+        List<String> uncopied = mirror.getReport().getProblemsList().stream()
+                .filter(problem -> problem.getKind() == MIRROR_PROBLEM_KIND_NAME_CLASH || problem.getBlocksSwitchover())
+                .map(MirrorProblem::getSubject)
+                .filter(subject -> !subject.equals("ACLs"))
+                .toList();
+        if (!uncopied.isEmpty()) {
+            plan.addWarnings(TORN + "the mirror could not copy " + named(uncopied) + ".");
+        }
         if (spec.getSkipGroups() || spec.getGroupsCount() + spec.getExcludeGroupsCount() > 0) {
             plan.addWarnings(
                     "An application whose group this mirror does not select can skip or repeat the input of its transactions.");
@@ -125,22 +151,46 @@ public final class Cuts {
     private static void explainCut(ClusterImage image, MirrorDescription mirror, MirrorPlan.Builder plan) {
         MirrorCut cut = MirrorCuts.of(image, mirror.getLink().getSpec().getName());
         plan.addSteps("Drop the copied records of transactions that committed after the recovery point.");
+        // The state says nothing here: once the source is lost, every partition is retrying.
         List<String> behind = mirror.getPartitionsList().stream()
-                .filter(partition -> partition.getCopiedUntilMs() < cut.getTimeMs()
-                        && (partition.getState() == MIRROR_PARTITION_STATE_COPYING
-                                || isBypassed(partition, cut.getTimeMs() + BYPASS_MS)))
+                .filter(partition -> cut.getTimeMs() > 0
+                        && partition.getCopiedUntilMs() - CommitTimes.CLOCK_ERROR_MS < cut.getTimeMs())
                 .map(partition -> partition.getTopic() + "-" + partition.getPartition())
                 .toList();
         if (!behind.isEmpty()) {
-            plan.addWarnings(TORN + "the copy of " + behind.get(0)
-                    + (behind.size() > 1 ? " and " + (behind.size() - 1) + " more partitions" : "")
-                    + " is behind the others.");
+            plan.addWarnings(
+                    TORN + "the copy of " + named(behind) + " is behind the others, or its progress is unknown.");
         }
         boolean chained = Links.topicsOf(image, mirror.getLink()).stream()
                 .anyMatch(topic -> topic.status().getOriginsCount() > 1);
+        if (chained) {
+            plan.addWarnings(
+                    TORN + "the source is itself a mirror, and may have been catching up after an outage or a pause.");
+        }
         if (chained || !cut.getOffsetsProblem().isEmpty()) {
             plan.addWarnings(offsetsWarning(chained ? "the source is itself a mirror" : cut.getOffsetsProblem()));
         }
+    }
+
+    /** Adds to the plan of a failback that the records which it lists after a void are not all lost. */
+    static void explainTails(ClusterImage image, MirrorLink link, MirrorPlan.Builder plan) {
+        List<String> voided = new ArrayList<>();
+        for (TopicImage topic : Links.topicsOf(image, link)) {
+            for (int partition = 0; partition < topic.partitions().size(); partition++) {
+                if (commonEnd(image, topic, partition) < topic.forkOffset(partition)) {
+                    voided.add(topic.name() + "-" + partition);
+                }
+            }
+        }
+        if (!voided.isEmpty()) {
+            plan.addWarnings("The unmirrored records of " + named(voided)
+                    + " begin with the first transaction that the failover dropped. This cluster may have some of the"
+                    + " later ones, at the same offsets. Compare them before you replay any, or you duplicate them.");
+        }
+    }
+
+    private static String named(List<String> names) {
+        return names.get(0) + (names.size() > 1 ? " and " + (names.size() - 1) + " more" : "");
     }
 
     /** The warning that group offsets may not match the cut. */

@@ -117,6 +117,14 @@ public final class GroupSync {
         return new Commits(commits, usedLocally);
     }
 
+    /** The commits that carry the source's position. The others renew a local one, which may be older than a cut's. */
+    public List<OffsetToCommit> fromSource(List<OffsetToCommit> commits) {
+        return commits.stream()
+                .filter(each ->
+                        highWatermarks.containsKey(new PartitionKey(Uuids.of(each.getTopicId()), each.getPartition())))
+                .toList();
+    }
+
     private boolean isOutdated(@Nullable CommittedOffset present, long offset, SourceOffset source) {
         if (present == null) {
             return true;

@@ -7,7 +7,7 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.MirrorCuts;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
@@ -171,9 +171,8 @@ public final class LinkEdit {
                 .addAllExcludeTopics(excluded)
                 .build());
         ChangeMirror.Builder handOver = Links.replace(link, rest);
-        MirrorCut cut = image.rows(MirrorCuts.TABLE).get(link.getSpec().getName());
-        if (cut != null) {
-            handOver.setCut(cut.toBuilder().setName(split.getName()));
+        if (!unmoved.isEmpty() && image.featureLevel() >= FeatureLevel.TRANSACTIONS) {
+            handOver.setCut(MirrorCut.newBuilder().setName(split.getName()));
         }
         unmoved.forEach(topic -> handOver.addTopicsBuilder()
                 .setTopicId(Uuids.toBytes(topic.topicId()))

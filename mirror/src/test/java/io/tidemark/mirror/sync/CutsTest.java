@@ -5,6 +5,9 @@ import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_PAUSED;
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_RETRYING;
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_STOPPED;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILED_OVER;
+import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_NAME_CLASH;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILBACK;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,19 +19,26 @@ import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.v1.MirrorCut;
+import io.tidemark.v1.MirrorCutOffset;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPartitionRecord;
 import io.tidemark.v1.MirrorPartitionState;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.MirrorSplit;
+import io.tidemark.v1.MirrorSwitch;
+import io.tidemark.v1.OffsetToCommit;
 import io.tidemark.v1.PartitionFork;
 import io.tidemark.v1.SwitchMirrorRequest;
 import io.tidemark.v1.TopicAlteration;
+import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicStatus;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A link's cut, from the decision to move it to what readers see before and after a failover. */
 class CutsTest {
@@ -84,12 +94,7 @@ class CutsTest {
         int epoch = west.topic("t").partitions().get(0).leaderEpoch();
         assertThat(visibility().withholds(7, CUT_MS + 1)).isTrue();
 
-        west.apply(new TopicStateCommands.Promote(List.of(PartitionFork.newBuilder()
-                .setTopicId(Uuids.toBytes(key.topicId()))
-                .setLeaderEpoch(epoch)
-                .setOffset(9)
-                .setVoidOffset(6)
-                .build())));
+        promote();
         west.apply(Links.change(west.link()).setDelete(true));
 
         assertThat(visibility().isCut()).isFalse();
@@ -110,6 +115,125 @@ class CutsTest {
                     west.apply(change);
                     assertThat(visibility()).isEqualTo(new MirrorCuts.Visibility(5, CUT_MS, List.of()));
                 });
+    }
+
+    @Test
+    void aSplitTakesTheCutThatReadersHaveSeenAndItsRepetitionNoLaterOne() {
+        beginCut();
+        MirrorSplit split =
+                MirrorSplit.newBuilder().setName("part").addTopics("t").build();
+        var handOver = new LinkEdit(west.image, west.link()).split(split).get(0);
+
+        cut(CUT_MS + 1);
+        west.apply(handOver);
+        assertThat(visibility().cutMs()).isEqualTo(CUT_MS + 1);
+
+        cut(CUT_MS + 2);
+        new LinkEdit(west.image, west.link()).split(split).forEach(west::apply);
+        assertThat(visibility().cutMs())
+                .as("nothing has copied the topic since")
+                .isEqualTo(CUT_MS + 1);
+    }
+
+    @Test
+    void aLaterCommitReplacesTheOffsetThatAFailoverWouldCommitAgain() {
+        MirrorCutOffset stored =
+                MirrorCutOffset.newBuilder().setGroupId("g").setOffset(7).build();
+        MirrorCutOffset otherPartition = stored.toBuilder().setPartition(1).build();
+        MirrorCutOffset otherGroup = stored.toBuilder().setGroupId("h").build();
+        MirrorCut cut = MirrorCut.newBuilder()
+                .addAllOffsets(List.of(stored, otherPartition, otherGroup))
+                .build();
+
+        MirrorCut next = Cuts.superseded(
+                cut,
+                Map.of("g", List.of(OffsetToCommit.newBuilder().setOffset(2).build())));
+
+        assertThat(next.getOffsetsList())
+                .containsExactly(stored.toBuilder().setOffset(2).build(), otherPartition, otherGroup);
+    }
+
+    @Test
+    void theRenewalOfALocalOffsetIsNoLaterCommit() {
+        List<OffsetToCommit> commits = List.of(OffsetToCommit.newBuilder()
+                .setTopicId(Uuids.toBytes(key.topicId()))
+                .build());
+
+        assertThat(groupSync(MIRROR_PARTITION_STATE_COPYING).fromSource(commits))
+                .isEqualTo(commits);
+        assertThat(groupSync(MIRROR_PARTITION_STATE_RETRYING).fromSource(commits))
+                .isEmpty();
+    }
+
+    private GroupSync groupSync(MirrorPartitionState state) {
+        MirrorPartitionStatus copy =
+                status("t", state, CUT_MS).toBuilder().setSourceTopic("t").build();
+        return new GroupSync(west.follow(east).followed(), List.of(copy), 0);
+    }
+
+    @Test
+    void theCutWaitsForALeaderThatHasNotSeenTheEndOfAPause() {
+        MirrorDescription.Builder mirror = MirrorDescription.newBuilder()
+                .addPartitions(status("t", MIRROR_PARTITION_STATE_COPYING, CUT_MS + CommitTimes.CLOCK_ERROR_MS))
+                .addPartitions(status("u", MIRROR_PARTITION_STATE_PAUSED, 1).toBuilder()
+                        .setTopicId(Uuids.toBytes(key.topicId())));
+        assertThat(Cuts.copiedUntilMs(mirror.build(), CUT_MS)).isZero();
+
+        mirror.getLinkBuilder().addPausedTopics(Uuids.toBytes(key.topicId()));
+        assertThat(Cuts.copiedUntilMs(mirror.build(), CUT_MS)).isEqualTo(CUT_MS);
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            value = MirrorPartitionState.class,
+            names = {"UNRECOGNIZED"},
+            mode = EnumSource.Mode.EXCLUDE)
+    void thePlanNamesACopyBehindTheCutInEveryState(MirrorPartitionState state) {
+        beginCut();
+
+        assertThat(warnings(spec -> {}, status("t", state, CUT_MS + CommitTimes.CLOCK_ERROR_MS - 1)))
+                .singleElement()
+                .asString()
+                .contains("torn", "t-0");
+        assertThat(warnings(spec -> {}, status("t", state, CUT_MS + CommitTimes.CLOCK_ERROR_MS)))
+                .isEmpty();
+    }
+
+    @Test
+    void thePlanSaysThatATopicWithoutACopyTearsTransactions() {
+        beginCut();
+        MirrorDescription.Builder mirror = MirrorDescription.newBuilder().setLink(west.link());
+        mirror.getReportBuilder().addProblems(Links.problem(MIRROR_PROBLEM_KIND_NAME_CLASH, "u", "not mirrored"));
+
+        assertThat(warnings(MIRROR_SWITCH_FAILOVER, mirror))
+                .singleElement()
+                .asString()
+                .contains("torn", " u");
+    }
+
+    @Test
+    void thePlanSaysThatAChainedMirrorCanTearTransactions() {
+        beginCut();
+        TopicStatus.Builder chained = west.topic("t").status().toBuilder()
+                .addOrigins(TopicOrigin.newBuilder().setClusterId("north"));
+        west.create("u", chained.build());
+
+        assertThat(warnings(spec -> {}, status("t", MIRROR_PARTITION_STATE_COPYING, 2 * CUT_MS)))
+                .anyMatch(line -> line.contains("torn: the source is itself a mirror"));
+    }
+
+    @Test
+    void thePlanOfAFailbackSaysThatTheUnmirroredRecordsIncludeSurvivors() {
+        beginCut();
+        west.start(MIRROR_SWITCH_FAILOVER);
+        promote();
+        west.enter(MIRROR_PHASE_FAILED_OVER);
+
+        assertThat(warnings(
+                        MIRROR_SWITCH_FAILBACK, MirrorDescription.newBuilder().setLink(west.link())))
+                .singleElement()
+                .asString()
+                .contains("t-0", "duplicate");
     }
 
     @Test
@@ -163,12 +287,14 @@ class CutsTest {
         MirrorDescription.Builder mirror =
                 MirrorDescription.newBuilder().setLink(west.link()).addPartitions(partition);
         change.accept(mirror.getLinkBuilder().getSpecBuilder());
+        return warnings(MIRROR_SWITCH_FAILOVER, mirror);
+    }
+
+    private List<String> warnings(MirrorSwitch kind, MirrorDescription.Builder mirror) {
         return new SwitchDecision(
                         west.image,
                         mirror.build(),
-                        SwitchMirrorRequest.newBuilder()
-                                .setKind(MIRROR_SWITCH_FAILOVER)
-                                .build())
+                        SwitchMirrorRequest.newBuilder().setKind(kind).build())
                 .plan().getWarningsList().stream()
                         .filter(line -> line.contains("transaction"))
                         .toList();
@@ -191,6 +317,15 @@ class CutsTest {
                         .addAllPartitions(List.of(partitions))
                         .build(),
                 TopicSync.of(west.image, west.link(), topics));
+    }
+
+    private void promote() {
+        west.apply(new TopicStateCommands.Promote(List.of(PartitionFork.newBuilder()
+                .setTopicId(Uuids.toBytes(key.topicId()))
+                .setLeaderEpoch(west.topic("t").partitions().get(0).leaderEpoch())
+                .setOffset(9)
+                .setVoidOffset(6)
+                .build())));
     }
 
     private void beginCut() {
