@@ -221,7 +221,7 @@ final class CompareCommand implements Callable<Integer> {
         return nextEnds.compareTo(Duration.ofMinutes(timeLimitMinutes)) <= 0;
     }
 
-    /** A visit that fails is told and the comparison goes on: its pair then has no partner. */
+    /** A failed run is reported and the comparison continues: its pair then has no partner. */
     private boolean visit(String system, int pair, List<String> scenarios) throws IOException, InterruptedException {
         List<String> chosen =
                 scenarios.stream().filter(name -> Schedule.runs(system, name)).toList();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What all commands that run loads are told. */
+/** The options of all commands that run loads. */
 final class RunOptions {
     private static final Duration IDLE = Duration.ofSeconds(5);
 

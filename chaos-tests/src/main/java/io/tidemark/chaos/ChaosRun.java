@@ -90,7 +90,7 @@ public final class ChaosRun implements ObservedRun {
     /**
      * Its files stay in the plan's directory.
      *
-     * @param onPlanned is told which faults will be done before there is one
+     * @param onPlanned receives the planned faults before the first is injected
      */
     ChaosRun(RunPlan plan, Consumer<PlannedFaults> onPlanned) {
         this.plan = plan;

@@ -10,11 +10,11 @@ import java.util.TreeSet;
 
 /**
  * What of a run shows from outside that a build is bad. Properties of {@link RunInvariant} do, whatever else happened: they are
- * judged by what clients, state pages and files told. That the cluster did not get on in time does too, but only while every
+ * judged by what clients, state pages and files reported. That the cluster did not get on in time does too, but only while every
  * node went on: where one ended itself that is what kept it from getting on, and it did so because it had checked itself.
  */
 final class ExternalEvidence {
-    /** A node ended without being told to: its own word, so never evidence. */
+    /** A node exited by itself. Only the node reports that, so it is never evidence. */
     static final String OWN_END = "NodesGoOn";
 
     /** What {@link ChaosRun} itself sees while it waits, and properties of the run that say how long it may take. */

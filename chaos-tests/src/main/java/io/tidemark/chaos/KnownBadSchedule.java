@@ -14,7 +14,7 @@ import java.util.Set;
  * The builds that are known to be bad and the one schedule of faults for all of them, as far as a machine allows it: whoever
  * picks faults to fit a known fault proves nothing.
  *
- * @param hasPowerCuts whether disks can lose what was not written; without it some builds cannot be told from sound ones
+ * @param hasPowerCuts whether disks can lose what was not written; without it some builds cannot be distinguished from correct ones
  */
 record KnownBadSchedule(boolean hasPowerCuts) {
     private static final List<String> FAULTS = List.of(

@@ -45,7 +45,7 @@ record PlannedFaults(List<Nemesis> planned, List<Nemesis> suiting, List<Nemesis>
         }
         List<Nemesis> share = fitting(suiting, 0, run.load());
         int from = 0;
-        // A turn takes at least one, so a list is over after as many turns as it is long: then it begins anew.
+        // A turn takes at least one, so a list is over after as many turns as it is long: then it starts again.
         for (long before = Math.floorMod(run.turn(), (long) suiting.size()); before > 0; before--) {
             from = (from + share.size()) % suiting.size();
             share = fitting(suiting, from, run.load());
@@ -67,7 +67,7 @@ record PlannedFaults(List<Nemesis> planned, List<Nemesis> suiting, List<Nemesis>
         return fitting;
     }
 
-    /** Why the faults that were done are not what was planned; those done without evidence are told by the verdict. */
+    /** Why the faults that were done are not what was planned; those done without evidence are reported by the verdict. */
     List<String> gaps(List<FaultRecord> done) {
         Set<String> struck = done.stream().map(FaultRecord::fault).collect(Collectors.toSet());
         return planned.stream()

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * A run and the folder in which everything that it takes to understand and repeat it lies: {@code run.json}, history, what
- * nodes told of themselves, their settings and logs, the page, and when it was not good their data and why.
+ * nodes reported about themselves, their settings and logs, the page, and when it was not good their data and why.
  */
 final class RunFolder {
     private static final String DIRTY = "-dirty";
@@ -87,7 +87,7 @@ final class RunFolder {
         return (System.nanoTime() - startNanos) / 1_000_000_000L;
     }
 
-    /** Called before the first fault: a run that hangs in one must have told what it is about. */
+    /** Called before the first fault: a run that hangs in one must have printed its plan. */
     void chosen(PlannedFaults faults) {
         planned = faults;
         facts.plan(faults);
@@ -169,7 +169,7 @@ final class RunFolder {
         try {
             String commit = Shell.run("git", "-C", at, "describe", "--always", "--dirty", "--abbrev=12", "--exclude=*")
                     .strip();
-            // A source that git was not told of yet is built all the same.
+            // A source that git does not track yet is still built.
             String unknown = Shell.run("git", "-C", at, "ls-files", "--others", "--exclude-standard", ":/*/src/*");
             return unknown.isBlank() || commit.endsWith(DIRTY) ? commit : commit + DIRTY;
         } catch (IOException e) {

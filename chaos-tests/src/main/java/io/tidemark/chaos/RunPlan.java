@@ -13,7 +13,7 @@ import java.util.Map;
  * @param seed where all its choices begin
  * @param setup the cluster, and where all files of the run lie
  * @param isNamespaced whether nodes live in network namespaces
- * @param nemeses kinds of faults; those that do not suit the cluster are left out, and told
+ * @param nemeses kinds of faults; those that do not suit the cluster are left out and reported
  * @param load how long clients work
  * @param topicConfig configs of the topic beyond the usual
  * @param turn number of the run among those with the same faults: each goes on in their list where the one before ended

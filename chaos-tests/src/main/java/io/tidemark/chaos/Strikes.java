@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /**
  * How often each fault of each row was done and seen to take effect, in runs that say something of the product. A fault that
- * never was is told in so many words: in a table of times alone it would just be missing.
+ * never was is listed explicitly: in a table of times alone it would just be missing.
  */
 final class Strikes {
     private final SortedMap<String, SortedMap<String, Long>> rows = new TreeMap<>();

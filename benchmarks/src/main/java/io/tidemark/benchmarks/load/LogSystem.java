@@ -60,7 +60,7 @@ public interface LogSystem extends AutoCloseable {
     /** From now on the nodes' processor use is sampled, if that was asked for. */
     void startProfile() throws IOException, InterruptedException;
 
-    /** Stops the processes in good order and starts them again on their data; returns without waiting for them. */
+    /** Stops the processes gracefully and starts them again on their data; returns without waiting for them. */
     void restart() throws IOException, InterruptedException;
 
     /** Ends every process and removes the data. */

@@ -15,7 +15,7 @@ import java.time.Duration;
  */
 public record RunTimes(
         Duration idle, Duration visitWarmUp, Duration warmUp, Duration measured, long growthMb, long catchUpMb) {
-    /** Time within which the cluster must do what it is told. */
+    /** Time within which the cluster must complete an operation. */
     public static final Duration LIMIT = Duration.ofMinutes(2);
 
     /** A copy with other times for one scenario. */

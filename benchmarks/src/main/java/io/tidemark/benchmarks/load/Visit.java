@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * One life of one system: started, measured while starting and idle, warmed, loaded with each scenario, ended. A cluster
+ * One run of one system: started, measured while starting and idle, warmed, loaded with each scenario, ended. A cluster
  * is warm when it is measured, as a cluster in service is.
  */
 public final class Visit {
@@ -60,7 +60,7 @@ public final class Visit {
         }
     }
 
-    /** A scenario that fails is told and the visit goes on: the others are worth their time. */
+    /** A failed scenario is reported and the run continues: the others are worth their time. */
     private boolean isRun(Scenario scenario) throws InterruptedException {
         try {
             report(scenario.name(), scenario.run(system, times));

@@ -54,7 +54,7 @@ final class ReadTables {
                 new Contender(IN_PLACE, () -> find(filled, filled.anyTidemark())));
     }
 
-    /** Tidemark's mappings are made anew in each turn; Kafka's read has none. */
+    /** Tidemark's mappings are recreated in each turn; Kafka's read has none. */
     LogTable rested() {
         long reads = FilledState.FILLED_BYTES / FilledState.READ_BYTES;
         Contender.Task rest = () -> {

@@ -73,7 +73,7 @@ final class TidemarkOnDisk implements LogsOnDisk {
 
     private static void removeCheckpoints(Path directory) throws IOException {
         removeIndexes(directory);
-        // Closed in good order it need not be read again: a byte more of it makes that untrue.
+        // After a clean close it need not be read again: a byte more of it makes that untrue.
         try (ChronicleLogStore store = ChronicleLogStore.open(directory)) {
             open(store, 0).log().appendEpoch(Integer.MAX_VALUE);
         }

@@ -113,7 +113,7 @@ final class NodeProcesses implements AutoCloseable {
         });
     }
 
-    /** Stops all in good order; those that do not leave in time are killed. */
+    /** Stops all gracefully; those that do not leave in time are killed. */
     synchronized void stopAll() throws InterruptedException {
         running.values().forEach(Process::destroy);
         long deadlineNanos = System.nanoTime() + STOP_LIMIT.toNanos();

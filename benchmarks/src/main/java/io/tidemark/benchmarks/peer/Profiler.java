@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Samples the processor use of nodes and client; each leaves a flame graph when it ends in good order. */
+/** Samples the processor use of nodes and client; each leaves a flame graph when it ends gracefully. */
 final class Profiler {
     private final Path directory;
 

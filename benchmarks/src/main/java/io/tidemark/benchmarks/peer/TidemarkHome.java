@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Where the distribution lies: as told by {@code tidemark.home}, else as built beside this module; installed as documented. */
+/** The location of the distribution: as set by {@code tidemark.home}, else as built beside this module; installed as documented. */
 final class TidemarkHome {
     private static final Path BUILT = Path.of("cli", "target", "tidemark");
 

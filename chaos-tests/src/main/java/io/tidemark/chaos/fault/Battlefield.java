@@ -49,7 +49,7 @@ public record Battlefield(
         return watch.latestSince(clockNanos.getAsLong() - FRESH_NANOS);
     }
 
-    /** What the leader of the newest leader epoch told of a partition last; empty when none did of late. */
+    /** What the leader of the newest leader epoch last reported for a partition; empty if none did recently. */
     Optional<PartitionSample> leaderOf(int partition) {
         return fresh().stream()
                 .flatMap(sample -> sample.partitions().stream())

@@ -37,7 +37,7 @@ final class DamagedFile implements Nemesis {
         int nodeId = field.minority().get(0);
         List<Path> files = killed(field, nodeId);
         for (int life = 1; files.isEmpty() && life < MOST_LIVES; life++) {
-            // A log that was not closed in good order goes on in another segment.
+            // A log that was not closed cleanly continues in another segment.
             field.cluster().start(nodeId);
             field.awaitWhole();
             files = killed(field, nodeId);

@@ -21,7 +21,7 @@ enum LogFile {
     CHECKPOINT,
     /** The list of segments. */
     MANIFEST,
-    /** What is remembered from one life to the next. */
+    /** The state that survives a restart. */
     MARK;
 
     private static final String SEGMENT = ".cq4";

@@ -4,7 +4,7 @@ package io.tidemark.chaos.fault;
 import java.time.Duration;
 import java.util.List;
 
-/** Stops and starts every node in good order, one after the other, each once the last is in sync again. */
+/** Stops and starts every node gracefully, one after the other, each once the last is in sync again. */
 final class RollingRestart implements Nemesis {
 
     @Override

@@ -48,7 +48,7 @@ final class SeamFault implements Nemesis {
         Map<Integer, Long> times = new TreeMap<>();
         before.forEach((nodeId, count) -> {
             long seen = now.getOrDefault(nodeId, 0L);
-            // A node that was started anew meanwhile counts from the beginning.
+            // A node that was restarted meanwhile counts from the beginning.
             times.put(nodeId, seen < count ? seen : seen - count);
         });
         return times.containsValue(0L) ? "" : "met by each, times: " + times;
@@ -81,7 +81,7 @@ final class SeamFault implements Nemesis {
                 field.cluster().setSeams(nodeId, SeamSettings.NONE);
             }
             if (settings.isLogFailing()) {
-                // A log that failed takes no more changes: the operator mends the disk and starts the node anew.
+                // A log that failed takes no more changes: the operator repairs the disk and restarts the node.
                 field.cluster().kill(before.keySet());
                 before.keySet().forEach(field.cluster()::start);
             }

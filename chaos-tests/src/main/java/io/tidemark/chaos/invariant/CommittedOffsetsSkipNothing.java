@@ -91,7 +91,7 @@ public final class CommittedOffsetsSkipNothing implements HistoryInvariant {
             }
         }
 
-        /** An offset that was passed over and has not been told of yet; null when there is none. */
+        /** An offset that was passed over and has not been reported yet; null when there is none. */
         @Nullable
         Long skippedBy(Step.Committed committed) {
             NavigableSet<Long> offsets = notGiven.getOrDefault(committed.partition(), new TreeSet<>());

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** No value stands at two offsets, in whatever anybody read or was told (I15; duplicate). */
+/** No value stands at two offsets, in whatever any client read or had acknowledged (I15; duplicate). */
 public final class EachRecordOnce implements HistoryInvariant {
     /** Stateless. */
     public EachRecordOnce() {}

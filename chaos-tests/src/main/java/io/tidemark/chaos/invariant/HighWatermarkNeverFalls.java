@@ -4,7 +4,7 @@ package io.tidemark.chaos.invariant;
 import io.tidemark.chaos.workload.RunRecord;
 import java.util.List;
 
-/** In one life of a node the high watermark of a replica never falls. */
+/** In one incarnation of a node the high watermark of a replica never falls. */
 public final class HighWatermarkNeverFalls implements RunInvariant {
     /** Stateless. */
     public HighWatermarkNeverFalls() {}

@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is in sync holds everything below the leader's high watermark (I8): a follower that was in sync when its leader told
- * of a high watermark, and that lives on in the same leader epoch, has a log that reaches it when it is asked later.
+ * Who is in sync holds everything below the leader's high watermark (I8): a follower that was in sync when its leader reported
+ * a high watermark, and that keeps running in the same leader epoch, has a log that reaches it when it is asked later.
  */
 public final class InSyncReplicasHoldTheCommitted implements RunInvariant {
     /** Longest time between a sample's moment and the answer that it holds. */
@@ -55,7 +55,7 @@ public final class InSyncReplicasHoldTheCommitted implements RunInvariant {
         return follower.offsets().logEnd() < leader.offsets().highWatermark();
     }
 
-    /** What the leader of the follower's own epoch told last that was surely said before the follower was asked. */
+    /** What the leader of the follower's own epoch last reported, certainly before the follower was asked. */
     private static @Nullable Told latest(List<Told> leaders, NodeSample sample, PartitionSample follower) {
         for (int i = leaders.size() - 1; i >= 0; i--) {
             Told told = leaders.get(i);

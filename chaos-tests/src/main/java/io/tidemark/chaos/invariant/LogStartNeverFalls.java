@@ -4,7 +4,7 @@ package io.tidemark.chaos.invariant;
 import io.tidemark.chaos.workload.RunRecord;
 import java.util.List;
 
-/** In one life of a node the first offset of a replica never falls (I14). */
+/** In one incarnation of a node the first offset of a replica never falls (I14). */
 public final class LogStartNeverFalls implements RunInvariant {
     /** Stateless. */
     public LogStartNeverFalls() {}

@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * While a partition has fewer replicas in sync than it needs, its leader's high watermark rests (I11): those that left then
- * hold all that is committed. Told of two samples between which nothing of the partition changed, for each change raises the
+ * hold all that is committed. Judged from two samples between which nothing of the partition changed, for each change raises the
  * partition epoch; what happened between others nobody saw.
  */
 public final class NothingIsCommittedBelowMinimum implements RunInvariant {

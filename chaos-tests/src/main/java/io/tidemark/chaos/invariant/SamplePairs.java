@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 
-/** Compares what a replica told with what it had told before in the same life of its node. */
+/** Compares what a replica reports with what it reported before in the same incarnation of its node. */
 final class SamplePairs {
     private record Replica(int nodeId, long brokerEpoch, int partition) {}
 

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Loads all classes of this project anew, those of a mutant rewritten; everything else comes from the parent. */
+/** Loads all classes of this project again, those of a mutant rewritten; everything else comes from the parent. */
 public final class MutantClassLoader extends ClassLoader {
     private static final String PROJECT = "io.tidemark.";
 

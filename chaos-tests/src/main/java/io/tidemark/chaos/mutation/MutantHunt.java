@@ -25,7 +25,7 @@ public final class MutantHunt {
     public record Result(
             Mutant mutant, long seeds, @Nullable String killedBy) {}
 
-    /** Loads everything anew for the mutant. */
+    /** Reloads everything for the mutant. */
     public MutantHunt(Mutant mutant) {
         this.mutant = mutant;
         this.check = load(

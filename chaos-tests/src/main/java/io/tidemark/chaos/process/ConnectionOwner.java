@@ -49,7 +49,7 @@ final class ConnectionOwner {
         return Optional.empty();
     }
 
-    /** The local end is told first. */
+    /** The local end is listed first. */
     private static boolean isBetween(String line, String local, String remote) {
         int localEnd = line.indexOf(local);
         return localEnd >= 0 && line.indexOf(remote, localEnd + local.length()) >= 0;

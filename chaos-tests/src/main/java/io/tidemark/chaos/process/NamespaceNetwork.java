@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * A network namespace for each node, and one between them that routes. A cut is a routing rule there, so that packets one
- * way are lost without a word while the other way goes on. Needs root and iproute2, nothing else.
+ * way are dropped silently while the other way goes on. Needs root and iproute2, nothing else.
  */
 public final class NamespaceNetwork implements Network {
     private static final String NET = "10.231.";

@@ -16,7 +16,7 @@ public interface Network extends AutoCloseable {
     /** Tells which process a node is now. */
     void placed(int nodeId, long pid);
 
-    /** From now on what is sent this way vanishes without a word. */
+    /** From now on what is sent this way is dropped silently. */
     void cut(Link link) throws IOException;
 
     /** Undoes one cut. */

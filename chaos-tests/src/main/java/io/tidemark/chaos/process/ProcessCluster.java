@@ -222,7 +222,7 @@ public final class ProcessCluster implements AutoCloseable {
         return isOrderly;
     }
 
-    /** Stops in good order that had to be ended by force so far. */
+    /** Graceful shutdowns so far that had to be ended by force. */
     public List<String> forcedStops() {
         return List.copyOf(forcedStops);
     }
@@ -290,17 +290,17 @@ public final class ProcessCluster implements AutoCloseable {
         network.placed(nodeId, process.pid());
     }
 
-    /** Whether a node, in this life, may end by itself and does right in it. */
+    /** Whether a node, in this incarnation, may end by itself and does right in it. */
     public void expectEnd(int nodeId, boolean may) {
         process(nodeId).expectEnd(may);
     }
 
-    /** Nodes that ended without being told to, as noticed when they were started again. */
+    /** Nodes that exited by themselves, as noticed when they were started again. */
     public List<String> selfExits() {
         return List.copyOf(selfExits);
     }
 
-    /** Node ids of processes that ended without being told to and are not started again yet. */
+    /** Node ids of processes that exited by themselves and are not started again yet. */
     public List<Integer> endedByThemselves() {
         return processes.entrySet().stream()
                 .filter(entry -> entry.getValue().hasEndedByItself())
@@ -423,7 +423,7 @@ public final class ProcessCluster implements AutoCloseable {
         settings.write(plan(nodeId).directory());
     }
 
-    /** How often what the settings ask for took effect in a node's present life. */
+    /** How often what the settings ask for took effect in a node's current incarnation. */
     public long seamsSeen(int nodeId, SeamSettings settings) throws IOException {
         return settings.seen(plan(nodeId).directory());
     }

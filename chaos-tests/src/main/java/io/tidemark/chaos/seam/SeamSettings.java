@@ -59,7 +59,7 @@ public record SeamSettings(long clockShiftMs, long forceDelayMs, boolean isLogFa
         replace(folder.resolve(SEEN_FILE), seen);
     }
 
-    /** How often these settings took effect in the node's present life, all kinds together. */
+    /** How often these settings took effect in the node's current incarnation, all kinds together. */
     public long seen(Path folder) throws IOException {
         Properties counts = load(folder.resolve(SEEN_FILE));
         long seen = 0;

@@ -8,8 +8,8 @@ import io.tidemark.metadata.image.ClusterImage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts brokers that were alive and then fenced, or in another life than before: changes may come merged, and then a fencing
- * shows only in the life that follows it. Thread-safe.
+ * Counts brokers that were alive and then fenced, or in another incarnation than before: changes may come merged, and then a fencing
+ * shows only in the incarnation that follows it. Thread-safe.
  */
 public final class FencingCount implements ImageListener {
     private final AtomicLong count = new AtomicLong();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The threads of clients. A client that hangs for good is told of with where it stands, and hinders nobody from going on. */
+/** The threads of clients. A client that hangs permanently is reported with its stack, and blocks no other. */
 final class ClientThreads {
     private static final int FRAMES = 12;
 

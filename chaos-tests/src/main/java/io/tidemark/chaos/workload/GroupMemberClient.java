@@ -2,7 +2,7 @@
 package io.tidemark.chaos.workload;
 
 /**
- * A member of a group that reads the topic and commits what it has read. Now and then it leaves, or dies without a word, and
+ * A member of a group that reads the topic and commits what it has read. Now and then it leaves, or crashes, and
  * comes back as another member, or it is busy for so long with something else that its group gives it up.
  */
 final class GroupMemberClient implements Runnable {

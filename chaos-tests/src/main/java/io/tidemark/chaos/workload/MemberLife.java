@@ -23,7 +23,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One life of a member of a group, with the real client: polls what it is given, notes what it owns in which generation, and
+ * One incarnation of a member of a group, with the real client: polls what it is given, notes what it owns in which generation, and
  * commits what it has polled, also when that is taken from it. In the history it does one thing at a time: a rebalance, which
  * comes in the midst of a poll, ends that poll without records and begins another. Confined to one thread.
  */
@@ -56,7 +56,7 @@ final class MemberLife implements RebalanceListener {
         consumer.subscribe(List.of(context.plan().topic()), this);
     }
 
-    /** Whether nobody knows what became of a commit; nothing may follow under this life. */
+    /** Whether nobody knows what became of a commit; nothing may follow under this incarnation. */
     boolean isUnsure() {
         return isUnsure;
     }
@@ -158,7 +158,7 @@ final class MemberLife implements RebalanceListener {
         }
     }
 
-    /** A life whose last commit is in doubt goes under another number, which owns nothing as far as the history knows. */
+    /** An incarnation whose last commit is in doubt goes under another number, which owns nothing as far as the history knows. */
     private void noteShare() {
         if (!isUnsure) {
             int generation = consumer.groupMetadata().generationId();

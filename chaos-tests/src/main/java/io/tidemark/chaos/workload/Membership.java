@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Who holds a partition, as the metadata told last before the nodes stopped.
+ * Who holds a partition, as the metadata last showed before the nodes stopped.
  *
  * @param topic topic
  * @param partition partition

@@ -54,7 +54,7 @@ final class NodeCalls implements AutoCloseable {
 
     /**
      * A topic as this node knows it; its error says when it does not. Sooner than a node could be killed and come back: its next
-     * life begins with what it knew long before.
+     * incarnation begins with what it knew long before.
      */
     TopicDescription describeSoon(String topic) {
         return describe(topic, SHORT_MS);

@@ -4,7 +4,7 @@ package io.tidemark.chaos.workload;
 import java.util.List;
 
 /**
- * A node at one moment, as it told.
+ * A node at one moment, as it reported.
  *
  * @param timeNanos when, on the history's clock
  * @param nodeId node

@@ -4,7 +4,7 @@ package io.tidemark.chaos.workload;
 import java.util.List;
 
 /**
- * A partition replica at one moment, as its node told.
+ * A partition replica at one moment, as its node reported.
  *
  * @param partition partition
  * @param role LEADER, FOLLOWER, LEADERLESS or OFFLINE

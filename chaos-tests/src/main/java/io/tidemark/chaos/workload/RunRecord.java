@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param history what clients saw
  * @param rest what was found when all had stopped
- * @param samples what nodes told of themselves, by time
+ * @param samples what nodes reported about themselves, by time
  * @param faults what was done to them
  * @param conditions under what it went
  */

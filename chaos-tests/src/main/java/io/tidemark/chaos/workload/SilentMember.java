@@ -31,7 +31,7 @@ final class SilentMember implements Runnable {
     private final ClientContext context;
     private final Generator generator;
 
-    /** A place in the group, as a coordinator told it. */
+    /** A place in the group, as a coordinator assigned it. */
     private record Place(GroupCalls coordinator, String memberId, int generation, List<Integer> partitions) {}
 
     SilentMember(ClientContext context, Generator generator) {

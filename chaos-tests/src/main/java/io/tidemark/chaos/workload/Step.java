@@ -12,7 +12,7 @@ public sealed interface Step {
      * @param partition partition
      * @param value the value, unique in the history
      * @param offset offset that the answer named; -1 for none
-     * @param outcome what was told of it
+     * @param outcome what the client received
      */
     record Sent(int partition, long value, long offset, Outcome outcome) implements Step {}
 
@@ -83,7 +83,7 @@ public sealed interface Step {
     record Owned(String group, int generation, List<Integer> partitions) implements Step {}
 
     /**
-     * An offset that was committed, or told as committed.
+     * An offset that was committed, or reported as committed.
      *
      * @param group the group
      * @param partition partition

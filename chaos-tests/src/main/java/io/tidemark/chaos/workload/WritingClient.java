@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutionException;
 
 /**
  * A client that writes a few values at a time and waits for their outcomes. After an outcome that it does not know, and
- * sometimes in the midst of an operation, it dies without a word and comes back as another process with a producer of its
+ * sometimes in the midst of an operation, it crashes and comes back as another process with a producer of its
  * own.
  */
 final class WritingClient implements Runnable {

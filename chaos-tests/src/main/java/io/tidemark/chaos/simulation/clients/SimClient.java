@@ -13,7 +13,7 @@ import io.tidemark.metadata.image.TopicImage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A process of an application: knows the cluster as some broker told it some time ago. */
+/** A process of an application: knows the cluster as some broker described it some time ago. */
 public class SimClient extends SimProcess {
     private final Stage stage;
     private final Prng prng;

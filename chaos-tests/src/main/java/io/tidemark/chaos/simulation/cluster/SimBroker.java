@@ -45,7 +45,7 @@ import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** One life of a broker process: the production engine and life cycle over simulated ports. */
+/** One incarnation of a broker process: the production engine and lifecycle over simulated ports. */
 public final class SimBroker extends SimProcess {
     static final int FETCH_BYTES = 4_096;
     private static final long ROUND_MICROS = 1_500;
@@ -113,7 +113,7 @@ public final class SimBroker extends SimProcess {
         coordinators = config.transactions() ? new SimCoordinators(this, stage.network(), engine.directory()) : null;
     }
 
-    /** Recovers the logs once the image is known, then begins the broker's life. */
+    /** Recovers the logs once the image is known, then begins the broker's incarnation. */
     void begin() {
         metadata.addListener(progress);
         var unused = progress.reached(0).thenRun(() -> world().after(
@@ -210,7 +210,7 @@ public final class SimBroker extends SimProcess {
         engine.onDamage(key.topicId(), key.partition(), "a simulated flipped bit");
     }
 
-    /** Leaves in good order and stops; comes back after a while. */
+    /** Shuts down gracefully; comes back after a while. */
     public void leave(long downMs) {
         LifecycleThread current = life;
         if (leaving || current == null) {
@@ -221,7 +221,7 @@ public final class SimBroker extends SimProcess {
         var unused = current.leave().thenAccept(how -> {
             world().say("broker " + node() + " leaves " + how);
             world().reached("left " + how.split(":", -1)[0]);
-            // The life's thread must not close itself.
+            // The incarnation's thread must not close itself.
             world().after(100, this, World.TASK, () -> stop(downMs));
         });
     }
@@ -303,12 +303,12 @@ public final class SimBroker extends SimProcess {
         }
     }
 
-    /** Epoch of this life; -1 before it is registered. */
+    /** Epoch of this incarnation; -1 before it is registered. */
     public long brokerEpoch() {
         return identity.brokerEpoch();
     }
 
-    /** Whether this life is the registered one in its own image; before it is nothing may be held here (G36). */
+    /** Whether this incarnation is the registered one in its own image; before it is nothing may be held here (G36). */
     public boolean knowsItself() {
         BrokerImage self = image().brokers().get(node());
         return self != null && self.brokerEpoch() == identity.brokerEpoch();

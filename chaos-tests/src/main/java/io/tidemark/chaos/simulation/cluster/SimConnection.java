@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 /**
  * A stream between two nodes: what arrives on it arrives in order and once, and when a message is lost the stream breaks. A
- * lost message may arrive long after, at a later life of its receiver too. A loose one also repeats and reorders.
+ * lost message may arrive long after, at a later incarnation of its receiver too. A loose one also repeats and reorders.
  */
 public final class SimConnection {
     private static final double LATE_CHANCE = 0.4;
@@ -64,7 +64,7 @@ public final class SimConnection {
         lastToServerMicros = deliver(target, () -> delivery.accept(target), lastToServerMicros);
     }
 
-    /** To the life that opened the stream. */
+    /** To the incarnation that opened the stream. */
     public void toClient(SimProcess target, Runnable delivery) {
         if (!open || network.isListenerClosed(server) || network.loses(server, client)) {
             lose(client, unused -> {

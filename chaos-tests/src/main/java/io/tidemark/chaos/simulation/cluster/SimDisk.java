@@ -145,7 +145,7 @@ public final class SimDisk implements LogStore {
         }
     }
 
-    /** Logs get shorter and nobody is told. */
+    /** Logs lose their tails silently. */
     public void forget() {
         try {
             for (SimLog log : logs.values()) {
@@ -188,7 +188,7 @@ public final class SimDisk implements LogStore {
         return key;
     }
 
-    /** Logs that hold less than they did, which the controller has not been told. */
+    /** Logs that hold less than they did, unknown to the controller. */
     public boolean hasUnreportedLoss(PartitionKey key) {
         return lost.contains(key);
     }

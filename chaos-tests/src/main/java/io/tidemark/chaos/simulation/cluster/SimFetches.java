@@ -78,7 +78,7 @@ final class SimFetches implements ReplicaFetchSender {
         network.deliverLate(leader, target -> new Door(gone, listener).onRequest((SimBroker) target, request));
     }
 
-    /** The leader's end. What is open belongs to the stream; a later life of the leader knows nothing of it. */
+    /** The leader's end. What is open belongs to the stream; a later incarnation of the leader knows nothing of it. */
     private final class Door {
         private final SimConnection connection;
         private final Listener listener;

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A log as one life of a process has it: the stored one, behind the moods of its disk. */
+/** A log as one incarnation of a process has it: the stored one, behind the moods of its disk. */
 final class SimLog implements PartitionLog {
     private final PartitionLog stored;
     private final SimDisk disk;

@@ -4,7 +4,7 @@ package io.tidemark.chaos.simulation.cluster;
 import java.util.ArrayDeque;
 
 /**
- * One life of a process. What is planned for a dead one never happens; what is planned for a paused one waits. After a pause
+ * One incarnation of a process. What is planned for a dead one never happens; what is planned for a paused one waits. After a pause
  * timers and threads are slow for a while, each on its own: what arrived meanwhile may be answered before any of them.
  */
 public class SimProcess {

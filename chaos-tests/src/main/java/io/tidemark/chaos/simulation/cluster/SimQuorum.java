@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 
 /**
  * The metadata log as a quorum gives it: entries commit in order, each is decided when it is applied, and a change of leader
- * keeps any prefix of what was under way and loses the rest, while nobody is told which.
+ * keeps any prefix of what was under way and loses the rest, without reporting which.
  */
 public final class SimQuorum {
     private static final int VOTERS = 3;
@@ -49,7 +49,7 @@ public final class SimQuorum {
         /** An entry was applied. */
         void onApplied(ClusterImage before, ClusterImage after, ClusterCommand command, CommandAnswer answer);
 
-        /** Whether a process listens where this life of a broker did; if not, whether its machine says so. */
+        /** Whether a process listens where this incarnation of a broker did; if not, whether its machine says so. */
         ProbeResult dial(int brokerId);
     }
 

@@ -27,7 +27,7 @@ public interface Witness {
     /** A leader answered acks=all with success. */
     void acknowledged(SimBroker broker, PartitionKey key, ByteBuffer batch, long baseOffset);
 
-    /** A leader told a follower its high watermark. */
+    /** A leader sent a follower its high watermark. */
     void onTold(PartitionKey key, long highWatermark);
 
     /** Batches on their way to a reader: looked at when the round has ended that may have committed them. */
@@ -35,10 +35,10 @@ public interface Witness {
 
     long latestAnswered(PartitionKey key);
 
-    /** A client was told the latest offset; {@code floor} is what anyone had been told when it asked. */
+    /** A client received the latest offset; {@code floor} is the highest that any client had received when it asked. */
     void onLatest(PartitionKey key, long offset, long floor, int leaderEpoch);
 
-    /** A client was told the offset of a time; -1 for none. */
+    /** A client received the offset of a time; -1 for none. */
     void onTime(PartitionKey key, long offset);
 
     /** A reader was told that its position, which it reached by reading, lies above the log. */

@@ -22,7 +22,7 @@ public record Fault(long atMs, Kind kind, int a, int b, long forMs) {
         CUT_CONTROL,
         /** a of 1000 messages are lost. */
         LOSS,
-        /** a of 1000 messages between broker b and voters are lost, and some of others: lives are fenced and come back. */
+        /** a of 1000 messages between broker b and voters are lost, and some of others: brokers are fenced and come back. */
         LOSS_CONTROL,
         /** a of 1000 commands wait at the controllers until after their senders gave up; heartbeats go on. */
         LATE_COMMANDS,
@@ -44,7 +44,7 @@ public record Fault(long atMs, Kind kind, int a, int b, long forMs) {
         KILL_ALL,
         /** Broker a stands still, and b times more soon after. */
         PAUSE,
-        /** Broker a is stopped in good order. */
+        /** Broker a is stopped gracefully. */
         SHUTDOWN,
         /** Broker a's disk is full. */
         DISK_FULL,
@@ -64,7 +64,7 @@ public record Fault(long atMs, Kind kind, int a, int b, long forMs) {
         ROT,
         /** Broker a's logs do not close. */
         CLOSE_FAIL,
-        /** Broker a is stopped in good order but for its logs, which do not close; then its power goes. */
+        /** Broker a is stopped gracefully but for its logs, which do not close; then its power goes. */
         HALF_CLOSE,
         /** Somebody says to be broker a and asks all leaders for what follows their logs' ends. */
         FORGE,

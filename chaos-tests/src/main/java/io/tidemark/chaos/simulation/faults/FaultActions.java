@@ -157,7 +157,7 @@ public final class FaultActions {
         }
     }
 
-    /** A stop in good order but for logs that do not close, and then the power goes before what they hold is on disk. */
+    /** A graceful shutdown but for logs that do not close, and then the power goes before what they hold is on disk. */
     private void halfClose(Machine machine, long downMs) {
         if (machine.broker() == null) {
             return;

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 
 /**
  * Sets up the topics of a run with transactions. It then keeps moving the coordinators, trimming logs and undeleting topics,
- * which the common faults do too rarely for a transaction's short life.
+ * which the common faults do too rarely for a transaction's short lifetime.
  */
 public final class TransactionOperator {
     private static final long CREATE_RETRY_MICROS = 150_000;

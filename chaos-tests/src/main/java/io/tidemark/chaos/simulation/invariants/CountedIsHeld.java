@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A leader never counts more of an in-sync replica than that replica holds: what is counted is what is acknowledged. Asked of
- * members that run in the life that is registered and follow in the same epoch. Of one that has not come to the leader's epoch
+ * members that run in the incarnation that is registered and follow in the same epoch. Of one that has not come to the leader's epoch
  * yet it counts nothing: what that one held in an earlier epoch it may have cut away, or cut away still.
  */
 final class CountedIsHeld implements Invariant {

@@ -38,7 +38,7 @@ public final class Oracle implements Witness {
     private final Map<Integer, Map<PartitionKey, ReplicaState>> last = new HashMap<>();
     private final List<Acknowledged> acknowledged = new ArrayList<>();
     private final List<Served> served = new ArrayList<>();
-    /** The highest high watermark that followers were told in this round. */
+    /** The highest high watermark that followers received in this round. */
     private final Map<PartitionKey, Long> told = new TreeMap<>();
 
     private final Map<SimWrite, Long> open = new LinkedHashMap<>();
@@ -233,7 +233,7 @@ public final class Oracle implements Witness {
         if (command instanceof ReportFailedReplicas report && answer.isOk()) {
             Machine machine = stage.machines().get(report.sender().brokerId());
             SimBroker broker = machine.broker();
-            // What an ended life reported, it reported before a power cut that ended it.
+            // What an ended incarnation reported, it reported before a power cut that ended it.
             if (broker != null && broker.brokerEpoch() == report.sender().brokerEpoch()) {
                 machine.disk().failureReported(report.partitions());
             }

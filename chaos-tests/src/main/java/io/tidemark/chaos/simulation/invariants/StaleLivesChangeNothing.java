@@ -12,7 +12,7 @@ import io.tidemark.metadata.image.BrokerImage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A command of a life that is over changes nothing. */
+/** A command of a stale incarnation changes nothing. */
 final class StaleLivesChangeNothing implements Invariant {
     @Override
     public String name() {

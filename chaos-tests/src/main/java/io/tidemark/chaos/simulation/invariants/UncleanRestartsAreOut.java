@@ -7,7 +7,7 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
-/** A broker that was just registered in a new life is in sync nowhere. */
+/** A broker that was just registered in a new incarnation is in sync nowhere. */
 final class UncleanRestartsAreOut implements Invariant {
     @Override
     public String name() {
