@@ -64,7 +64,8 @@ class ChartTest {
     void settingsReachTheNodeAsTheyWereTyped(@TempDir Path directory) throws Exception {
         Path values = Files.writeString(directory.resolve("values.yaml"), """
                 replicas: 5
-                external: {enabled: true, allowPlaintext: true, host: "k{id}.example.com"}
+                tls: {enabled: true}
+                external: {enabled: true, host: "k{id}.example.com"}
                 settings:
                   log.retention.ms: 2592000000
                   balancer.mode: off

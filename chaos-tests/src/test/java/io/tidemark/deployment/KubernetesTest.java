@@ -178,12 +178,8 @@ class KubernetesTest {
 
     @Test
     void aReinstallationFindsItsVolumes() {
-        sandbox.run("helm uninstall tm");
-        // The pods would otherwise wait for a safe stop, which takes longer than the client's delivery timeout.
-        sandbox.await("""
-                kill -KILL $(pgrep --full 'config/tm-[0-9].properties') || true
-                [ -z "$(kubectl get pods %s --output name)" ]
-                """.formatted(Release.NODES));
+        // The second command returns when the pods have ended.
+        sandbox.run("helm uninstall tm; kubectl delete pods --grace-period 1 " + Release.NODES);
         assertThat(sandbox.refused(Release.helm("--set voters=1"))).contains("voters cannot change to 1");
 
         release.apply("", 3);
