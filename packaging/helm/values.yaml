@@ -12,6 +12,7 @@ voters: 3
 # The limit of replicas. With TLS, changing it restarts the pods.
 maxReplicas: 16
 # Defaults to a hash of the namespace and the release name. Fixed at installation.
+# Set it if another Kubernetes has a release of the same name, because a mirror needs two different ids.
 clusterId: ""
 clusterDomain: cluster.local
 

@@ -3,12 +3,15 @@
   (include "tidemark.properties" (list . 0)) }}
 {{- $v := .Values }}
 {{- $scale := list (.Files.Get "files/scale.sh") "scale.sh" }}
-{{- $size := list (int $v.replicas) (int $v.maxReplicas) (int $v.scaleDownSeconds) (include "tidemark.bootstrap" .)
+{{- $size := list (int $v.replicas) (int $v.scaleDownSeconds) (include "tidemark.bootstrap" .)
   .Release.Name .Release.Namespace $v.clusterDomain }}
+{{- /* A reinstallation may be smaller than the cluster whose volumes it finds. */}}
+{{- $wasLarger := lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-%d" .Release.Name (int $v.replicas)) }}
+{{- $after := print "post-upgrade,post-rollback" (empty $wasLarger | ternary "" ",post-install") }}
 {{- $jobs := list
   (dict "name" "check-settings" "hook" "pre-install,pre-upgrade" "retries" 0 "words" $check)
   (dict "name" "decommission" "hook" "pre-upgrade,pre-rollback" "retries" 1 "words" (concat $scale (list "before") $size))
-  (dict "name" "unregister" "hook" "post-upgrade,post-rollback" "retries" 3 "words" (concat $scale (list "after") $size)) }}
+  (dict "name" "unregister" "hook" $after "retries" 3 "words" (concat $scale (list "after") $size)) }}
 {{- range $weight, $job := $jobs }}
 ---
 apiVersion: batch/v1
