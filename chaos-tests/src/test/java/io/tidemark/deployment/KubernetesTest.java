@@ -193,8 +193,12 @@ class KubernetesTest {
 
     private static String identity(Sandbox sandbox) {
         JsonObject quorum = query(sandbox, "quorum describe");
-        assertThat(quorum.getAsJsonArray("voters")).hasSameSizeAs(VOTERS);
-        return quorum.get("clusterId") + " " + quorum.get("voters");
+        List<String> voters = quorum.getAsJsonArray("voters").asList().stream()
+                .map(JsonElement::toString)
+                .sorted()
+                .toList();
+        assertThat(voters).hasSameSizeAs(VOTERS);
+        return quorum.get("clusterId") + " " + voters;
     }
 
     private static JsonObject query(Sandbox sandbox, String words) {
