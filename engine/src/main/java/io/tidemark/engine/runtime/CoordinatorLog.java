@@ -28,7 +28,7 @@ final class CoordinatorLog<R> implements Executor {
     private final PartitionKey key;
     private final CoordinatorFormat<R, ?> format;
     /** Reads that arrived after the confirming record in flight was sent, so it does not confirm them. */
-    private final List<Consumer<Boolean>> unconfirmed = new ArrayList<>();
+    private final List<Read> unconfirmed = new ArrayList<>();
 
     private int leaderEpoch;
     private boolean isConfirming;
@@ -36,6 +36,8 @@ final class CoordinatorLog<R> implements Executor {
 
     /** Why a request failed, and whether any of its attempts may have reached the log. */
     record Failure(String reason, boolean appended) {}
+
+    private record Read(Runnable committed, Consumer<Failure> failed) {}
 
     CoordinatorLog(CoordinatorThread parts, PartitionKey key, int leaderEpoch, CoordinatorFormat<R, ?> format) {
         this.format = format;
@@ -127,7 +129,19 @@ final class CoordinatorLog<R> implements Executor {
      * its own until its metadata catches up, while its successor already writes.
      */
     void prove(Consumer<Boolean> isLeader) {
-        unconfirmed.add(isLeader);
+        unconfirmed.add(new Read(() -> isLeader.accept(true), failure -> isLeader.accept(false)));
+        confirmByWriting();
+    }
+
+    /** Like {@link #prove}, but a partition that refuses writes is only {@link #confirm confirmed}, so that it stays readable. */
+    void proveIfWritable(Consumer<Boolean> isLeader) {
+        unconfirmed.add(new Read(() -> isLeader.accept(true), failure -> {
+            if (failure.appended()) {
+                isLeader.accept(false);
+            } else {
+                confirm(isLeader);
+            }
+        }));
         confirmByWriting();
     }
 
@@ -135,15 +149,18 @@ final class CoordinatorLog<R> implements Executor {
         if (isConfirming || unconfirmed.isEmpty()) {
             return;
         }
-        List<Consumer<Boolean>> reads = List.copyOf(unconfirmed);
+        List<Read> reads = List.copyOf(unconfirmed);
         unconfirmed.clear();
         isConfirming = true;
-        Consumer<Boolean> finish = isLeader -> {
+        Consumer<Consumer<Read>> finish = outcome -> {
             isConfirming = false;
-            reads.forEach(read -> read.accept(isLeader));
+            reads.forEach(outcome);
             confirmByWriting();
         };
-        mark(CONFIRM_TIMEOUT_MS, committed -> finish.accept(true), reason -> finish.accept(false));
+        mark(
+                CONFIRM_TIMEOUT_MS,
+                committed -> finish.accept(read -> read.committed.run()),
+                failure -> finish.accept(read -> read.failed.accept(failure)));
     }
 
     /**

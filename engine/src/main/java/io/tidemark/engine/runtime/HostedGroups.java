@@ -150,11 +150,21 @@ final class HostedGroups extends HostedCoordinator<GroupRecord, Groups> {
                 }
             });
         } else if (effect instanceof GroupEffect.Confirm confirm) {
-            log().confirm(isLeader -> guarded(() -> coordinator.onConfirmed(confirm.token(), isLeader, effects::add)));
+            confirm(isLeader -> guarded(() -> coordinator.onConfirmed(confirm.token(), isLeader, effects::add)));
         } else if (effect instanceof GroupEffect.Load) {
             loadLater("a write failed");
         } else if (effect instanceof GroupEffect.Announce announce) {
             LOG.info("Groups of {} in leader epoch {}: {}", key, log().leaderEpoch(), announce.line());
+        }
+    }
+
+    /** A consumer that starts from a stale offset would repeat a committed transaction, so a lease is not enough there. */
+    private void confirm(Consumer<Boolean> isLeader) {
+        Groups groups = known();
+        if (groups == null || groups.lastMarkers().isEmpty()) {
+            log().confirm(isLeader);
+        } else {
+            log().proveIfWritable(isLeader);
         }
     }
 

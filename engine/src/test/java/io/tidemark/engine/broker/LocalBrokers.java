@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Brokers 1 to 3 over gRPC, with the controller's decisions in this JVM and logs of the test's choice. */
@@ -115,6 +116,11 @@ final class LocalBrokers {
     /** The image that a broker has received. */
     ClusterImage imageOf(int id) {
         return requireNonNull(running.get(id)).metadata.image();
+    }
+
+    /** The broker receives no later image until {@code release} completes. */
+    void holdMetadata(int id, CompletableFuture<?> release) {
+        requireNonNull(running.get(id)).metadata.addListener((before, after, delta) -> release.join());
     }
 
     int portOf(int id) {

@@ -14,11 +14,15 @@ import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.transaction.TransactionRequests;
 import io.tidemark.engine.runtime.Clock;
+import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.engine.runtime.TransactionTopic;
 import io.tidemark.engine.transaction.Participants;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.AbortTransactionRequest;
+import io.tidemark.v1.FetchOffsetsRequest;
+import io.tidemark.v1.FetchOffsetsResponse;
+import io.tidemark.v1.GroupServiceGrpc;
 import io.tidemark.v1.ListTransactionsRequest;
 import io.tidemark.v1.ProducerEpoch;
 import io.tidemark.v1.TransactionCall;
@@ -44,6 +48,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -215,6 +220,49 @@ class TransactionBrokersTest {
         ClusterClient.await("both are counted", () -> orphans() == 2);
         assertThat(known.end(true)).isEqualTo(ERROR_CODE_UNSPECIFIED);
         assertCommitted(known, "known", "kept");
+    }
+
+    @Test
+    @Tag("full")
+    void aReplacedGroupCoordinatorReturnsNoOffsetThatATransactionHasMoved() {
+        create("replaced", 1);
+        GroupClient group = group("replaced");
+        TransactionClient producer = new TransactionClient(BROKERS, client, "replaced");
+        producer.commitOffset("replaced", "replaced", 1);
+        assertThat(producer.end(true)).isEqualTo(ERROR_CODE_UNSPECIFIED);
+        assertThat(group.committed("replaced", 0)).isEqualTo(1);
+        awaitInSync();
+        int old = producer.leaderOf(OffsetsTopic.NAME);
+        PartitionKey offsets = new PartitionKey(
+                Objects.requireNonNull(BROKERS.quorum().image().topic(OffsetsTopic.NAME))
+                        .topicId(),
+                0);
+        CompletableFuture<Boolean> release = new CompletableFuture<>();
+        BROKERS.holdMetadata(old, release);
+        try {
+            reassign(offsets, ALL.stream().filter(id -> id != old).toList());
+            ClusterClient.await("another broker leads", () -> producer.leaderOf(OffsetsTopic.NAME) != old);
+            producer.commitOffset("replaced", "replaced", 2);
+            assertThat(producer.end(true)).isEqualTo(ERROR_CODE_UNSPECIFIED);
+
+            FetchOffsetsResponse stale = GroupServiceGrpc.newBlockingStub(client.channel(old))
+                    .fetchOffsets(FetchOffsetsRequest.newBuilder()
+                            .setGroupId("replaced")
+                            .build());
+
+            assertThat(stale.getOffsetsList()).isEmpty();
+        } finally {
+            release.complete(true);
+            reassign(offsets, ALL);
+            awaitInSync();
+        }
+        assertThat(group.committed("replaced", 0)).isEqualTo(2);
+    }
+
+    private static void reassign(PartitionKey key, List<Integer> replicas) {
+        BROKERS.quorum()
+                .decide(new ClusterCommand.ReassignPartitions(
+                        List.of(new ClusterCommand.ReplicaChange(key, replicas))));
     }
 
     @Test
