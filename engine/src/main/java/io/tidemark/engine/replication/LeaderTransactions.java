@@ -222,6 +222,12 @@ final class LeaderTransactions {
         }
     }
 
+    /** A grant must not outlive the batch that opened its transaction, because that transaction's marker may be skipped. */
+    void onAppendRefused(Effects out) {
+        grants.clear();
+        writes.onAppendRefused(out);
+    }
+
     void onTick(long nowMs, Effects out) {
         if (!skipping.isEmpty()) {
             skipping.values().removeIf(sinceMs -> nowMs - sinceMs > leadership.config.leaseMs() + RETRY_WITHIN_MS);

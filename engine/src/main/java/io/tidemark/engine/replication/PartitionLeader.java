@@ -119,7 +119,7 @@ final class PartitionLeader {
     }
 
     void onAppendRefused(Effects out) {
-        writes.onAppendRefused(out);
+        transactions.onAppendRefused(out);
         imports.onAppendRefused(out);
     }
 

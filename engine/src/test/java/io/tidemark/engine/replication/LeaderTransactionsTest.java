@@ -239,6 +239,14 @@ class LeaderTransactionsTest {
     }
 
     @Test
+    void aGrantWhoseBatchMetAFullDiskOpensNothingLater() {
+        leader.grant(asked(send(0, 0, VERSION_1)), 0);
+        assertOnlyRefuses(leader.refused(0), ReplicaError.DISK_FULL);
+
+        asked(send(0, 0, VERSION_1));
+    }
+
+    @Test
     void aBatchOfAnAbortedTransactionIsNoDuplicateInTheNext() {
         open(0, 0);
         assertThat(all(Effect.CompleteProduce.class, send(0, 0, VERSION_1)))
