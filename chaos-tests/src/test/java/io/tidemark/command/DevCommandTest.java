@@ -53,6 +53,25 @@ class DevCommandTest {
 
     @Test
     @Tag("full")
+    void aSignalDuringStartupLeavesNoDataDirectory() throws Exception {
+        Path temporary = Files.createDirectory(directory.resolve("tmp"));
+        Process dev = start(Map.of("TIDEMARK_JVM_OPTIONS", "-Djava.io.tmpdir=" + temporary));
+        try {
+            Awaitility.await()
+                    .dontCatchUncaughtExceptions()
+                    .pollInterval(Duration.ofMillis(1))
+                    .atMost(Duration.ofSeconds(90))
+                    .until(() -> String.join(" ", temporary.toFile().list()).contains("tidemark-dev-"));
+            dev.destroy();
+            assertThat(dev.waitFor(60, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            dev.destroyForcibly().waitFor();
+        }
+        assertThat(temporary).isDirectoryNotContaining("glob:**/tidemark-dev-*");
+    }
+
+    @Test
+    @Tag("full")
     void aDirectoryKeepsItsRecordsAcrossAKillAndAChangeOfPort() throws Exception {
         for (long expected = 0; expected < 3; expected++) {
             Process dev = start(Map.of(), "--dir", "data");

@@ -25,6 +25,9 @@ public final class DevCommand implements Callable<Integer> {
     public static final String NAME = "dev";
 
     private final Session session;
+    // Guarded by this, so that nothing is created after a signal's cleanup has begun.
+    private boolean stopping;
+    private @Nullable DevDirectory opened;
 
     @Option(
             names = "--dir",
@@ -53,20 +56,35 @@ public final class DevCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         DevSettings settings = new DevSettings(bind, port, overrides, System.getenv());
-        DevDirectory data = directory == null ? DevDirectory.temporary() : DevDirectory.at(directory);
         ForegroundNode node = new ForegroundNode(session);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, data), "stop"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
+        DevDirectory data;
+        synchronized (this) {
+            if (stopping) {
+                return ExitCode.OK;
+            }
+            data = directory == null ? DevDirectory.temporary() : DevDirectory.at(directory);
+            opened = data;
+        }
 
         NodeConfig config = node.awaitConfig(() -> settings.load(data));
-        data.claim();
-        node.start(config);
+        synchronized (this) {
+            if (stopping) {
+                return ExitCode.OK;
+            }
+            data.claim();
+            node.start(config);
+        }
         node.run("ready: Kafka and gRPC clients connect to " + config.advertisedListener() + "; " + data.describe()
                 + "; Ctrl-C stops it");
         return ExitCode.OK;
     }
 
-    private static void stop(ForegroundNode node, DevDirectory data) {
+    private synchronized void stop(ForegroundNode node) {
+        stopping = true;
         node.stop();
-        data.deleteIfTemporary();
+        if (opened != null) {
+            opened.deleteIfTemporary();
+        }
     }
 }
