@@ -3,12 +3,14 @@ package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.metadata.client.ImageListener;
+import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,7 @@ public final class AssignmentTracker implements ImageListener {
     private final EngineMetrics metrics;
     private ClusterImage last = ClusterImage.EMPTY;
     private boolean active;
+    private @Nullable UUID incarnationId;
 
     /** Creates an inactive tracker. */
     public AssignmentTracker(int brokerId, PartitionDirectory directory, EngineMetrics metrics) {
@@ -33,12 +36,13 @@ public final class AssignmentTracker implements ImageListener {
     /** Applies the current image and starts following later ones. */
     public synchronized void activate(ClusterImage current) {
         active = true;
+        incarnationId = incarnationIn(current);
         apply(current);
     }
 
     @Override
     public synchronized void onImage(ClusterImage before, ClusterImage after, ClusterDelta delta) {
-        if (mayServe() && after.index() > last.index()) {
+        if (mayServe() && after.index() > last.index() && !hasLostRegistration(after)) {
             apply(after);
         }
     }
@@ -73,6 +77,19 @@ public final class AssignmentTracker implements ImageListener {
                 removeDeleted(old);
             }
         }
+    }
+
+    /**
+     * This process is about to end. The image may be that of a new quorum with the same cluster id, which lacks every
+     * topic, so following it would delete every log.
+     */
+    private boolean hasLostRegistration(ClusterImage image) {
+        return incarnationId != null && !incarnationId.equals(incarnationIn(image));
+    }
+
+    private @Nullable UUID incarnationIn(ClusterImage image) {
+        BrokerImage registered = image.brokers().get(brokerId);
+        return registered == null ? null : registered.incarnationId();
     }
 
     private void applyTopic(ClusterImage image, TopicImage topic, @Nullable TopicImage old, boolean isNewToAll) {

@@ -670,6 +670,24 @@ class PartitionDirectoryTest {
     }
 
     @Test
+    void keepsItsLogsWhenAnotherQuorumTakesOverTheClusterId() {
+        follow(TestCluster.image(5, TestCluster.topic(TestCluster.partition(1, 0, 0, List.of(1)))));
+        ClusterImage empty = TestCluster.image(6);
+
+        follow(new ClusterImage(
+                6,
+                empty.clusterId(),
+                empty.brokers().minus(1),
+                empty.topics(),
+                empty.topicIds(),
+                empty.clusterConfigs(),
+                0,
+                empty.featureLevel()));
+
+        assertThat(store.list()).hasSize(1);
+    }
+
+    @Test
     void answersWhatWaitsWhenThePartitionLeaves() {
         follow(TestCluster.image(5, TestCluster.topic(TestCluster.partition(1, 0, 0, List.of(1, 2, 3)))));
         produce(-1);
