@@ -172,6 +172,7 @@ final class LinkOperations {
 
     MirrorDescription delete(String name) {
         MirrorDescription before = summary(name);
+        Cuts.requireDeletable(target.image(), before.getLink());
         target.submit(Links.change(before.getLink()).setDelete(true));
         return before;
     }

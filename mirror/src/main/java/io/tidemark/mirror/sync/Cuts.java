@@ -3,6 +3,7 @@ package io.tidemark.mirror.sync;
 
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_PAUSED;
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_STOPPED;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_OVER;
 import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_NAME_CLASH;
 
 import io.tidemark.metadata.image.ClusterImage;
@@ -104,6 +105,21 @@ public final class Cuts {
             status.setForkOffsets(partition, commonEnd(image, topic, partition));
         }
         return topic.withStatus(status.build());
+    }
+
+    /** Fails while a failover has yet to void a partition's withheld records, which the deletion of the link would reveal. */
+    public static void requireDeletable(ClusterImage image, MirrorLink link) {
+        for (TopicImage topic : Links.topicsOf(image, link)) {
+            for (int partition = 0; partition < topic.partitions().size(); partition++) {
+                Links.require(
+                        link.getPhase() != MIRROR_PHASE_FAILING_OVER
+                                || !MirrorCuts.visibility(image, new PartitionKey(topic.topicId(), partition))
+                                        .isCut(),
+                        "the failover has not promoted " + topic.name() + "-" + partition
+                                + " yet, and deleting the mirror"
+                                + " now would tear transactions; bring its replicas back, or delete the topic");
+            }
+        }
     }
 
     /** Adds to a plan what happens to transactions, and where they may not stay whole. */

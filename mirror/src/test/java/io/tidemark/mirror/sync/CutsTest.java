@@ -11,6 +11,8 @@ import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILBACK;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.image.MirrorCuts;
@@ -103,6 +105,16 @@ class CutsTest {
         assertThat(visibility().isVoid(7, epoch + 1, CUT_MS + 1)).isFalse();
         assertThat(Cuts.forkedAtVoids(west.image, west.topic("t")).forkOffset(0))
                 .isEqualTo(6);
+    }
+
+    @Test
+    void aLinkCannotBeDeletedUntilItsFailoverHasVoidedThem() {
+        beginCut();
+        west.start(MIRROR_SWITCH_FAILOVER);
+        assertThatThrownBy(() -> Cuts.requireDeletable(west.image, west.link())).hasMessageContaining("t-0");
+
+        promote();
+        assertThatCode(() -> Cuts.requireDeletable(west.image, west.link())).doesNotThrowAnyException();
     }
 
     @Test
