@@ -157,6 +157,22 @@ class RestoreTransactionsTest {
         assertThat(omissions(RestoreOptions.defaults())).isEmpty();
     }
 
+    @Test
+    void thePlanSaysThatTheOffsetsOfAMirrorLagBehindItsTransactions() {
+        commit(begin(1), source.nowMs());
+        commitOffset(
+                GroupOffsetValue.newBuilder().setOffset(1).setLeaderEpoch(-2).setCommitTimestampMs(source.nowMs()));
+        source.backUp();
+        assertThat(warnings(RestoreOptions.defaults()))
+                .singleElement()
+                .asString()
+                .contains("mirror");
+
+        source.shiftClock(120_000);
+        source.backUp();
+        assertThat(warnings(RestoreOptions.defaults())).as("after a failover").isEmpty();
+    }
+
     private List<String> omissions(RestoreOptions options) {
         return Restore.prepare(source.repository(), new TargetModel(), options)
                 .plan()
@@ -169,9 +185,6 @@ class RestoreTransactionsTest {
         source.backUp();
 
         assertThat(restore(RestoreOptions.defaults()).views()).isEqualTo(source.views());
-        assertThat(warnings(RestoreOptions.defaults()))
-                .as("it may also be the coordinator's, in a backup that does not know transactions")
-                .anyMatch(line -> line.contains("release 0.2.0"));
     }
 
     @Test
@@ -185,7 +198,7 @@ class RestoreTransactionsTest {
         assertThat(warnings(RestoreOptions.defaults()))
                 .singleElement()
                 .asString()
-                .contains("__transaction_state");
+                .contains("__transaction_state", "restored in part");
     }
 
     private long writePlain(int number) {
@@ -214,17 +227,17 @@ class RestoreTransactionsTest {
     }
 
     private void commitOffset(long offset, long commitMs) {
+        commitOffset(GroupOffsetValue.newBuilder().setOffset(offset).setTransactionCommitMs(commitMs));
+    }
+
+    private void commitOffset(GroupOffsetValue.Builder value) {
         GroupOffsetKey.Builder key =
                 GroupOffsetKey.newBuilder().setGroupId("ledger").setTopicId(TopicIds.bytes(debits.id));
         source.groupLog()
                 .put(
                         0,
                         GroupRecordKey.newBuilder().setOffset(key).build().toByteArray(),
-                        GroupOffsetValue.newBuilder()
-                                .setOffset(offset)
-                                .setTransactionCommitMs(commitMs)
-                                .build()
-                                .toByteArray());
+                        value.build().toByteArray());
     }
 
     private long setPending(boolean isPending) {

@@ -34,10 +34,14 @@ final class GroupReplay {
 
     private static final int ENTRY_BYTES = 128;
 
+    /** The leader epoch that a group coordinator stores with a mirror's commit. */
+    private static final int MIRRORED = -2;
+
     private final Map<ByteString, TopicPlan> topics = new HashMap<>();
     private final SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = new TreeMap<>();
     private final String groupPrefix;
     private long bytes;
+    private long lastMirroredMs;
 
     GroupReplay(List<TopicPlan> restored, String groupPrefix) {
         restored.forEach(topic -> topics.put(TopicIds.bytes(topic.sourceId()), topic));
@@ -122,6 +126,11 @@ final class GroupReplay {
         }
     }
 
+    /** When a mirror last committed one of the replayed offsets; 0 if none did. */
+    long lastMirroredMs() {
+        return lastMirroredMs;
+    }
+
     private void apply(TopicPlan topic, GroupOffsetKey key, @Nullable GroupOffsetValue value) {
         String group = TopicNames.prefixed(groupPrefix, key.getGroupId());
         TopicPartition partition = new TopicPartition(topic.destination().name(), key.getPartition());
@@ -137,6 +146,9 @@ final class GroupReplay {
                     topic.partitions().get(key.getPartition()).endOffset());
             offsets.put(partition, new OffsetAndMetadata(offset, OptionalInt.empty(), value.getMetadata()));
             bytes += ENTRY_BYTES + value.getMetadata().length();
+            if (value.getLeaderEpoch() == MIRRORED) {
+                lastMirroredMs = Math.max(lastMirroredMs, value.getCommitTimestampMs());
+            }
         } else if (offsets.isEmpty()) {
             groups.remove(group);
         }

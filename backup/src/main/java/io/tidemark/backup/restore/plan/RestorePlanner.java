@@ -70,7 +70,8 @@ public final class RestorePlanner {
         BackupContents selected = select(all, timeMs, snapshot);
         Map<Integer, LogRange> ranges = new RangeScan(selected, options, findings, timeMs).run(all);
 
-        new TransactionEdges(backup.catalog(), options, findings).check(sources, timeMs);
+        TransactionEdges edges = new TransactionEdges(backup.catalog(), options, findings);
+        edges.check(sources, timeMs);
         Placement placement = new Placement(target, options, findings);
         List<TopicPlan> topics = new ArrayList<>();
         for (Source source : sources) {
@@ -87,12 +88,10 @@ public final class RestorePlanner {
         List<TopicPlan> pending = topics.stream()
                 .filter(topic -> topic.destination().action() != Destination.Action.DONE)
                 .toList();
-        SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = new GroupReplay(
-                        pending, options.scratchPrefix())
-                .run(
-                        selected,
-                        snapshot,
-                        groupLog.map(log -> rangesOf(log, ranges)).orElse(List.of()));
+        GroupReplay replay = new GroupReplay(pending, options.scratchPrefix());
+        SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = replay.run(
+                selected, snapshot, groupLog.map(log -> rangesOf(log, ranges)).orElse(List.of()));
+        edges.checkMirroredOffsets(sources, timeMs - replay.lastMirroredMs());
         groups.keySet().stream()
                 .filter(target.activeGroups()::contains)
                 .forEach(group -> findings.problem("Group " + group

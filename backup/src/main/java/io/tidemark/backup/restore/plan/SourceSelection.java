@@ -85,7 +85,9 @@ final class SourceSelection {
             holders.at(atMs).forEach((name, holder) -> {
                 TopicHistory topic = holder.topic();
                 if (options.selects(name) && isTransactionState(topic)) {
-                    findings.warning("Topic " + name + " is left out, because a cluster creates its own.");
+                    findings.warning(
+                            "Topic " + name + " is left out, because a cluster creates its own."
+                                    + " Release 0.2.0 has backed it up and does not track commits, so transactions may be restored in part.");
                 } else if (options.selects(name)
                         && !isAbandoned(topic, atMs)
                         && !sources.containsKey(name)

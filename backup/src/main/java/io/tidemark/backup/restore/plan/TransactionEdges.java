@@ -18,14 +18,11 @@ import java.util.stream.Collectors;
 /** Warns where a restore can keep one part of a transaction without another. */
 record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings findings) {
     private static final String TORN = "Transactions may be restored in part: ";
-    private static final String TRANSACTION_STATE = "__transaction_state";
+
+    /** A running mirror commits each offset again twice in this time. */
+    private static final long MIRRORING_MS = 60_000;
 
     void check(List<Source> sources, long timeMs) {
-        if (catalog.topicsAt(timeMs).containsKey(TRANSACTION_STATE)) {
-            findings.warning(
-                    TORN + "the backup has " + TRANSACTION_STATE + ". Unless that was a user's topic, release 0.2.0"
-                            + " has backed up a cluster with transactions, and that release does not track their commits.");
-        }
         List<Timeline> timelines = sources.stream()
                 .flatMap(source -> source.timelines().stream())
                 .filter(Timeline::hasTransactions)
@@ -52,6 +49,18 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
                                 TORN + "records of " + catalog.nameOf(timeline) + " have arrived up to "
                                         + timeline.latenessMs()
                                         + " ms after their commit, as when the brokers' clocks differ. Choose a time that much earlier."));
+    }
+
+    /** A mirror keeps the commit times of records, but commits their group offsets later. Its last commit is {@code ageMs} old. */
+    void checkMirroredOffsets(List<Source> sources, long ageMs) {
+        if (ageMs < MIRRORING_MS
+                && sources.stream()
+                        .flatMap(source -> source.timelines().stream())
+                        .anyMatch(Timeline::hasTransactions)) {
+            findings.warning(
+                    "Applications can repeat the input of their last transactions: the backed-up cluster was a"
+                            + " mirror, whose group offsets lag behind its records. A backup of its source restores them exactly.");
+        }
     }
 
     private void checkCommitTimes(Timeline timeline, long timeMs) {
