@@ -46,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -266,7 +267,7 @@ class TransactionBrokersTest {
     }
 
     @Test
-    void aSlowListingHoldsUpNoCommit() throws Exception {
+    void aSlowListingHoldsUpNoCommitAndOnlySoManyWait() throws Exception {
         create("listed", 1);
         TransactionClient producer = new TransactionClient(BROKERS, client, "listed");
         producer.write("listed", "value");
@@ -286,6 +287,15 @@ class TransactionBrokersTest {
                 return isListing.get();
             });
             assertThat(producer.end(true)).isEqualTo(ERROR_CODE_UNSPECIFIED);
+
+            assertThat(Stream.generate(() ->
+                                    requests.list(RequestContext.LOCAL, ListTransactionsRequest.getDefaultInstance()))
+                            .limit(256)
+                            .toList()
+                            .get(255)
+                            .toCompletableFuture())
+                    .isCompletedWithValueMatching(
+                            refused -> refused.getErrorMessage().contains("too many"));
         } finally {
             committed.complete(true);
         }

@@ -47,6 +47,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -61,6 +62,7 @@ public final class TransactionRequests {
     /** Most characters of a transactional id. */
     public static final int ID_MAX_CHARS = ControlLimits.TRANSACTIONAL_ID_MAX_CHARS;
 
+    private static final int LISTINGS_MAX = 256;
     private static final String LIMIT = "memory for transactional ids";
     private static final String PENDING = "pending transaction requests";
 
@@ -69,6 +71,8 @@ public final class TransactionRequests {
     private final Authorizer authorizer;
     private final TopicAccess topics;
     private final TransactionViews views;
+
+    private final Semaphore listingPermits = new Semaphore(LISTINGS_MAX);
 
     /** A listing visits every id and needs no permission, so it must not use the coordinators' thread. This one ends when idle. */
     private final Executor listings = new ThreadPoolExecutor(
@@ -213,7 +217,13 @@ public final class TransactionRequests {
     public CompletionStage<ListTransactionsResponse> list(RequestContext context, ListTransactionsRequest request) {
         ControlLimits.check(
                 (long) request.getProducerIdsCount() + request.getStatesCount(), ControlLimits.ENTRIES_MAX, "filters");
-        return host.readAll().thenApplyAsync(read -> views.listing(context, request, read), listings);
+        if (!listingPermits.tryAcquire()) {
+            return CompletableFuture.completedFuture(views.listing(
+                    context, request, new TransactionHost.Read(TransactionHost.TOO_MANY_PENDING, List.of())));
+        }
+        return host.readAll()
+                .thenApplyAsync(read -> views.listing(context, request, read), listings)
+                .whenComplete((response, failure) -> listingPermits.release());
     }
 
     /** Describes an id, without the topics and groups that the caller may not describe. */
