@@ -216,12 +216,14 @@ class SecuredNodeTest {
     }
 
     /** Sends a Raft request as node {@code sender}. */
-    private static Status.Code raft(ManagedChannel channel, String method, int sender) {
+    private Status.Code raft(ManagedChannel channel, String method, int sender) throws IOException {
+        String recipient =
+                "1-" + DirectoryFormat.open(directory.resolve("data")).directoryId();
         // Ratis' messages are shaded. These have the same encoding: field 1 of field 1 is the sender, and field 2 the
         // recipient.
         Any header = Any.newBuilder()
                 .setTypeUrl(sender + "-a")
-                .setValue(ByteString.copyFromUtf8("1-a"))
+                .setValue(ByteString.copyFromUtf8(recipient))
                 .build();
         var marshaller = ProtoUtils.marshaller(BytesValue.getDefaultInstance());
         return call(
