@@ -60,7 +60,7 @@ final class StopPermission {
                 return;
             }
         }
-        LOG.info("Node {} can stop safely", config.nodeId());
+        LOG.info("Node {} stops: no further wait would make that safer", config.nodeId());
     }
 
     /** Why the node must keep running; empty if it may stop. */
