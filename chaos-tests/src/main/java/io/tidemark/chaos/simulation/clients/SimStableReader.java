@@ -104,7 +104,8 @@ public final class SimStableReader extends SimClient {
     }
 
     private void sweep(Cursor cursor) {
-        if (cursor.offset() >= stage().oracle().truth(cursor.key()).highWatermark()) {
+        if (isGone(cursor)
+                || cursor.offset() >= stage().oracle().truth(cursor.key()).highWatermark()) {
             sweeps--;
             return;
         }
@@ -112,6 +113,15 @@ public final class SimStableReader extends SimClient {
             Cursor moved = new Cursor(cursor.key(), cursor.broker(), cursor.isRaw(), Math.max(next, cursor.offset()));
             world().after(next > cursor.offset() ? 0 : 100_000, this, World.CLIENT, () -> sweep(moved));
         });
+    }
+
+    /** The operator may still delete the topic, or move the replica, while it is being read. */
+    private boolean isGone(Cursor cursor) {
+        ClusterImage image = stage().quorum().image();
+        return !TransactionJournal.partitions(image).contains(cursor.key())
+                || !Objects.requireNonNull(image.partition(cursor.key()))
+                        .replicas()
+                        .contains(cursor.broker());
     }
 
     /** Whether {@link #sweep} has read everything. */
