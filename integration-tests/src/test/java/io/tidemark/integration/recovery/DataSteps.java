@@ -107,7 +107,11 @@ final class DataSteps {
         world.model(side).remove(topic.id());
         Link link = world.linkOf(topic.name());
         if (link.pending != null && side == link.target) {
-            // The switch may have moved these records already.
+            // The switch may have moved these records already. A Kafka source stays writable, and is listed again.
+            world.model(link.source())
+                    .named(topic.name())
+                    .filter(old -> world.isKafka(link.source()))
+                    .ifPresent(old -> link.writableAtStart.remove(old.id()));
             world.model(link.source()).originals.values().removeIf(old -> old.name()
                     .equals(topic.name()));
         }
