@@ -182,7 +182,9 @@ final class PartitionRead {
 
     /** The part of a slice that a mirror's cut lets this reader see. Call it before {@link #served}. */
     LogSlice visiblePart(LogSlice stored, long offset) {
-        LogSlice visible = ignoresCut ? stored : VisibleSlice.of(stored, offset, topics.visibility(key()));
+        LogSlice visible = ignoresCut
+                ? stored
+                : VisibleSlice.of(stored, offset, topics.visibility(key(), !nearReplicas.isEmpty()));
         isWithheld = visible.endOffset() < stored.endOffset();
         return visible;
     }

@@ -165,11 +165,13 @@ public final class TopicAccess {
     /** Whether the partition may get batches of transactions. */
     boolean hasTransactions(PartitionKey key) {
         return image.get().topic(TransactionTopic.NAME) != null
-                || visibility(key).isCut();
+                || visibility(key, false).isCut();
     }
 
-    MirrorCuts.Visibility visibility(PartitionKey key) {
-        return MirrorCuts.visibility(image.get(), key);
+    MirrorCuts.Visibility visibility(PartitionKey key, boolean mayBeFollower) {
+        return mayBeFollower
+                ? MirrorCuts.followerVisibility(image.get(), key)
+                : MirrorCuts.visibility(image.get(), key);
     }
 
     /** Ids of the brokers in a rack; none for an empty name. */

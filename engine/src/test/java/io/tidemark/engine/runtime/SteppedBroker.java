@@ -18,6 +18,7 @@ import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.ProduceRequests;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.transport.ProduceService;
+import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.BatchBuilder;
@@ -41,6 +42,9 @@ public final class SteppedBroker implements AutoCloseable {
     public static final int PARTITIONS = 8;
     public static final UUID TOPIC_ID = TestCluster.TOPIC_ID;
 
+    final RecordingSender sender = new RecordingSender();
+
+    private final RecordingMetadata metadata = new RecordingMetadata();
     private final ManualClock clock = new ManualClock();
     private final Map<String, Long> rates = new HashMap<>();
     private final List<Runnable> ticks = new ArrayList<>();
@@ -52,7 +56,6 @@ public final class SteppedBroker implements AutoCloseable {
     public SteppedBroker(Path directory, MemoryLimits limits, Authorizer authorizer) throws IOException {
         PartitionImage[] partitions = new PartitionImage[PARTITIONS];
         Arrays.fill(partitions, TestCluster.partition(1, 0, 0, List.of(1)));
-        RecordingMetadata metadata = new RecordingMetadata();
         metadata.image = TestCluster.image(20, TestCluster.topic(partitions));
         BrokerIdentity identity = new BrokerIdentity(1);
         identity.registered(11);
@@ -66,8 +69,7 @@ public final class SteppedBroker implements AutoCloseable {
                 new PartitionEngine.Settings(
                         1, 4_096, 600_000, new ReplicationConfig(1, 10_000, 50, 200, 1 << 20, 60_000, 1_500, false)),
                 topics,
-                new PartitionEngine.Parts(
-                        identity, metadata, new MemoryLogStore(), new RecordingSender(), metrics, clock, fatal),
+                new PartitionEngine.Parts(identity, metadata, new MemoryLogStore(), sender, metrics, clock, fatal),
                 HintFile.at(directory.resolve("high-watermarks")),
                 new EngineThreads(
                         Executors.newSingleThreadExecutor(),
@@ -158,6 +160,13 @@ public final class SteppedBroker implements AutoCloseable {
         new AssignmentTracker(1, directory, path.metrics())
                 .activate(path.image().get());
         directory.idle().join();
+        run();
+    }
+
+    /** Replaces the broker's metadata. */
+    void apply(ClusterImage image) {
+        metadata.image = image;
+        new AssignmentTracker(1, engine.directory(), path.metrics()).activate(image);
         run();
     }
 

@@ -20,12 +20,16 @@ final class TestCluster {
     private TestCluster() {}
 
     static BrokerImage broker(int id, boolean fenced) {
+        return broker(id, fenced, "");
+    }
+
+    static BrokerImage broker(int id, boolean fenced, String rack) {
         return new BrokerImage(
                 id,
                 10 + id,
                 new UUID(id, 1),
                 new Endpoint("127.0.0.1", 9_000 + id),
-                "",
+                rack,
                 new UUID(id, 2),
                 fenced,
                 false,

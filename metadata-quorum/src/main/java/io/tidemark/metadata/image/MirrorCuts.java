@@ -52,16 +52,32 @@ public final class MirrorCuts {
         TopicImage topic = copier == null || !copier.hasCutFromOffset()
                 ? null
                 : image.topics().get(key.topicId());
-        if (copier == null
-                || topic == null
-                || !TopicStates.isCopy(topic.state(key.partition()))
-                || !MirrorLinks.isLinkOwner(topic.status().getOwner())) {
+        if (copier == null || topic == null || !isMirrored(topic, key)) {
             return voids.isEmpty() ? Visibility.ALL : new Visibility(Long.MAX_VALUE, 0, voids);
         }
         return new Visibility(
                 copier.getCutFromOffset(),
                 of(image, MirrorLinks.linkName(topic.status().getOwner())).getTimeMs(),
                 voids);
+    }
+
+    /**
+     * What a follower may show or compact. Its log can be ahead of its image, which then lacks the start of the cut. Only the
+     * records below the copier's last checkpoint are known to precede that start.
+     */
+    public static Visibility followerVisibility(ClusterImage image, PartitionKey key) {
+        Visibility known = visibility(image, key);
+        TopicImage topic = image.topics().get(key.topicId());
+        if (known.isCut() || topic == null || !isMirrored(topic, key)) {
+            return known;
+        }
+        MirrorPartitionRecord copier = image.rows(MirrorLinks.PARTITIONS).get(key);
+        return new Visibility(copier == null ? 0 : copier.getEndOffset(), 0, known.voids());
+    }
+
+    private static boolean isMirrored(TopicImage topic, PartitionKey key) {
+        return TopicStates.isCopy(topic.state(key.partition()))
+                && MirrorLinks.isLinkOwner(topic.status().getOwner());
     }
 
     /**
