@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
 /**
  * Injects faults into a source, a target and their link at once, loses the source, and then switches back and forth.
  * Exits with 1 unless the target was always a prefix of the source's committed log, no group was ahead of its data, every
- * recovery point held, copying resumed after each fault, and no switch lost a record.
+ * recovery point held, no transaction was torn, copying resumed after each fault, and no switch lost a record.
  */
 @Command(name = "mirror", mixinStandardHelpOptions = true, sortOptions = false)
 public final class MirrorChaos implements Callable<Integer> {
@@ -114,6 +114,8 @@ public final class MirrorChaos implements Callable<Integer> {
         Map<String, String> config =
                 new TreeMap<>(ClusterSetup.threeNodes(home, site).config());
         config.put("offsets.topic.replication.factor", String.valueOf(nodes));
+        config.put("transaction.state.log.replication.factor", String.valueOf(nodes));
+        config.put("transaction.state.log.num.partitions", "3");
         return ProcessCluster.start(
                 new ClusterSetup(home, site, nodes, Storage.PLAIN, List.of(), false, config), new ProxyNetwork());
     }
@@ -131,13 +133,21 @@ public final class MirrorChaos implements Callable<Integer> {
         Sites.await("the link is created", () -> sites.mirrors.create(spec).hasLink());
         sites.heal();
         sites.target.createOffsetsTopic(Sites.TOPIC, Map.of());
-        try (MirrorClients clients = new MirrorClients(sites, histories, rate)) {
+        Transfers transfers = new Transfers(sites);
+        try (transfers;
+                MirrorClients clients = new MirrorClients(sites, histories, rate)) {
             awaitCatchUp(sites);
             injectRounds(sites, random);
             Sites.await("every kind of check has run", () -> Stream.of(
                             clients.groupChecks, clients.watermarkChecks, clients.recoveryPointChecks)
                     .allMatch(count -> count.get() > 0));
-            // The link fails first, so that the failback has unmirrored records to keep.
+            int seen = transfers.seenCount();
+            Sites.await("the mirror shows further transactions", () -> transfers.seenCount() > seen);
+            // The link fails first, so that the failback has unmirrored records to keep. It loses one node
+            // before the rest, so that the other partitions copy parts of transactions.
+            LinkFault.BLOCK_ONE_NODE.inject(sites, anyLeader(sites.source, random));
+            long beforeBlock = acknowledged();
+            Sites.await("the source accepts writes", () -> acknowledged() > beforeBlock + rate);
             LinkFault.BLOCK_RESPONSES.inject(sites, 0);
             long acknowledged = acknowledged();
             Sites.await("the source accepts writes without the link", () -> acknowledged() > acknowledged + 2L * rate);
@@ -153,7 +163,7 @@ public final class MirrorChaos implements Callable<Integer> {
                     clients.watermarkChecks,
                     clients.recoveryPointChecks);
         }
-        new SiteLoss(sites, histories, out).run(1 + random.nextInt(nodes));
+        new SiteLoss(sites, histories, transfers, out).run(1 + random.nextInt(nodes));
         new Switches(sites, random, out).run(switches);
     }
 

@@ -118,7 +118,7 @@ final class MirrorClients implements AutoCloseable {
                     histories.get(partition.partition()).checkGroup(offset.offset(), end(ends, partition.partition()));
                     groupChecks.incrementAndGet();
                 });
-                for (MirrorPartitionStatus status : mirror.getPartitionsList()) {
+                for (MirrorPartitionStatus status : Sites.partitions(mirror)) {
                     if (status.getRecoveryPointMs() >= 0) {
                         histories
                                 .get(status.getPartition())

@@ -26,10 +26,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** The end of a run: a failover from the dead source, a failback, and the comparison of all logs. */
-record SiteLoss(Sites sites, List<MirrorHistory> histories, PrintStream out) {
+record SiteLoss(Sites sites, List<MirrorHistory> histories, Transfers transfers, PrintStream out) {
     /** {@code victim} is the target node that is killed as soon as the failover has started. */
     void run(int victim) throws IOException {
         List<List<Entry>> mirrored = failOver(victim);
+        out.println(transfers.check());
         try (Producer producer = Producer.create(sites.target.config())) {
             PARTITIONS.forEach(partition -> producer.send(MirrorClients.record(partition.partition(), -1))
                     .join());
@@ -39,10 +40,9 @@ record SiteLoss(Sites sites, List<MirrorHistory> histories, PrintStream out) {
                 "the old source is fenced",
                 () -> sites.mirrors.describe(LINK).getLink().getSourceFenced());
         Sites.await("the failback completes", () -> sites.mirrors.failback(LINK).hasLink());
-        Sites.await(
-                "the failback reports the unmirrored records",
-                () -> sites.mirrors.describe(LINK).getLink().getTailsCount() > 0);
-        String keptAs = sites.mirrors.describe(LINK).getLink().getTails(0).getKeptAs();
+        Sites.await("the failback reports the unmirrored records", () -> !Sites.tails(sites.mirrors)
+                .isEmpty());
+        String keptAs = Sites.tails(sites.mirrors).get(0).getKeptAs();
         List<List<Entry>> kept = read(sites.source, keptAs);
         long unmirrored = 0;
         for (int partition = 0; partition < histories.size(); partition++) {
@@ -71,7 +71,7 @@ record SiteLoss(Sites sites, List<MirrorHistory> histories, PrintStream out) {
                 () -> sites.mirrors.describe(LINK).getLink().getPhase() == MirrorPhase.MIRROR_PHASE_FAILED_OVER);
         out.println("failover: completed, with kill -9 of target node " + victim + " after its start");
         List<List<Entry>> logs = read(sites.target, TOPIC);
-        for (MirrorPartitionStatus status : plan.getMirror().getPartitionsList()) {
+        for (MirrorPartitionStatus status : Sites.partitions(plan.getMirror())) {
             if (status.getRecoveryPointMs() >= 0) {
                 histories
                         .get(status.getPartition())

@@ -7,6 +7,9 @@ import io.tidemark.chaos.process.ProcessCluster;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.MirrorAdmin;
+import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorPartitionStatus;
+import io.tidemark.v1.MirrorTail;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -62,6 +65,20 @@ final class Sites {
         registerTarget();
         source.awaitWhole(TOPIC, RECOVERY_LIMIT);
         target.awaitWhole(TOPIC, RECOVERY_LIMIT);
+    }
+
+    /** The progress of the partitions of {@link #TOPIC}. */
+    static List<MirrorPartitionStatus> partitions(MirrorDescription mirror) {
+        return mirror.getPartitionsList().stream()
+                .filter(partition -> partition.getTopic().equals(TOPIC))
+                .toList();
+    }
+
+    /** The unmirrored records of {@link #TOPIC} that the last switch has listed. */
+    static List<MirrorTail> tails(MirrorAdmin mirrors) {
+        return mirrors.describe(LINK).getLink().getTailsList().stream()
+                .filter(tail -> tail.getTopic().equals(TOPIC))
+                .toList();
     }
 
     /** Waits for a condition whose requests may fail while a cluster recovers. */

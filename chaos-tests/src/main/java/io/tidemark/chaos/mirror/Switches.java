@@ -85,7 +85,7 @@ final class Switches {
             }
             Sites.await("the new source takes writes", () -> writers.count(Cluster.NEW) >= WRITES_MIN);
         }
-        List<MirrorTail> tails = mirrors.describe(LINK).getLink().getTailsList();
+        List<MirrorTail> tails = Sites.tails(mirrors);
         List<List<Entry>> logs = SiteLoss.read(to, TOPIC);
         require(history.lost(logs, read(from, tails)).map(write -> "an acknowledged record is lost: " + write));
         for (int partition = 0; partition < logs.size(); partition++) {
