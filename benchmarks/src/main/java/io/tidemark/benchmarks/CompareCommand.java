@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
@@ -51,8 +52,9 @@ final class CompareCommand implements Callable<Integer> {
 
     @Option(
             names = "--suite",
-            description = "Alternate short turns on running clusters: full (45 minutes), quick or release (10 minutes)."
-                    + " Other options override the suite's choices.")
+            description =
+                    "Alternate short turns on running clusters: full (45 minutes), clients (30), quick or release (10),"
+                            + " or builds (9). Other options override the suite's choices.")
     private @Nullable Suite suite;
 
     @Option(names = "--pairs", description = "Visits to each system.", defaultValue = "3")
@@ -141,7 +143,7 @@ final class CompareCommand implements Callable<Integer> {
         Path data = Files.createTempDirectory(options.work(), "clusters-");
         Map<String, List<String>> commands = new TreeMap<>();
         for (String system : systems) {
-            List<String> command = runCommand(system, firstPair, usual());
+            List<String> command = runCommand(Systems.clusterOf(system, systems), firstPair, usual());
             command.add("--worker-data=" + data);
             commands.put(system, command);
         }
@@ -170,13 +172,19 @@ final class CompareCommand implements Callable<Integer> {
                 .orElse(0);
         options.resultFile()
                 .append(new RunResult(
-                        "machine",
-                        "physical-limits",
-                        earlier + 1,
-                        new PhysicalLimits(options.work()).measure(),
-                        new TreeMap<>(),
-                        new TreeMap<>()));
+                        "machine", "physical-limits", earlier + 1, limits(), new TreeMap<>(), new TreeMap<>()));
         return earlier;
+    }
+
+    private SortedMap<String, Double> limits() throws IOException, InterruptedException {
+        PhysicalLimits limits = new PhysicalLimits(options.work());
+        SortedMap<String, Double> metrics = new TreeMap<>();
+        if (systems.contains("kafka") && usual().contains("tuned-1k") && suite != Suite.BUILDS) {
+            options.fillPageCache();
+            metrics.putAll(limits.measureReplication());
+        }
+        metrics.putAll(limits.measure());
+        return metrics;
     }
 
     private int runPairs() throws IOException, InterruptedException {

@@ -60,6 +60,7 @@ final class ReportCommand implements Callable<Integer> {
         PageFacts facts = new PageFacts(command, setup, flameGraphs(profile, html));
         Files.writeString(markdown, new MarkdownPage(comparison, facts).text());
         Files.writeString(html, new HtmlPage(comparison, facts).text());
+        System.out.print(MarkdownPage.clientTables(comparison));
         System.out.println("wrote " + markdown + " and " + html);
     }
 

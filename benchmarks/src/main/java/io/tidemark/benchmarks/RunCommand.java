@@ -23,7 +23,7 @@ final class RunCommand implements Callable<Integer> {
             names = "--system",
             required = true,
             description =
-                    "tidemark, tidemark-kafka, kafka, kafka-tuned or tidemark-release; the first three also with -tls.")
+                    "tidemark, tidemark-kafka, kafka or kafka-tuned; the first two also with -release, and the first three with -tls.")
     private String system = "";
 
     @Option(names = "--pair", description = "Which repetition this is.", defaultValue = "1")

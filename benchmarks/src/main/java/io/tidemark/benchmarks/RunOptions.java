@@ -49,7 +49,7 @@ final class RunOptions {
     private int visitWarmUpSeconds;
 
     @Option(names = "--warm-up-s", description = "Seconds before anything counts.", defaultValue = "2")
-    private int warmUpSeconds;
+    private double warmUpSeconds;
 
     @Option(names = "--measure-s", description = "Seconds that count.", defaultValue = "6")
     private int measureSeconds;
@@ -120,7 +120,7 @@ final class RunOptions {
         return new RunTimes(
                 IDLE,
                 Duration.ofSeconds(visitWarmUpSeconds),
-                Duration.ofSeconds(warmUpSeconds),
+                Duration.ofMillis(Math.round(warmUpSeconds * 1e3)),
                 Duration.ofSeconds(measureSeconds),
                 growthMb,
                 catchUpMb);

@@ -88,6 +88,21 @@ class BenchmarksMainTest {
     }
 
     @Test
+    void bothKindsOfClientShareTheClusterOfTheirBuild() {
+        List<String> systems = List.of(
+                "tidemark", "tidemark-kafka", "tidemark-release", "tidemark-kafka-release", "tidemark-tls", "kafka");
+
+        assertThat(systems.stream().map(system -> Systems.clusterOf(system, systems)))
+                .containsExactly(
+                        "tidemark-kafka",
+                        "tidemark-kafka",
+                        "tidemark-kafka-release",
+                        "tidemark-kafka-release",
+                        "tidemark-tls",
+                        "kafka");
+    }
+
+    @Test
     void aMissingReleaseIsAUsageError() {
         assertThat(BenchmarksMain.commandLine().execute("compare", "--suite=release", "--release-home=" + directory))
                 .isEqualTo(CommandLine.ExitCode.USAGE);

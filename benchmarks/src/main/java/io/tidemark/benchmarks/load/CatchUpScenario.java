@@ -5,14 +5,21 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 
-/** One consumer reads a topic from its beginning, from the page cache or from the disk. */
+/**
+ * One consumer reads a topic from its beginning, from the page cache or from the disk. A pass lasts about a second, so the first
+ * and the last tenth are not timed: they measure how the client connects, and how it waits at the end of a partition.
+ */
 final class CatchUpScenario implements Scenario {
     private static final int PARTITION_COUNT = 6;
     private static final int VALUE_BYTES = 1024;
-    private static final ProducerSettings PRELOAD = new ProducerSettings(65_536, 5);
+    private static final ProducerSettings PRELOAD = ProducerSettings.tuned(256 << 10, "none");
     /** Times that warm data is read, so that a small topic tells as much as a large one. */
     private static final int WARM_PASSES = 3;
 
@@ -59,22 +66,17 @@ final class CatchUpScenario implements Scenario {
             } else {
                 warmUp(system, topic, count, times.warmUp());
             }
-            int passes = isCold ? 1 : WARM_PASSES;
-            double seconds = 0;
-            double cpuSeconds = 0;
-            for (int pass = 0; pass < passes; pass++) {
-                // Closing is not measured: Kafka's consumer waits for its last long poll.
-                try (LoadConsumer consumer = system.consumer(topic, LogSystem.StartAt.BEGINNING)) {
-                    ResourceUse before = ResourceUse.of(system.nodes());
-                    long startNanos = System.nanoTime();
-                    read(consumer, count);
-                    seconds += (System.nanoTime() - startNanos) / 1e9;
-                    cpuSeconds += ResourceUse.of(system.nodes()).cpuSeconds() - before.cpuSeconds();
-                }
+            List<Pass> passes = new ArrayList<>();
+            while (passes.size() < (isCold ? 1 : WARM_PASSES)) {
+                passes.add(pass(system, topic, count));
             }
-            double bytes = (double) count * VALUE_BYTES * passes;
-            outcome.metrics().put("mbPerSecond", bytes / 1e6 / seconds);
-            outcome.metrics().put("nodeCpuSecondsPerGb", cpuSeconds / (bytes / 1e9));
+            double gb = sum(passes, pass -> pass.to.records() - pass.from.records()) * VALUE_BYTES / 1e9;
+            outcome.metrics().put("mbPerSecond", gb * 1e3 / sum(passes, pass -> pass.to.secondsSince(pass.from)));
+            outcome.metrics()
+                    .put("nodeCpuSecondsPerGb", sum(passes, pass -> pass.cpuSeconds(ThroughputSample::nodes)) / gb);
+            outcome.metrics()
+                    .put("clientCpuSecondsPerGb", sum(passes, pass -> pass.cpuSeconds(ThroughputSample::client)) / gb);
+            outcome.metrics().put("firstRecordMs", sum(passes, Pass::firstRecordMs) / passes.size());
             return outcome;
         } finally {
             system.deleteTopic(name);
@@ -84,9 +86,33 @@ final class CatchUpScenario implements Scenario {
         }
     }
 
+    private record Pass(double firstRecordMs, ThroughputSample from, ThroughputSample to) {
+        double cpuSeconds(Function<ThroughputSample, ResourceUse> of) {
+            return of.apply(to).cpuSeconds() - of.apply(from).cpuSeconds();
+        }
+    }
+
+    private static Pass pass(LogSystem system, TopicSpec topic, long count) throws IOException {
+        try (LoadConsumer consumer = system.consumer(topic, LogSystem.StartAt.BEGINNING)) {
+            AtomicLong seen = new AtomicLong();
+            long startNanos = System.nanoTime();
+            read(consumer, seen, 1);
+            double firstRecordMs = (System.nanoTime() - startNanos) / 1e6;
+            read(consumer, seen, count / 10);
+            ThroughputSample from = ThroughputSample.now(system, seen::get);
+            read(consumer, seen, count - count / 10);
+            return new Pass(firstRecordMs, from, ThroughputSample.now(system, seen::get));
+        }
+    }
+
+    private static double sum(List<Pass> passes, ToDoubleFunction<Pass> figure) {
+        return passes.stream().mapToDouble(figure).sum();
+    }
+
     private static void preload(LogSystem system, TopicSpec topic, long count) {
         try (LoadProducer producer = system.producer(PRELOAD)) {
-            ClosedLoop loop = new ClosedLoop(producer, topic, new Values(VALUE_BYTES).shared(), false);
+            // Round robin, because Kafka's adaptive partitioner fills the partitions unevenly.
+            ClosedLoop loop = new ClosedLoop(producer, topic, new Values(VALUE_BYTES).shared(), true);
             // Kafka can reject a batch indefinitely if a later one overtakes it while the new leader starts.
             ClosedLoop.writeToEachPartition(producer, topic, new Values(VALUE_BYTES).shared());
             AtomicLong left = new AtomicLong(count);
@@ -115,21 +141,20 @@ final class CatchUpScenario implements Scenario {
     }
 
     /** Once at least, and until the time is over: one pass is too short for the compilers. */
-    private static void warmUp(LogSystem system, TopicSpec topic, long count, Duration time) {
+    private static void warmUp(LogSystem system, TopicSpec topic, long count, Duration time) throws IOException {
         long startNanos = System.nanoTime();
         do {
-            read(system, topic, count);
+            pass(system, topic, count);
         } while (System.nanoTime() - startNanos < time.toNanos());
     }
 
     static void read(LogSystem system, TopicSpec topic, long count) {
         try (LoadConsumer consumer = system.consumer(topic, LogSystem.StartAt.BEGINNING)) {
-            read(consumer, count);
+            read(consumer, new AtomicLong(), count);
         }
     }
 
-    private static void read(LoadConsumer consumer, long count) {
-        AtomicLong seen = new AtomicLong();
+    private static void read(LoadConsumer consumer, AtomicLong seen, long count) {
         long progress = 0;
         long progressNanos = System.nanoTime();
         while (seen.get() < count) {

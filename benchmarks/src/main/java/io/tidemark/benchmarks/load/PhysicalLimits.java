@@ -22,6 +22,7 @@ public final class PhysicalLimits {
     private static final int FILE_BLOCK_BYTES = 16 << 10;
     private static final long TOTAL_BYTES = 1L << 30;
     private static final int FORCE_COUNT = 200;
+    private static final int REPLICATED_BATCHES = 3_000;
 
     private final Path directory;
 
@@ -43,6 +44,14 @@ public final class PhysicalLimits {
             Files.delete(file);
         }
         return metrics;
+    }
+
+    /** The limits of replicated writes, of fan-out and of catch-up reads; takes about ten seconds and 2.4 GB of disk. */
+    public SortedMap<String, Double> measureReplication() throws IOException, InterruptedException {
+        Files.createDirectories(directory);
+        // A shorter run first, for the JIT compilers.
+        ReplicationLimit.measure(directory, REPLICATED_BATCHES / 8);
+        return ReplicationLimit.measure(directory, REPLICATED_BATCHES);
     }
 
     private static double memoryCopy() {

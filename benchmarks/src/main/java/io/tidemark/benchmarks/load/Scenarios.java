@@ -49,6 +49,7 @@ public final class Scenarios {
     private static Map<String, Scenario> all() {
         Map<String, Scenario> all = new LinkedHashMap<>();
         ProducerSettings usual = ProducerSettings.KAFKA_DEFAULT;
+        ProducerSettings tuned = ProducerSettings.tuned(256 * KIB, "none");
         for (Scenario scenario : List.of(
                 ThroughputScenario.of("throughput-1k", 6, KIB, usual, Variant.PLAIN),
                 new Sustained(ThroughputScenario.of("throughput-1k-sustained", 6, KIB, usual, Variant.PLAIN)),
@@ -67,11 +68,15 @@ public final class Scenarios {
                         true),
                 BestScenario.of("best-1k", "none"),
                 BestScenario.of("best-1k-lz4", "lz4"),
-                new MultiClientScenario("read-write", 2, 2, 12, ProducerSettings.tuned(256 * KIB, "none"), false),
+                new MultiClientScenario("read-write", 2, 2, 12, tuned, false),
+                new Weighted(new MultiClientScenario("tuned-1k", 1, 0, 6, tuned, false)),
+                new Weighted(new MultiClientScenario("fan-out", 1, 5, 6, tuned, false)),
                 new LatencyScenario("latency-1k", 1_000, false),
                 new LatencyScenario("latency-10k", 10_000, false),
                 new LatencyScenario("end-to-end", 1_000, true),
                 new CatchUpScenario("catch-up-warm", false),
+                new TransactionScenario(),
+                new IdleScenario(),
                 ThroughputScenario.of("flushed", 6, KIB, usual, Variant.FLUSHED),
                 ThroughputScenario.of("partitions-1", 1, KIB, usual, Variant.ROUND_ROBIN),
                 ThroughputScenario.of("partitions-6", 6, KIB, usual, Variant.ROUND_ROBIN),
@@ -87,6 +92,24 @@ public final class Scenarios {
             all.put(scenario.name(), scenario);
         }
         return all;
+    }
+
+    /** Gets as much of a suite's time as the warm catch-up read. */
+    private record Weighted(Scenario load) implements Scenario {
+        @Override
+        public String name() {
+            return load.name();
+        }
+
+        @Override
+        public Timing timing() {
+            return Timing.shortTurns(45);
+        }
+
+        @Override
+        public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
+            return load.run(system, times);
+        }
     }
 
     /** Measures long enough to include the periodic fsync and the kernel's writeback, which a short turn can miss. */

@@ -21,7 +21,8 @@ public final class Systems {
             "tidemark-tls",
             "tidemark-kafka-tls",
             "kafka-tls",
-            Comparison.RELEASE);
+            Comparison.RELEASE,
+            "tidemark-kafka-release");
 
     private Systems() {}
 
@@ -39,6 +40,16 @@ public final class Systems {
         return KafkaSystem.open(name, options, timeouts, TopicSpec.REPLICATION_FACTOR);
     }
 
+    /** The system whose nodes serve {@code name} in a suite. Tidemark's two kinds of client share one cluster if both take part. */
+    public static String clusterOf(String name, List<String> systems) {
+        String withListener = name.replace("tidemark", "tidemark-kafka");
+        return systems.contains(withListener) ? withListener : name;
+    }
+
+    static boolean isRelease(String name) {
+        return name.endsWith("-release");
+    }
+
     /** The JVM options of a system's load generator. Its class path starts with the client that belongs to the system. */
     public static List<String> clientJvmOptions(String name, Setup setup) throws IOException, InterruptedException {
         requireKnown(name);
@@ -48,14 +59,19 @@ public final class Systems {
             options.addAll(SystemOptions.serverOptions());
         }
         String client = "";
-        if (name.contains("kafka")) {
-            client = KafkaLibraries.fetchBroker(kafka).jar("kafka-clients-" + kafka.version()) + File.pathSeparator;
-        } else if (name.equals(Comparison.RELEASE)) {
+        if (isRelease(name)) {
             if (!Files.isDirectory(setup.releaseHome().resolve("lib"))) {
                 throw new IllegalArgumentException("there is no distribution in " + setup.releaseHome()
                         + ": run build/install-release, or set --release-home");
             }
             client = setup.releaseHome() + "/lib/*" + File.pathSeparator;
+        } else if (name.startsWith("tidemark") && System.getProperty("tidemark.home") != null) {
+            client = TidemarkHome.find() + "/lib/*" + File.pathSeparator;
+        }
+        if (name.contains("kafka")) {
+            client = KafkaLibraries.fetchBroker(kafka).jar("kafka-clients-" + kafka.version())
+                    + File.pathSeparator
+                    + client;
         }
         options.addAll(List.of("-cp", client + System.getProperty("java.class.path")));
         return options;

@@ -7,7 +7,6 @@ import io.tidemark.benchmarks.load.LogSystem;
 import io.tidemark.benchmarks.load.ProducerSettings;
 import io.tidemark.benchmarks.load.RunTimes;
 import io.tidemark.benchmarks.load.TopicSpec;
-import io.tidemark.benchmarks.report.Comparison;
 import io.tidemark.cli.terminal.PropertiesText;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
@@ -24,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -45,8 +45,9 @@ public final class TidemarkSystem implements LogSystem {
     private final boolean kafkaClients;
     private final Encryption encryption;
     private final List<Integer> ports;
-    private final String clusterId = UUID.randomUUID().toString();
+    private final String clusterId;
     private @Nullable Admin admin;
+    private @Nullable TidemarkSystem withOwnClients;
 
     private TidemarkSystem(String name, Path home, SystemOptions options, NodeProcesses processes, int nodeCount)
             throws IOException {
@@ -58,6 +59,20 @@ public final class TidemarkSystem implements LogSystem {
         this.home = home;
         this.options = options;
         this.processes = processes;
+        this.clusterId = UUID.randomUUID().toString();
+    }
+
+    /** The same nodes under the Java client. */
+    private TidemarkSystem(TidemarkSystem cluster) {
+        this.name = cluster.name.replace("tidemark-kafka", "tidemark");
+        this.kafkaClients = false;
+        this.nodeCount = cluster.nodeCount;
+        this.ports = cluster.ports;
+        this.encryption = cluster.encryption;
+        this.home = cluster.home;
+        this.options = cluster.options;
+        this.processes = cluster.processes;
+        this.clusterId = cluster.clusterId;
     }
 
     /**
@@ -70,7 +85,7 @@ public final class TidemarkSystem implements LogSystem {
     }
 
     static TidemarkSystem open(String name, SystemOptions options, int nodeCount) throws IOException {
-        Path home = name.equals(Comparison.RELEASE) ? options.setup().releaseHome() : TidemarkHome.find();
+        Path home = Systems.isRelease(name) ? options.setup().releaseHome() : TidemarkHome.find();
         Path directory = Files.createTempDirectory(Files.createDirectories(options.workDirectory()), name + "-");
         TidemarkSystem system = new TidemarkSystem(
                 name,
@@ -167,6 +182,21 @@ public final class TidemarkSystem implements LogSystem {
     }
 
     @Override
+    public OptionalDouble runTransactions(TopicSpec topic, RunTimes times) {
+        return kafkaClients
+                ? OptionalDouble.of(TransactionLoad.perSecond(kafkaConfig(Map.of()), topic, times))
+                : OptionalDouble.empty();
+    }
+
+    @Override
+    public LogSystem withOwnClients() {
+        if (withOwnClients == null) {
+            withOwnClients = new TidemarkSystem(this);
+        }
+        return withOwnClients;
+    }
+
+    @Override
     public ProcessHandle leaderOf(String topic, int partition) {
         for (PartitionRecord each :
                 admin().describeTopics(List.of(topic)).get(0).getPartitionsList()) {
@@ -205,10 +235,17 @@ public final class TidemarkSystem implements LogSystem {
 
     @Override
     public void close() {
+        closeAdmins();
+        processes.close();
+    }
+
+    private void closeAdmins() {
         if (admin != null) {
             admin.close();
         }
-        processes.close();
+        if (withOwnClients != null) {
+            withOwnClients.closeAdmins();
+        }
     }
 
     private Admin admin() {
@@ -274,8 +311,6 @@ public final class TidemarkSystem implements LogSystem {
                 "log.dirs=" + processes.directory(nodeId).resolve("data"),
                 kafkaClients ? "kafka.listener=" + address(nodeId, KAFKA_PORT) : "",
                 PropertiesText.of(encryption.tidemarkNode(nodeId)),
-                name.equals(Comparison.RELEASE)
-                        ? ""
-                        : PropertiesText.of(options.setup().tidemarkSettings()));
+                Systems.isRelease(name) ? "" : PropertiesText.of(options.setup().tidemarkSettings()));
     }
 }

@@ -42,6 +42,14 @@ final class TransactionLoad implements AutoCloseable {
         producer.initTransactions();
     }
 
+    /** The rate of a new producer, after its warm-up. */
+    static double perSecond(Map<String, Object> client, TopicSpec topic, RunTimes times) {
+        try (TransactionLoad load = new TransactionLoad(client, topic)) {
+            load.perSecond(times.warmUp());
+            return load.perSecond(times.measured());
+        }
+    }
+
     /** The rate of transactions when each begins as soon as the last has committed. */
     double perSecond(Duration duration) {
         long startNanos = System.nanoTime();

@@ -20,7 +20,9 @@ public final class Comparison {
     public static final String RELEASE = "tidemark-release";
 
     /** Tidemark under Kafka's clients. It takes the place of {@link #OWN} in results without that, and has no goals. */
-    private static final String OWN_KAFKA = "tidemark-kafka";
+    static final String OWN_KAFKA = "tidemark-kafka";
+
+    static final String RELEASE_KAFKA = "tidemark-kafka-release";
 
     private final List<RunResult> results;
     private final String subject;
@@ -34,11 +36,16 @@ public final class Comparison {
     private Comparison(List<RunResult> results, boolean showsGoals) {
         this.showsGoals = showsGoals;
         this.results = List.copyOf(results);
-        subject = Stream.of(OWN + "-tls", OWN, OWN_KAFKA + "-tls")
-                .filter(name ->
-                        results.stream().anyMatch(result -> result.system().equals(name)))
-                .findFirst()
-                .orElse(OWN_KAFKA);
+        subject = ran(results, OWN) && ran(results, "kafka")
+                ? OWN
+                : Stream.of(OWN + "-tls", OWN, OWN_KAFKA + "-tls")
+                        .filter(name -> ran(results, name))
+                        .findFirst()
+                        .orElse(OWN_KAFKA);
+    }
+
+    private static boolean ran(List<RunResult> results, String system) {
+        return results.stream().anyMatch(result -> result.system().equals(system));
     }
 
     /**
@@ -69,7 +76,8 @@ public final class Comparison {
     public Comparison forManual() {
         return new Comparison(
                 results.stream()
-                        .filter(run -> !run.system().equals(RELEASE))
+                        .filter(run ->
+                                !run.system().equals(RELEASE) && !run.system().equals(RELEASE_KAFKA))
                         .map(Comparison::withoutReleaseNotes)
                         .toList(),
                 false);
@@ -127,6 +135,10 @@ public final class Comparison {
         SortedSet<String> peers = new TreeSet<>();
         results.forEach(result -> peers.add(result.system()));
         peers.remove(subject);
+        if (subject.equals(OWN)) {
+            // These differ from the subject in two ways at once. The client tables compare them with their like.
+            peers.removeIf(peer -> peer.equals(RELEASE_KAFKA) || (peer.endsWith("-tls") && ran(results, "kafka")));
+        }
         return peers;
     }
 
@@ -136,7 +148,7 @@ public final class Comparison {
         for (String scenario : scenarios()) {
             for (String metric : metrics(scenario)) {
                 for (String peer : peers()) {
-                    row(scenario, metric, peer).ifPresent(rows::add);
+                    row(scenario, metric, subject, peer).ifPresent(rows::add);
                 }
             }
         }
@@ -170,8 +182,8 @@ public final class Comparison {
         return metrics;
     }
 
-    private Optional<Row> row(String scenario, String metric, String peer) {
-        SortedMap<Integer, Double> own = values(subject, scenario, metric);
+    Optional<Row> row(String scenario, String metric, String system, String peer) {
+        SortedMap<Integer, Double> own = values(system, scenario, metric);
         SortedMap<Integer, Double> other = values(peer, scenario, metric);
         List<Double> numerators = new ArrayList<>();
         List<Double> denominators = new ArrayList<>();
@@ -192,6 +204,6 @@ public final class Comparison {
                 MedianInterval.of(List.copyOf(own.values())),
                 MedianInterval.of(List.copyOf(other.values())),
                 MedianInterval.ofRatios(numerators, denominators),
-                subject.equals(OWN) ? Goal.of(scenario, metric, peer) : Optional.empty()));
+                system.equals(OWN) ? Goal.of(scenario, metric, peer) : Optional.empty()));
     }
 }

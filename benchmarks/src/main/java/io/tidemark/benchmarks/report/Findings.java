@@ -59,6 +59,10 @@ record Findings(String title, List<String> lines) {
         if (row.metric().equals("residentMb")) {
             return row.scenario().matches("idle-memory|partitions-1000");
         }
+        if (row.metric().equals("cpuPercent")) {
+            // Just after the start, it is mostly the JIT compilers'.
+            return !row.scenario().equals("idle-memory");
+        }
         return !row.metric().matches("turn.*|.*Count|.*(Max|P90)Micros|recordsPerSecond|anonymousMb");
     }
 

@@ -2,6 +2,7 @@
 package io.tidemark.benchmarks.report;
 
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** A comparison as Markdown. */
 public final class MarkdownPage {
@@ -27,12 +28,18 @@ public final class MarkdownPage {
         page.append('\n').append(PageFacts.HOW_TO_READ).append("\n\n");
         List<Findings> lists = Findings.of(comparison);
         lists.stream().filter(Findings::isWarnings).forEach(list -> appendFindings(page, list));
+        page.append(clientTables(comparison));
         appendSummary(page);
         lists.stream().filter(list -> !list.isWarnings()).forEach(list -> appendFindings(page, list));
         for (String scenario : comparison.scenarios()) {
             appendScenario(page, scenario);
         }
         return page.toString();
+    }
+
+    /** The tables of the main loads, with a column for each kind of client; empty if the results have none. */
+    public static String clientTables(Comparison comparison) {
+        return ClientTable.of(comparison).stream().map(ClientTable::markdown).collect(Collectors.joining());
     }
 
     private static void appendFindings(StringBuilder page, Findings findings) {

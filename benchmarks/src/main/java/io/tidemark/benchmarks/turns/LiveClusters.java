@@ -33,12 +33,12 @@ public final class LiveClusters implements Clusters, AutoCloseable {
     private final Path data;
     private final ResultFile results;
     private final long deadlineNanos;
-    private final Map<String, WorkerProcess> workers = new ConcurrentHashMap<>();
+    private final Map<List<String>, WorkerProcess> workers = new ConcurrentHashMap<>();
 
     /**
      * Starts nothing yet.
      *
-     * @param commands the command line of each system's worker
+     * @param commands the command line of each system's worker; systems with equal commands share the worker and its cluster
      * @param data the temporary directory that those commands put their clusters in
      */
     public LiveClusters(Map<String, List<String>> commands, Path data, ResultFile results, Duration limit) {
@@ -56,9 +56,10 @@ public final class LiveClusters implements Clusters, AutoCloseable {
 
     @Override
     public void start(String system) throws IOException, InterruptedException, TimeoutException {
-        if (!workers.containsKey(system)) {
-            WorkerProcess worker = new WorkerProcess(Objects.requireNonNull(commands.get(system)));
-            workers.put(system, worker);
+        List<String> command = Objects.requireNonNull(commands.get(system));
+        if (!workers.containsKey(command)) {
+            WorkerProcess worker = new WorkerProcess(command);
+            workers.put(command, worker);
             worker.call(Worker.START, secondsLeft());
         }
     }
@@ -76,16 +77,17 @@ public final class LiveClusters implements Clusters, AutoCloseable {
         if (data.toFile().getUsableSpace() < MIN_FREE_BYTES) {
             throw new IOException("less than 10 GB of disk is free: free some, or choose another --work directory");
         }
-        WorkerProcess worker = Objects.requireNonNull(workers.get(system));
+        List<String> command = Objects.requireNonNull(commands.get(system));
+        WorkerProcess worker = Objects.requireNonNull(workers.get(command));
         List<ProcessHandle> others = workers.entrySet().stream()
-                .filter(each -> !each.getKey().equals(system))
+                .filter(each -> !each.getKey().equals(command))
                 .flatMap(each -> each.getValue().processes().stream())
                 .toList();
         CpuTimes othersBefore = CpuTimes.ofProcesses(others);
         CpuTimes ownBefore = CpuTimes.ofProcesses(worker.processes());
         CpuTimes compilersBefore = CpuTimes.ofCompilers(worker.processes());
         double leftAtStart = secondsLeft();
-        RunResult result = ResultFile.fromJson(worker.call(scenario, leftAtStart));
+        RunResult result = ResultFile.fromJson(worker.call(Worker.turnRequest(scenario, system), leftAtStart));
         double leftAtEnd = secondsLeft();
         List<ProcessHandle> own = worker.processes();
         SortedMap<String, Double> metrics = new TreeMap<>(result.metrics());
@@ -112,7 +114,7 @@ public final class LiveClusters implements Clusters, AutoCloseable {
     private void print(String turn, Map<String, Double> metrics) {
         System.out.println("[" + Math.round(secondsLeft()) + " s left] " + turn
                 + metrics.entrySet().stream()
-                        .map(each -> String.format(Locale.ROOT, " %s=%.1f", each.getKey(), each.getValue()))
+                        .map(each -> String.format(Locale.ROOT, " %s=%.2f", each.getKey(), each.getValue()))
                         .collect(Collectors.joining()));
     }
 

@@ -19,9 +19,15 @@ public final class Schedule {
         return order;
     }
 
-    /** Whether a system takes part in a scenario. {@code kafka-tuned} differs from {@code kafka} only in its timeouts. */
+    /**
+     * Whether a system takes part in a scenario. {@code kafka-tuned} differs from {@code kafka} only in its timeouts, and
+     * {@code transactions} needs Kafka's clients.
+     */
     public static boolean runs(String system, String scenario) {
-        return !system.equals("kafka-tuned") || scenario.startsWith("failover");
+        if (system.equals("kafka-tuned")) {
+            return scenario.startsWith("failover");
+        }
+        return !scenario.equals("transactions") || system.contains("kafka");
     }
 
     static boolean hasShortTurns(String scenario) {

@@ -10,7 +10,11 @@ public enum Suite {
     /** The loads that tuning most often changes. */
     QUICK(10, 90, 2),
     /** Default throughput against the release, with as many pairs as possible. */
-    RELEASE(10, 130, 2);
+    RELEASE(10, 130, 2),
+    /** Kafka, and Tidemark under both kinds of client, on the loads where clusters spend their time. */
+    CLIENTS(30, 100, 3),
+    /** Six pairs of two distributions under both kinds of client, to judge a change of the data path. */
+    BUILDS(9, 25, 2);
 
     private final int minutes;
     private final int warmUpCapSeconds;
@@ -27,11 +31,11 @@ public enum Suite {
         return Map.of(
                 "--systems", systems(),
                 "--scenarios", scenarios(),
-                "--pairs", "200",
+                "--pairs", this == BUILDS ? "6" : "200",
                 "--time-limit-min", String.valueOf(minutes),
                 "--visit-warm-up-s", String.valueOf(warmUpCapSeconds),
-                "--warm-up-s", "1",
-                "--catch-up-mb", "600",
+                "--warm-up-s", this == BUILDS ? "0.5" : "1",
+                "--catch-up-mb", this == BUILDS ? "200" : "600",
                 "--measure-s", String.valueOf(measureSeconds));
     }
 
@@ -41,6 +45,8 @@ public enum Suite {
             case FULL -> "kafka,tidemark,tidemark-release,kafka-tuned";
             case QUICK -> "kafka,tidemark";
             case RELEASE -> "tidemark,tidemark-release";
+            case CLIENTS -> "tidemark,kafka,tidemark-kafka";
+            case BUILDS -> "tidemark,tidemark-release,tidemark-kafka-release,tidemark-kafka";
         };
     }
 
@@ -52,6 +58,8 @@ public enum Suite {
                         + "recovery-1000,failover-frozen,catch-up-cold,failover";
             case QUICK -> "throughput-1k,best-1k,best-1k-lz4,latency-10k,catch-up-warm";
             case RELEASE -> "throughput-1k";
+            case CLIENTS -> BUILDS.scenarios() + ",throughput-1k,transactions,idle,catch-up-cold";
+            case BUILDS -> "tuned-1k,fan-out,catch-up-warm";
         };
     }
 }

@@ -15,6 +15,9 @@ public final class Turns {
     /** Allows for a pair that takes longer than the one before. */
     private static final double MARGIN = 1.1;
 
+    /** The fewest pairs that give an interval with 95 % confidence. */
+    private static final int FEW_PAIRS = 6;
+
     private final Plan plan;
     private final Clusters clusters;
     private final ResultFile results;
@@ -87,7 +90,7 @@ public final class Turns {
         List<String> systems = startSystems(scenario);
         boolean isShort = Schedule.hasShortTurns(scenario);
         if (isShort && !scenario.equals(WARM_UP_LOAD)) {
-            warmUpScenario(systems, scenario, leftAtEnd + seconds * 2 / 3);
+            warmUpScenario(systems, scenario, leftAtEnd + seconds * 2 / 3, leftAtEnd);
         }
         int minPairs = isShort ? 2 : 1;
         for (int done = 0; done < plan.maxPairs() && !systems.isEmpty(); done++) {
@@ -109,7 +112,7 @@ public final class Turns {
     }
 
     /** Discards rounds until the code that this scenario adds has been compiled. */
-    private void warmUpScenario(List<String> systems, String scenario, double leftAtCap)
+    private void warmUpScenario(List<String> systems, String scenario, double leftAtCap, double leftAtEnd)
             throws IOException, InterruptedException, TimeoutException {
         List<String> compiling;
         double before;
@@ -119,10 +122,19 @@ public final class Turns {
                     .filter(turn -> compilerPercent(turn) > SteadyRate.QUIET_COMPILER_PERCENT)
                     .map(RunResult::system)
                     .toList();
-        } while (!compiling.isEmpty() && plan.warmUpCapSeconds() > 0 && fitsAgain(before, leftAtCap));
+        } while (!compiling.isEmpty()
+                && plan.warmUpCapSeconds() > 0
+                && fitsAgain(before, leftAtCap)
+                && leavesTimeForPairs(before, leftAtEnd));
         if (!compiling.isEmpty()) {
             warn(scenario + " hit its warm-up cap while still compiling on " + String.join(", ", compiling));
         }
+    }
+
+    /** A run of only a few pairs needs them all, so another warm-up round must not take their time. */
+    private boolean leavesTimeForPairs(double leftBefore, double leftAtEnd) {
+        double roundSeconds = leftBefore - clusters.secondsLeft();
+        return plan.maxPairs() > FEW_PAIRS || fitsAgain(leftBefore, leftAtEnd + plan.maxPairs() * roundSeconds);
     }
 
     private boolean fitsAgain(double leftBefore, double leftAtEnd) {

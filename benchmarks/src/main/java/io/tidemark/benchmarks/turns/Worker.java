@@ -46,26 +46,33 @@ public final class Worker {
         }
     }
 
+    /** The request for a turn. The system is the worker's, or one that shares its cluster. */
+    static String turnRequest(String scenario, String system) {
+        return scenario + " " + system;
+    }
+
     private String handle(String request) throws IOException, InterruptedException {
         switch (request) {
             case START -> visit.start();
             case PROFILE -> system.startProfile();
             default -> {
-                return ResultFile.toJson(turn(Scenarios.named(List.of(request)).get(0)));
+                String[] words = request.split(" ", 2);
+                LogSystem loaded = words[1].equals(system.name()) ? system : system.withOwnClients();
+                return ResultFile.toJson(turn(Scenarios.named(List.of(words[0])).get(0), loaded));
             }
         }
         return "";
     }
 
-    private RunResult turn(Scenario scenario) throws IOException, InterruptedException {
+    private RunResult turn(Scenario scenario, LogSystem loaded) throws IOException, InterruptedException {
         int factor = scenario.timing().warmUpFactor();
         Scenario.Outcome outcome =
-                scenario.run(system, times.with(times.warmUp().multipliedBy(factor), times.measured()));
-        scenario.repair(system);
+                scenario.run(loaded, times.with(times.warmUp().multipliedBy(factor), times.measured()));
+        scenario.repair(loaded);
         if (system.nodes().size() < TopicSpec.REPLICATION_FACTOR) {
             throw new IllegalStateException("a node exited during the turn");
         }
         return new RunResult(
-                system.name(), scenario.name(), 0, outcome.metrics(), outcome.settings(), outcome.curves());
+                loaded.name(), scenario.name(), 0, outcome.metrics(), outcome.settings(), outcome.curves());
     }
 }

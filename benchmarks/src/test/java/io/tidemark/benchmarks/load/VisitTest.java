@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,6 +73,58 @@ class VisitTest {
         assertThatThrownBy(() -> withConsumer.run(new IdleSystem(), AT_ONCE)).hasRootCauseMessage("nobody reads here");
     }
 
+    @Test
+    void producersStayWithinTheirBufferOfTheSlowestConsumer() throws Exception {
+        ProducerSettings oneMib = new ProducerSettings(16_384, 5, "none", false, 1 << 20);
+        IdleSystem stalled = new ReadableSystem(1);
+
+        new MultiClientScenario("t", 1, 2, 3, oneMib, false)
+                .run(stalled, AT_ONCE.with(Duration.ZERO, Duration.ofMillis(50)));
+
+        assertThat(stalled.sent.get()).isBetween(3L, 2_000L);
+    }
+
+    @Test
+    void aCatchUpReadDoesNotWaitAtTheEndOfTheTopic() throws Exception {
+        // The topic has 976 records.
+        Scenario.Outcome outcome = new CatchUpScenario("t", false).run(new ReadableSystem(900), AT_ONCE);
+
+        assertThat(outcome.metrics())
+                .containsOnlyKeys("mbPerSecond", "nodeCpuSecondsPerGb", "clientCpuSecondsPerGb", "firstRecordMs");
+    }
+
+    @Test
+    void nodesThatUseNoCpuHaveSettled() throws Exception {
+        assertThat(new IdleScenario().run(new IdleSystem(), AT_ONCE).metrics()).containsEntry("cpuPercent", 0.0);
+    }
+
+    /** Each consumer gets one record per poll, up to a limit. */
+    private static final class ReadableSystem extends IdleSystem {
+        private final int readable;
+
+        ReadableSystem(int readable) {
+            this.readable = readable;
+        }
+
+        @Override
+        public LoadConsumer consumer(TopicSpec topic, StartAt startAt) {
+            return new LoadConsumer() {
+                private int left = readable;
+
+                @Override
+                public void poll(Duration limit, Consumer<byte[]> values) {
+                    if (left > 0) {
+                        left--;
+                        values.accept(new byte[0]);
+                    }
+                }
+
+                @Override
+                public void close() {}
+            };
+        }
+    }
+
     private record Rated(String name, double rate, List<String> runs) implements Scenario {
         @Override
         public Outcome run(LogSystem system, RunTimes times) {
@@ -101,7 +155,9 @@ class VisitTest {
     }
 
     /** A cluster without nodes that takes everything at once. */
-    private static final class IdleSystem implements LogSystem {
+    private static class IdleSystem implements LogSystem {
+        final AtomicLong sent = new AtomicLong();
+
         @Override
         public String name() {
             return "idle";
@@ -121,6 +177,7 @@ class VisitTest {
             return new LoadProducer() {
                 @Override
                 public void send(String topic, int partition, byte[] value, Completion completion) {
+                    sent.incrementAndGet();
                     completion.done(null);
                 }
 
