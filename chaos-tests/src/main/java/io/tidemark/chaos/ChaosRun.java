@@ -221,7 +221,10 @@ public final class ChaosRun implements ObservedRun {
         return planned;
     }
 
-    /** Clients at work, and faults; when the harness itself fails its clients must not go on into the next run. */
+    /**
+     * Runs the workload and the faults. Stops the clients even if the harness fails, so that they do not disturb the
+     * next run.
+     */
     private long load(
             LogWorkload workload,
             CleanupWorkload cleanup,

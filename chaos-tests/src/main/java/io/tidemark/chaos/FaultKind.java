@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos;
 
-/** Faults that tell of the same thing, in the order in which they are shown. */
+/** Categories of faults, in the order of the report. */
 enum FaultKind {
     KILL_OF_LEADER("kill of the leader"),
     KILL_OF_CONTROLLER("kill of the controller"),

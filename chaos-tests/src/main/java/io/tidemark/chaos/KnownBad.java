@@ -20,9 +20,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Runs builds that are known to be bad, each under one common schedule until a run shows it, and tells how long that took.
- * Replicas do not check themselves in these builds: what is seen is seen from outside. May take several sittings. Ends with
- * 1 when a bad build passed for good in every run; those that this machine cannot show are left out, and it says so.
+ * Runs each known-bad build under a common schedule until a run detects it, and reports how long that took. The
+ * replicas' own assertions are disabled, so only external evidence counts. An interrupted search can be resumed. Exits
+ * with code 1 if a build passed every run. Builds that this machine cannot test are skipped and reported.
  */
 @Command(name = "known-bad", mixinStandardHelpOptions = true, sortOptions = false)
 public final class KnownBad implements Callable<Integer> {

@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Runs of one build, one after the other, until one of them ends the hunt. Every result is kept as soon as it is there; those
- * of the same commit, seed and length are not done again, so that a hunt that was interrupted goes on where it was.
+ * Runs one build repeatedly until a run ends the search. Each result is saved at once, and runs with the same commit,
+ * seed and length are skipped, so that an interrupted search resumes.
  *
  * @param results where results are kept
  * @param commit commit of the sources
- * @param firstSeed seed of the first run; the next ones count on
- * @param runs most runs
+ * @param firstSeed seed of the first run; incremented for each further run
+ * @param runs maximum number of runs
  * @param seconds length of each run's load
  */
 record KnownBadHunt(ResultsFile results, String commit, long firstSeed, int runs, int seconds) {

@@ -52,7 +52,7 @@ final class MachineStalls {
         lastNanos = nowNanos;
     }
 
-    /** Whether so much time was lost that lateness tells nothing. */
+    /** Whether the machine stalled for so long that a missed deadline proves nothing. */
     boolean isHeavy() {
         return stalledNanos > totalNanos * HEAVY_SHARE;
     }

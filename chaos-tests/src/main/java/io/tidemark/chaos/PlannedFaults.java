@@ -13,12 +13,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The faults that a run must do, chosen before it does any: without a plan nobody could tell a run that did a third of what
- * it was meant to do from a whole one.
+ * The faults that a run must inject. They are chosen in advance, so that a run that injected only some can be
+ * recognized.
  *
- * @param planned those that it must do, in order
- * @param suiting all that the cluster allows; the time that is left after the plan is theirs
- * @param unsuited those of the run's faults that the cluster does not allow
+ * @param planned the required faults, in order
+ * @param suiting all faults that the cluster supports; they fill the time after the plan
+ * @param unsuited the run's faults that the cluster does not support
  */
 record PlannedFaults(List<Nemesis> planned, List<Nemesis> suiting, List<Nemesis> unsuited) {
     /** Before anything was chosen. */
@@ -28,8 +28,8 @@ record PlannedFaults(List<Nemesis> planned, List<Nemesis> suiting, List<Nemesis>
     private static final Duration ALLOWANCE = Duration.ofSeconds(5);
 
     /**
-     * As many as fit in the run's load time, at least one. Each turn of a list goes on where the one before ended, so that
-     * all of the list comes round whatever the seeds are; the seed gives the order.
+     * Plans as many faults as fit in the run's load time, and at least one. Each run continues the list where the
+     * previous one stopped, so that every fault gets its turn. The seed determines the order.
      */
     static PlannedFaults of(RunPlan run, Predicate<Nemesis> suits) {
         List<Nemesis> suiting = run.nemeses().stream().filter(suits).toList();

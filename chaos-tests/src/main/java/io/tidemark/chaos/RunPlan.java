@@ -16,7 +16,8 @@ import java.util.Map;
  * @param nemeses kinds of faults; those that do not suit the cluster are left out and reported
  * @param load how long clients work
  * @param topicConfig configs of the topic beyond the usual
- * @param turn number of the run among those with the same faults: each goes on in their list where the one before ended
+ * @param turn number of the run among those with the same faults: each continues their list where the previous one
+ *     stopped
  * @param hasBackup whether a continuous backup runs, and its restore is checked
  * @param hasTransactions whether transactional clients run too
  */

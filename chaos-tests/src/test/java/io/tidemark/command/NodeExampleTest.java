@@ -68,7 +68,7 @@ class NodeExampleTest {
                         .isEqualTo("one\ntwo\n");
                 String[] member = {"group-consume.js", "--group", "readers", "--topic", "lines", "--count", "1"};
                 assertThat(said(bootstrap, "", member)).isEqualTo("lines-0 offset 0: one\n");
-                // The next member goes on from what the first committed.
+                // The next member continues from what the first committed.
                 assertThat(said(bootstrap, "", member)).isEqualTo("lines-0 offset 1: two\n");
 
                 admin.createTopic("written", 1, 3, Map.of("min.insync.replicas", "2"));

@@ -62,7 +62,7 @@ public final class FakeCluster implements Clients {
     public final List<Reassignment> moves = new ArrayList<>();
     public final Map<String, String> settings = new TreeMap<>();
     public final Map<TopicPartition, Long> trims = new LinkedHashMap<>();
-    /** What each broker tells of its replicas, one answer after the other; the last again and again. */
+    /** Each broker's successive replica reports. The last one repeats. */
     public final Map<Integer, Deque<List<ReplicaDescription>>> reports = new TreeMap<>();
 
     public final Map<Integer, Integer> clockAheadMs = new TreeMap<>();

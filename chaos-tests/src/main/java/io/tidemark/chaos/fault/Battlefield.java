@@ -18,12 +18,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /**
- * Where a nemesis acts, and what it knows of it.
+ * The cluster and topic that a nemesis acts on.
  *
  * @param cluster the cluster
  * @param topic topic under load
  * @param topicConfig its configs beyond the usual
- * @param watch what nodes tell of themselves
+ * @param watch the states that the nodes report
  * @param clockNanos the history's clock
  * @param random the run's choices
  */
@@ -62,7 +62,7 @@ public record Battlefield(
         return leaderOf(0).map(PartitionSample::leader).orElseGet(this::anyNode);
     }
 
-    /** The active controller as nodes tell, else any node that runs. */
+    /** The active controller as the nodes report it, or else any running node. */
     int controller() {
         return fresh().stream()
                 .mapToInt(NodeSample::controllerId)

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Cuts a follower off until it has left the in-sync replicas, lets it come back while what the controller answers reaches the
- * leader late, freezes it as soon as it is in sync again, and kills the leader, which it is to follow: it leads without what
- * the old leader acknowledged meanwhile, if that counted on it only once it had heard. The controller is made the follower
- * that is last in the order of preference: it goes on copying, only its answers are late.
+ * Checks that a leader counts a rejoining follower before the controller confirms it. Partitions a follower until it
+ * leaves the ISR, and lets it return while the controller's responses to the leader are delayed. Freezes it as soon as
+ * it is in sync, and kills the leader. The follower then leads, and lacks whatever was acknowledged without it. The
+ * least preferred follower is made the controller: it keeps replicating, and only its responses are delayed.
  */
 final class KillAtRejoin implements Nemesis {
     private static final Duration LIMIT = Duration.ofSeconds(8);

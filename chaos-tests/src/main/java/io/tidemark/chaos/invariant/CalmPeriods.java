@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The times in which nothing was wrong with a cluster under load: from a while after it was whole until the next fault began
- * or clients were told to end. For that while clients may still be waiting for what the fault took from them.
+ * The periods in which a loaded cluster had no fault: from some time after its recovery until the next fault or the end
+ * of the load. The delay lets clients finish the requests that the fault held up.
  */
 final class CalmPeriods {
     private static final long MARGIN_NANOS = 3_000_000_000L;

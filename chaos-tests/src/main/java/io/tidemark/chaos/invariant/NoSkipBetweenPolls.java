@@ -4,7 +4,7 @@ package io.tidemark.chaos.invariant;
 import io.tidemark.chaos.workload.History;
 import java.util.List;
 
-/** A client goes on reading where it was (poll-skip). */
+/** A poll continues where the previous one ended (poll-skip). */
 public final class NoSkipBetweenPolls implements HistoryInvariant {
     /** Stateless. */
     public NoSkipBetweenPolls() {}

@@ -79,7 +79,7 @@ final class PollPairs {
 
     private void check(Operation operation, int partition, @Nullable Seen before, Seen seen) {
         int distance = before == null ? 1 : order.distance(partition, before.value(), seen.value());
-        // A reader goes on where the log begins when what it wanted was deleted.
+        // A reader continues at the log start if its position was deleted.
         boolean isPastDeleted = distance > 1 && before != null && history.mayBeTrimmed(partition, before.offset());
         if (before != null && !isPastDeleted && isBad.test(distance)) {
             found.add(what + ": process " + operation.process() + " polled " + seen + " of partition " + partition

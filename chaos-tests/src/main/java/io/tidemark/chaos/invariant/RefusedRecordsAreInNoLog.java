@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a client was told is not written lies in no log: errors are honest. */
+/** A record that was reported as not written is in no log. */
 public final class RefusedRecordsAreInNoLog implements RunInvariant {
     /** Stateless. */
     public RefusedRecordsAreInNoLog() {}

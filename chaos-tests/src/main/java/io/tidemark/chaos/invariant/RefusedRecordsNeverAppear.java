@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A record that a client was told is not written is never read: errors are honest (aborted read). */
+/** A record that was reported as not written is never read (aborted read). */
 public final class RefusedRecordsNeverAppear implements HistoryInvariant {
     /** Stateless. */
     public RefusedRecordsNeverAppear() {}

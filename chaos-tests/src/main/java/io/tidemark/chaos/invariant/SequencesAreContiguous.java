@@ -31,7 +31,7 @@ public final class SequencesAreContiguous implements RunInvariant {
                 continue;
             }
             Writer writer = new Writer(producer.producerId(), producer.producerEpoch());
-            // A trimmed log does not tell where its first producers began.
+            // A trimmed log lacks the first sequences of its earliest producers.
             long first = log.startOffset() == 0 ? 0 : producer.baseSequence();
             long expected = next.getOrDefault(writer, first);
             if (producer.baseSequence() != expected) {

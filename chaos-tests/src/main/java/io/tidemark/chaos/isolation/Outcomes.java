@@ -60,7 +60,7 @@ final class Outcomes {
         return finalOffsets.getOrDefault(value, -1L);
     }
 
-    /** Unknown only if the client did not know and no final read can tell. */
+    /** Unknown only if the client did not know and no final read decides it. */
     Outcome of(int transaction) {
         return outcomes.get(transaction);
     }

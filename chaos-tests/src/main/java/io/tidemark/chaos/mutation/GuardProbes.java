@@ -35,7 +35,7 @@ final class GuardProbes {
         check = MutantHunt.load(loader);
     }
 
-    /** Runs seeds of sound code and tells what they break: nothing, one should think. */
+    /** Runs seeds on the unmutated code and reports any violations. */
     void run(long first, long count, Consumer<String> out) {
         long[] before = counts();
         for (long seed = first; seed < first + count; seed++) {

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Tells which node a loopback connection comes from: who owns its socket, by what the kernel tells of processes. */
+/** Finds the node that owns the socket of a loopback connection, from the kernel's process information. */
 final class ConnectionOwner {
     private static final List<Path> TABLES = List.of(Path.of("/proc/net/tcp6"), Path.of("/proc/net/tcp"));
     private static final int INODE = 9;

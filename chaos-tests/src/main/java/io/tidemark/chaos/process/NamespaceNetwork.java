@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A network namespace for each node, and one between them that routes. A cut is a routing rule there, so that packets one
- * way are dropped silently while the other way goes on. Needs root and iproute2, nothing else.
+ * A network namespace for each node, and one between them that routes. A network partition is a routing rule there, so
+ * that packets one way are dropped silently while the other way keeps working. Needs root and iproute2, nothing else.
  */
 public final class NamespaceNetwork implements Network {
     private static final String NET = "10.231.";
@@ -97,7 +97,7 @@ public final class NamespaceNetwork implements Network {
 
     @Override
     public void placed(int nodeId, long pid) {
-        // Its namespace, not its process, tells who it is.
+        // A node is identified by its namespace, not its process.
     }
 
     @Override

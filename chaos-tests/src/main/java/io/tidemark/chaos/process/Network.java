@@ -13,7 +13,7 @@ public interface Network extends AutoCloseable {
     /** Words before a node's command that place it in the network. */
     List<String> prefix(int nodeId);
 
-    /** Tells which process a node is now. */
+    /** Records a node's current process. */
     void placed(int nodeId, long pid);
 
     /** From now on what is sent this way is dropped silently. */

@@ -58,7 +58,10 @@ final class NodeProcess {
         return current == null ? -1 : current.pid();
     }
 
-    /** State letter of the process as the kernel tells; R or S while it runs, T while it is stopped, empty when gone. */
+    /**
+     * The kernel's state letter for the process: R or S while it runs, T while it is stopped, and empty once it has
+     * exited.
+     */
     String state() throws IOException {
         try {
             String stat = Files.readString(Path.of("/proc", String.valueOf(pid()), "stat"));

@@ -170,7 +170,7 @@ public final class ProcessCluster implements AutoCloseable {
         hasOffsetsTopic = true;
     }
 
-    /** The node that coordinates groups as some node sees it; -1 when there is none, or nobody tells. */
+    /** The group coordinator as some node reports it; -1 if there is none or no node responds. */
     public int coordinator() {
         try {
             return describe(OffsetsTopic.NAME).getPartitions(0).getLeader();
@@ -250,7 +250,7 @@ public final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    /** State letter of a node's process as the kernel tells: T while frozen, empty when gone. */
+    /** The kernel's state letter for a node's process: T while frozen, and empty once it has exited. */
     public String processState(int nodeId) throws IOException {
         return process(nodeId).state();
     }
@@ -399,7 +399,7 @@ public final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    /** What a node tells of itself; null while it does not answer. */
+    /** A node's state document; null if it does not respond. */
     public static @org.jspecify.annotations.Nullable JsonObject state(NodePlan node) {
         return NodePages.state(node);
     }
@@ -418,7 +418,7 @@ public final class ProcessCluster implements AutoCloseable {
         return plan;
     }
 
-    /** Tells a node's seams what to do. */
+    /** Configures the fault injection agent of a node. */
     public void setSeams(int nodeId, SeamSettings settings) throws IOException {
         settings.write(plan(nodeId).directory());
     }

@@ -34,7 +34,7 @@ public final class StateWatch implements AutoCloseable {
     private final Map<Integer, NodeSample> latest = new TreeMap<>();
     private volatile boolean stopping;
 
-    /** Watches a topic on all nodes of a cluster; what they tell goes to a file too. */
+    /** Watches a topic on all nodes of a cluster; their states are also written to a file. */
     public StateWatch(ProcessCluster cluster, String topic, LongSupplier clockNanos, Path file) throws IOException {
         this(cluster.nodes(), topic, clockNanos, file);
     }

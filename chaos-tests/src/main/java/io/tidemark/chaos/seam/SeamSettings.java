@@ -38,7 +38,7 @@ public record SeamSettings(long clockShiftMs, long forceDelayMs, boolean isLogFa
         this(clockShiftMs, forceDelayMs, isLogFailing, false);
     }
 
-    /** Tells the agent of the node whose folder this is. */
+    /** Writes the settings into a node's folder, where its agent reads them. */
     public void write(Path folder) throws IOException {
         replace(
                 folder.resolve(FILE),

@@ -31,7 +31,8 @@ final class ClientThreads {
     /**
      * Waits until all have ended.
      *
-     * @throws IllegalStateException when some go on after that time, with their names and where they stand, or when one failed
+     * @throws IllegalStateException if one failed, or if some still run after the limit; the message has their names
+     *     and positions
      */
     void join(Duration limit) throws InterruptedException {
         await(limit);

@@ -2,9 +2,9 @@
 package io.tidemark.chaos.workload;
 
 /**
- * Under what a run went.
+ * The conditions of a run.
  *
- * @param loadEndNanos when clients were told to end, on the history's clock
+ * @param loadEndNanos when clients were asked to stop, on the history's clock
  * @param stalls how the machine kept the harness itself from running on time; empty when it did not
  */
 public record Conditions(long loadEndNanos, String stalls) {

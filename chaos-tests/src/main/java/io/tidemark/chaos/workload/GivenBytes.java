@@ -3,7 +3,7 @@ package io.tidemark.chaos.workload;
 
 import java.util.Map;
 
-/** Tells what nodes gave to consumers, and where they stand. */
+/** Reports the bytes that the nodes have sent to consumers. */
 public interface GivenBytes {
     /** Bytes of batches that consumers were given so far, by the id of the node that gave them; without nodes that are away. */
     Map<Integer, Long> byNode();

@@ -16,7 +16,7 @@ import java.util.SortedMap;
 
 /**
  * Collects a history from many threads and writes it to a file as it happens: an invocation before anything is sent, a
- * completion after. Each line is in the file before the client goes on, so that a run that is broken off leaves what happened.
+ * completion after. Each line is in the file before the client continues, so that an aborted run keeps its history.
  * Thread-safe.
  */
 public final class HistoryRecorder implements AutoCloseable {

@@ -21,7 +21,9 @@ public final class LastMembers {
 
     private LastMembers() {}
 
-    /** What the nodes of a workload know of some topics; of a partition that none of them tells of, nothing. */
+    /**
+     * The membership of the topics' partitions as the nodes report it. A partition that no node reports is left out.
+     */
     public static List<Membership> of(WorkloadPlan plan, Collection<String> topics) {
         Map<Place, Membership> newest = new HashMap<>();
         for (String address : plan.nodes()) {

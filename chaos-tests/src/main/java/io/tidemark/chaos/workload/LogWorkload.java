@@ -110,7 +110,7 @@ public final class LogWorkload {
     /**
      * Ends the clients, reads every partition from its start, and gives the history.
      *
-     * @throws IllegalStateException when a client failed, or goes on although it is to end
+     * @throws IllegalStateException when a client failed, or does not stop
      */
     public History stop() throws InterruptedException {
         stopping = true;

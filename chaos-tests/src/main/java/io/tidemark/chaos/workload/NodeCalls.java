@@ -83,7 +83,7 @@ final class NodeCalls implements AutoCloseable {
                 .getError();
     }
 
-    /** Deletes a topic for good, and no other of its name; answered once this node knows of it. */
+    /** Permanently deletes the topic with this id. Returns once this node has applied the deletion. */
     ErrorCode delete(String topic, ByteString topicId) {
         return admin(LIMIT_MS)
                 .deleteTopic(DeleteTopicRequest.newBuilder()

@@ -11,7 +11,7 @@ import java.util.List;
  * @param function what it is
  * @param invokedNanos when it was asked, on the history's one monotonic clock
  * @param completedNanos when its outcome was known, or when nobody waited for it any more
- * @param outcome what the client was told
+ * @param outcome the result that the client saw
  * @param steps what it consists of, with answers
  */
 public record Operation(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.workload;
 
-/** What a client was told of an operation. */
+/** The result of an operation, as its client saw it. */
 public enum Outcome {
     /** Done. */
     OK,

@@ -8,7 +8,9 @@ import io.tidemark.v1.ErrorCode;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** One client in the history, which after an operation of unknown outcome goes on under another number. One thread. */
+/**
+ * One client in the history, which after an operation of unknown outcome continues under another number. One thread.
+ */
 final class RecordedProcess {
     private final ClientContext context;
     private int number;

@@ -10,7 +10,7 @@ package io.tidemark.chaos.workload;
  * @param value the value, unique in the whole history
  * @param invokedNanos when it was asked, on the history's one monotonic clock
  * @param completedNanos when its outcome was known, or when nobody waited for it any more
- * @param outcome what the client was told
+ * @param outcome the result that the client saw
  * @param offset offset that the answer named; -1 for none
  */
 public record SendOperation(

@@ -60,7 +60,7 @@ final class SilentMember implements Runnable {
         Invocation invocation = context.recorder().invoke(process, Function.JOIN, List.of());
         Place place = join(nodes);
         if (place == null) {
-            // It may be in the group all the same, and owns whatever it was not told of.
+            // It may have joined anyway, and may own partitions that it never learned of.
             context.recorder().complete(invocation, Outcome.INFO, List.of(), "was given nothing");
             return;
         }

@@ -42,7 +42,7 @@ public sealed interface Step {
      * A new set of partitions to read.
      *
      * @param partitions the set
-     * @param fromBeginning whether all of them are read from the log start, else those kept go on where they were
+     * @param fromBeginning whether all of them are read from the log start, else those kept keep their positions
      */
     record Assigned(List<Integer> partitions, boolean fromBeginning) implements Step {}
 

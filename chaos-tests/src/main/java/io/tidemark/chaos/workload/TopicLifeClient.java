@@ -39,7 +39,7 @@ final class TopicLifeClient extends MetadataRegisterClient {
         }
     }
 
-    /** Null when nobody can tell. */
+    /** Null if the state is unknown. */
     private @Nullable Found read(NodeCalls node) {
         Invocation invocation = process.invoke(Function.READ, List.of());
         String error;

@@ -17,7 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** Builds runs over one partition by hand: logs, who was to hold them, what nodes told, and what was done to them. */
+/** Builds runs over one partition by hand: logs, membership, node states and faults. */
 final class Runs {
     static final String TOPIC = "chaos";
     static final String OTHER = "groups";
@@ -79,7 +79,7 @@ final class Runs {
         return this;
     }
 
-    /** A node that tells of itself as the leader, alone in sync, or as a follower. */
+    /** Adds the state of a node that is a follower, or the leader and only ISR member. */
     Runs told(int nodeId, String role, int leaderEpoch, long highWatermark, long logEnd) {
         return told(sample -> sample.node(nodeId).role(role, leaderEpoch).offsets(0, highWatermark, logEnd));
     }
@@ -104,7 +104,7 @@ final class Runs {
                 history.end(), new AtRest(TOPIC, logs, members), samples, faults, new Conditions(loadEndNanos, ""));
     }
 
-    /** What a node told of one replica: a follower of node 1 in the broker epoch of all, unless it says otherwise. */
+    /** A node's report on one replica. By default it follows node 1, in the common broker epoch. */
     static final class Told {
         private long timeNanos;
         private int nodeId = 1;

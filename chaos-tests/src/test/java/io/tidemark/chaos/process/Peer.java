@@ -11,8 +11,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A process that listens on an address, tells on its output what others say to it, and does what its input asks for:
- * {@code dial HOST PORT}, then {@code say WORD} over the newest connection, whoever dialed.
+ * A process that listens on an address, prints what it receives, and does what its input asks for: {@code dial HOST
+ * PORT}, then {@code say WORD} over the newest connection, whoever dialed.
  */
 final class Peer {
     private static Socket newest = new Socket();

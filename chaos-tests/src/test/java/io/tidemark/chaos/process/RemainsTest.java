@@ -21,7 +21,7 @@ class RemainsTest {
     @TempDir
     Path folder = Path.of("");
 
-    /** A process that stands in for a harness: starts a program, tells its process id, and waits. */
+    /** A process that stands in for a harness: starts a program, prints its process id, and waits. */
     static final class Harness {
         private Harness() {}
 

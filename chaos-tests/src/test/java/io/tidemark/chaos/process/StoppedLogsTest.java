@@ -124,7 +124,7 @@ class StoppedLogsTest {
         assertThat(found.unreadable()).singleElement().asString().startsWith("chaos-0 on node 1: ");
     }
 
-    /** What a disk may do behind the back of a log that was closed in good order. */
+    /** Corrupts a batch of a cleanly closed log. */
     private static void flip(NodePlan node, ByteBuffer batch, int index) throws IOException {
         byte[] sought = new byte[batch.remaining()];
         batch.duplicate().get(sought);

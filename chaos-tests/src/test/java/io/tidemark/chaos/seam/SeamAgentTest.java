@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process with the agent, whose clock, disk and log are tampered with, tells what it met. */
+/** The agent's clock, disk and log faults take effect in a real process. */
 @Timeout(90)
 class SeamAgentTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);

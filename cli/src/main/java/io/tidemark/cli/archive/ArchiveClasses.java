@@ -36,7 +36,7 @@ public final class ArchiveClasses implements Callable<Integer> {
     private static final int NODES = 3;
 
     private static final int CLIENT_LIMIT_SECONDS = 120;
-    /** A node writes its archive as it ends, which takes a while where other work is under way. */
+    /** A node writes its archive when it exits, which is slow on a busy machine. */
     private static final Duration WRITE_LIMIT = Duration.ofMinutes(2);
 
     private final Session session;

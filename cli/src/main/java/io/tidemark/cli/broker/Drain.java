@@ -126,7 +126,10 @@ final class Drain {
         return DrainState.of(brokerId, replicas, admin.describeCluster(), admin.describeTopics(List.of()));
     }
 
-    /** Ends it: calls off moves that take replicas off the broker and has it lead again what it is preferred for. */
+    /**
+     * Ends the drain: cancels the reassignments that move replicas off the broker, and restores its preferred
+     * leaderships.
+     */
     long cancel() {
         admin.drainBroker(brokerId, false);
         long led = 0;

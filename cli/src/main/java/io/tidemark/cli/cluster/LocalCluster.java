@@ -223,7 +223,7 @@ public final class LocalCluster {
         }
     }
 
-    /** Ends every node at once without ceremony, for good, and returns when all are gone. */
+    /** Kills every node permanently, and returns when all have exited. */
     public void killAll() {
         // Waits for a start in progress, whose process and files would otherwise be missed.
         synchronized (this) {

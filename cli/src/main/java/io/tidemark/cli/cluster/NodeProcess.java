@@ -17,8 +17,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operating system's process of a local node. Known by a file with its id and what tells its birth, so that another
- * process that got the same id later is never mistaken for it. Thread-safe.
+ * The process of a local node. A file records its id and start time, so that a later process with the same id is not
+ * mistaken for it. Thread-safe.
  */
 final class NodeProcess {
     /** Place of a process's birth among what follows its name in Linux' {@code /proc/PID/stat}, in ticks since the boot. */
@@ -27,7 +27,10 @@ final class NodeProcess {
     private static final String UNKNOWN = "unknown";
 
     private final ProcessHandle handle;
-    /** Kept because a collected child's standard input would close, which tells an attached node to end. */
+    /**
+     * Referenced so that garbage collection does not close the child's standard input, which would stop an attached
+     * node.
+     */
     private final @Nullable Process child;
 
     private NodeProcess(ProcessHandle handle, @Nullable Process child) {

@@ -113,7 +113,7 @@ public final class PortPlan {
         return ports.get((nodeId - 1) * KINDS + 1);
     }
 
-    /** Where it tells of itself. */
+    /** The port of a node's HTTP endpoint. */
     public int metricsPort(int nodeId) {
         return ports.get((nodeId - 1) * KINDS + 2);
     }

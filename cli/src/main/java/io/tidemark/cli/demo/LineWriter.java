@@ -22,7 +22,9 @@ final class LineWriter {
     static final String LINE_HEADER = "line";
 
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
-    /** Lines under way at most, as a part of all: the stream must not be over before the node dies. */
+    /**
+     * Limits the lines in flight to a fraction of the input, so that the stream does not end before the node is killed.
+     */
     private static final int WINDOW_PARTS = 8;
 
     private static final int WINDOW_LIMIT = 10_000;

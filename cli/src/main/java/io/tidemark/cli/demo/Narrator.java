@@ -5,8 +5,8 @@ import io.tidemark.cli.terminal.Terminal;
 import java.util.List;
 
 /**
- * Tells the demo's story: one line for each event, and a line of progress that is overwritten where a person watches. Goes
- * to standard output, or to standard error when that belongs to JSON. Used by one thread.
+ * Prints the demo's progress: one line per event, and on a terminal a status line that is overwritten. Writes to
+ * standard error if standard output carries JSON. Used by one thread.
  */
 final class Narrator {
     private static final long QUIET_PROGRESS_NANOS = 1_000_000_000L;

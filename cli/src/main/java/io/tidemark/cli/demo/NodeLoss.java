@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Kills a leader while lines stream, waits for its partitions to go on, and brings it back. */
+/** Kills a leader under load, waits for its partitions to accept writes again, and restarts it. */
 final class NodeLoss {
     private static final Duration LEAD_LIMIT = Duration.ofSeconds(60);
     private static final Duration FAILOVER_LIMIT = Duration.ofSeconds(60);

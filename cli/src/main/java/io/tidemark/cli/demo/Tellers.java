@@ -58,7 +58,10 @@ final class Tellers implements AutoCloseable {
         }
     }
 
-    /** After any failure a teller starts again: its new producer ends the open transaction, and its group says where to go on. */
+    /**
+     * After any failure a teller starts again: its new producer ends the open transaction, and its group has the
+     * offsets to resume from.
+     */
     private void work(int partition) {
         while (!closed) {
             try {

@@ -9,7 +9,7 @@ import java.util.List;
 
 /** A partition that moves, or has been asked to. */
 public record Move(String topic, int partition, PartitionRecord record) {
-    /** All that are under way. */
+    /** The reassignments in progress. */
     public static List<Move> underWay(Admin admin) {
         List<Move> moves = new ArrayList<>();
         for (TopicDescription topic : admin.describeTopics(List.of())) {

@@ -27,7 +27,7 @@ public final class MoveText {
         }
     }
 
-    /** Moves that are under way, each with how many of the new replicas are in sync. */
+    /** Prints the reassignments in progress, each with the number of new replicas that are in sync. */
     public static void underWay(Terminal terminal, OutputOptions output, List<Move> moves) {
         if (output.isJson()) {
             terminal.json(Map.of("moves", moves.stream().map(MoveText::json).toList()));

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a person, on standard error, when writes wait and why: after some seconds without an acknowledgement, and again when
- * the reason is another. Has a thread of its own, for the one that writes may be waiting itself.
+ * Explains on standard error why writes wait, after some seconds without an acknowledgement and whenever the cause
+ * changes. Has its own thread, because the writing thread may be blocked.
  */
 final class StallWatch implements AutoCloseable {
     private static final long NANOS_PER_MS = 1_000_000L;

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code tidemark server}: one node, until it is told to stop. */
+/** {@code tidemark server}: runs one node until a signal stops it. */
 @Command(
         name = ServerCommand.NAME,
         description = "Run one node in the foreground. SIGTERM and Ctrl-C stop it gracefully.",

@@ -17,10 +17,10 @@ public final class ConsentOptions {
     }
 
     /**
-     * Whether to go on. A dry run says what would be done.
+     * Whether to proceed. A dry run prints the plan instead.
      *
      * @param plan what is about to be done, as "delete the records of orders below offset 10"
-     * @throws CommandException when the person said neither
+     * @throws CommandException if neither {@code --yes} nor {@code --dry-run} was given
      */
     public boolean isGiven(Terminal terminal, String plan) {
         if (dryRun) {

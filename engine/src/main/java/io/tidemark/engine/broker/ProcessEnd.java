@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends the process with a clear line, at once and without shutdown hooks: what is in doubt must not go on. */
+/** Prints the cause and halts the process without shutdown hooks, because its state can no longer be trusted. */
 final class ProcessEnd implements FatalListener {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessEnd.class);
 

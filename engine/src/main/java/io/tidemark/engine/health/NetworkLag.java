@@ -8,8 +8,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Tells a broker that is overloaded from one that is unreachable. Its peers see the same silence in both cases, but only an
- * overloaded or paused broker is also late for its own tasks on the threads that serve their probes. Used by one thread.
+ * Distinguishes a broker that is overloaded from one that is unreachable. Its peers see the same silence in both cases,
+ * but only an overloaded or paused broker is also late for its own tasks on the threads that serve their probes. Used
+ * by one thread.
  */
 public final class NetworkLag {
     private static final int SLOW_FRACTION = 4;

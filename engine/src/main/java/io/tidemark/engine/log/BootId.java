@@ -13,7 +13,7 @@ public final class BootId {
     /** The system reports no boot id. */
     public static final long UNKNOWN = 0;
 
-    /** Where Linux tells. */
+    /** The file in which Linux publishes the boot id. */
     public static final Path LINUX = Path.of("/proc/sys/kernel/random/boot_id");
 
     private static volatile long known = UNKNOWN;

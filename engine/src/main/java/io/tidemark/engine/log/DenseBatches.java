@@ -108,7 +108,7 @@ public final class DenseBatches {
         seenStamp = stamp;
     }
 
-    /** Offsets that were missing before stay so: nobody can tell whose leader epoch they had. */
+    /** Existing gaps stay, because their leader epoch is unknown. */
     private void passGap(long baseOffset) throws IOException {
         if (baseOffset > seenEndOffset) {
             fill();

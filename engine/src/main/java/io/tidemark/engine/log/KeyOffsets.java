@@ -6,8 +6,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * The last offset of each key, in bounded memory. Keys are told apart by half of their SHA-256, so that nobody can make two
- * that are taken for one. One thread.
+ * The last offset of each key, in bounded memory. A key is represented by half of its SHA-256, so that collisions
+ * cannot be constructed. Used by one thread.
  */
 public final class KeyOffsets {
     private static final int ENTRY_BYTES = 3 * Long.BYTES;

@@ -15,12 +15,12 @@ public interface LogStore extends AutoCloseable {
      */
     OpenedLog open(String topic, UUID topicId, int partition, LogConfig config) throws IOException;
 
-    /** Deletes a closed log on a positive delete record: it is set aside at once and removed later. */
+    /** Deletes a closed log whose deletion the metadata proves. It is renamed at once and removed later. */
     void delete(UUID topicId, int partition) throws IOException;
 
     /**
-     * Sets a closed log aside for good: it keeps its files under another name, is not listed any more, and only an operator
-     * removes it. Does nothing when there is no such log.
+     * Quarantines a closed log: its files are renamed, it is no longer listed, and only an operator deletes it. Does
+     * nothing if there is no such log.
      */
     void setAside(UUID topicId, int partition) throws IOException;
 

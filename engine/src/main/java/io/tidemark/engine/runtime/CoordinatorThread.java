@@ -47,7 +47,7 @@ record CoordinatorThread(int brokerId, PartitionDirectory directory, ScheduledEx
         try {
             action.run();
         } catch (RuntimeException failed) {
-            // The thread must go on: it serves the other coordinators and the next tick.
+            // The thread must keep running: it serves the other coordinators and the next tick.
             LOG.error("A request to a coordinator failed", failed);
         }
     }

@@ -52,7 +52,7 @@ final class FailureReports implements Runnable {
         failures.put(key, new Failure(EVERY_EPOCH, leaderEpoch, reason));
     }
 
-    /** This broker cannot lead the partition; once another leads it may go on as a follower. */
+    /** This broker cannot lead the partition. It may continue as a follower once another broker leads. */
     void giveUpLeadership(PartitionKey key, int leaderEpoch, String reason) {
         failures.putIfAbsent(key, new Failure(leaderEpoch, NO_DAMAGE, reason));
     }

@@ -265,7 +265,7 @@ final class HostLog {
         return start > state.logStartOffset() ? (r, now, out) -> r.onTrimRequested(start, now, out) : null;
     }
 
-    /** Compacts below {@code upperOffset} on another thread; does nothing while that goes on already. */
+    /** Compacts below {@code upperOffset} on another thread; does nothing if a pass is running. */
     void compact(CompactionPolicy policy, long wallMs, long upperOffset, Executor thread) {
         if (compacting.compareAndSet(false, true)) {
             int cutsBefore = cuts.count();

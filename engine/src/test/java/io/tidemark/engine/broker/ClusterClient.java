@@ -100,7 +100,7 @@ final class ClusterClient implements AutoCloseable {
                 .getTopics(0);
     }
 
-    /** The node's replica of the topic's only partition, as the node tells. */
+    /** The node's replica of the topic's only partition, as the node reports it. */
     ReplicaDescription replica(int node, String topic) {
         return AdminServiceGrpc.newBlockingStub(channel(node))
                 .withDeadlineAfter(5, TimeUnit.SECONDS)

@@ -28,7 +28,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/** A group as a plain gRPC client sees it; every call goes on until a coordinator answers for good. */
+/** A group as a plain gRPC client sees it. Every call is retried until a coordinator gives a final response. */
 final class GroupClient {
     private static final Duration PATIENCE = Duration.ofSeconds(40);
 
@@ -132,7 +132,7 @@ final class GroupClient {
         });
     }
 
-    /** A member that does at once what it is told. */
+    /** A member that applies each assignment at once. */
     final class WireMember {
         private final String memberId;
         private final String topic;

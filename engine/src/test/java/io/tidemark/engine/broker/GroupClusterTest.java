@@ -88,7 +88,7 @@ class GroupClusterTest {
         int coordinator = group.coordinator();
         requireNonNull(nodes.remove(coordinator)).abandon();
         group.leaveOut(coordinator);
-        // Whatever coordinator answers first, it tells the offset that was acknowledged.
+        // Whichever coordinator responds first returns the acknowledged offset.
         assertThat(group.committed("orders", firstPartition)).isEqualTo(10);
         first.heartbeatUntil("the member is known still", () -> first.memberEpoch() == epochBefore);
         GroupClient.settle(List.of(first, second), 3);

@@ -41,8 +41,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Every method of the contract with messages that nobody means: each gets an answer or a status that says what was wrong,
- * and the node goes on, its records as they were. {@code -Dfuzz.calls=1000} for more, {@code -Dfuzz.seed=N} for the same.
+ * Every method of the contract is called with random messages. Each gets a response or a status that names the problem,
+ * and the node keeps running with its records unchanged. {@code -Dfuzz.calls=1000} for more, {@code -Dfuzz.seed=N} to
+ * repeat a run.
  */
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 class HostileRequestsTest {

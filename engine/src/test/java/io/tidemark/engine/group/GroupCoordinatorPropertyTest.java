@@ -173,7 +173,7 @@ class GroupCoordinatorPropertyTest {
             }
         }
 
-        /** Mostly committed; now and then refused, or committed without the coordinator being told. */
+        /** Mostly committed; now and then refused, or committed without the coordinator learning of it. */
         private void finishAppend(int luck) {
             List<GroupRecord> records = underWay;
             if (records == null) {
@@ -260,7 +260,7 @@ class GroupCoordinatorPropertyTest {
                     finishAppend(7);
                     member.apply();
                 }
-                // Past lives end within the session timeout.
+                // Earlier incarnations expire within the session timeout.
                 pass(300);
                 finishAppend(7);
                 check();

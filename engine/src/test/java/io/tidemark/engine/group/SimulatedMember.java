@@ -35,7 +35,7 @@ final class SimulatedMember {
         return owned;
     }
 
-    /** Dies, or is thrown out: its next life is another member. */
+    /** Crashes or is expelled, and returns as a new member. */
     void beginAnew() {
         lives++;
         memberEpoch = 0;
@@ -64,7 +64,7 @@ final class SimulatedMember {
         }
     }
 
-    /** Puts what it was told into force. */
+    /** Applies the assignment that it received. */
     void apply() {
         owned = told;
         appliedVersion = seenVersion;

@@ -181,7 +181,7 @@ final class InteractionScript {
         node.run(() -> node.replica.onOffsets(input, cluster.nowMs, node.out()));
     }
 
-    /** {@code deliver|drop|repeat fetch|reply FOLLOWER [newest]}; repeat delivers and leaves a copy under way. */
+    /** {@code deliver|drop|repeat fetch|reply FOLLOWER [newest]}; repeat delivers and leaves a copy in flight. */
     private void network() {
         int follower = number(2);
         boolean isFetch = "fetch".equals(words.get(1));

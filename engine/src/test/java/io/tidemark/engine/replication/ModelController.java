@@ -48,7 +48,7 @@ final class ModelController {
         }
     }
 
-    /** A new life: out of the ISR, fenced until {@link #unfence}. */
+    /** Registers a new incarnation, which is outside the ISR and fenced until {@link #unfence}. */
     void register(int broker, long brokerEpoch) {
         registered.put(broker, brokerEpoch);
         fenced.add(broker);

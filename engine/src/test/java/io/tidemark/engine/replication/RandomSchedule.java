@@ -291,7 +291,7 @@ final class RandomSchedule {
         }
     }
 
-    /** A new life sees metadata only from its registration on. */
+    /** A new incarnation sees metadata only from its registration on. */
     private void restart(ScriptedNode node) {
         long kept = cluster.isFlushed ? node.log.flushedEnd : node.log.logEnd;
         node.log.highWatermarkHint -= random.nextInt(3);

@@ -135,7 +135,7 @@ final class ReplicaFixture {
         return take(() -> replica.onAppendRefused(baseOffset, nowMs, effects::add));
     }
 
-    /** A fetch of broker {@code broker} in its first life (epoch 10 * id), of the given epoch. */
+    /** A fetch of broker {@code broker} in its first incarnation (epoch 10 * id), of the given epoch. */
     FollowerFetch fetchOf(int broker, long fetchOffset) {
         return new FollowerFetch(broker, fetchOffset);
     }
@@ -279,7 +279,7 @@ final class ReplicaFixture {
         return new Effect.RejectRequest(token, error, appended, leader, leaderEpoch, start, end);
     }
 
-    /** An assignment: replicas 1, 2, 3, all in sync, alive in their first life, minimum 2, epochs 1. */
+    /** An assignment: replicas 1, 2, 3, all in sync, alive in their first incarnation, minimum 2, epochs 1. */
     static final class AssignmentBuilder {
         private List<Integer> replicas = List.of(1, 2, 3);
         private List<Integer> isr = List.of(1, 2, 3);
@@ -378,7 +378,7 @@ final class ReplicaFixture {
         }
     }
 
-    /** The first life of a broker. */
+    /** The first incarnation of a broker. */
     static ReplicaLife life(int broker) {
         return new ReplicaLife(broker, 10L * broker);
     }

@@ -55,7 +55,7 @@ final class ScriptedNode implements EffectHandler {
         replica = newReplica();
     }
 
-    /** The log's files are deleted in one and the same life: the replica begins anew, empty. */
+    /** Deletes the log's files without restarting the broker, so that the replica starts empty. */
     void wipe() {
         crash();
         log.highWatermarkHint = 0;

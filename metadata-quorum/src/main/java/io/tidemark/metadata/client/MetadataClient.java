@@ -26,9 +26,9 @@ public interface MetadataClient extends AutoCloseable {
     CompletionStage<CommandAnswer> submit(ClusterCommand command, long timeoutMs);
 
     /**
-     * Tells the controller that the logs of some of this broker's replicas failed: they leave the in-sync replicas, lose
-     * their eligibility, and others lead. A leader epoch in which damage was found ends also where nobody counts on the
-     * replica. To be repeated until answered well.
+     * Reports that the logs of some of this broker's replicas have failed. They leave the ISR and the ELR, and other
+     * replicas lead. Corruption ends the leader epoch even if the replica was in neither. Repeat the call until it
+     * succeeds.
      */
     default CompletionStage<CommandAnswer> reportFailedReplicas(
             BrokerLife broker, List<FailedReplica> replicas, long timeoutMs) {
@@ -36,9 +36,9 @@ public interface MetadataClient extends AutoCloseable {
     }
 
     /**
-     * Tells the controller what this broker has of partitions for which {@link
-     * io.tidemark.metadata.image.PartitionImage#lacksEligible} holds and that it is a last known eligible replica of. To be
-     * repeated every second or so until the image shows a leader: a controller forgets it when another takes over.
+     * Reports this broker's logs of the partitions for which {@link
+     * io.tidemark.metadata.image.PartitionImage#lacksEligible} holds and of which it is a last known eligible replica.
+     * Repeat the call about once a second until the image shows a leader: a new controller has no earlier reports.
      */
     default CompletionStage<CommandAnswer> reportRecoveredLogs(
             BrokerLife broker, List<RecoveredLog> logs, long timeoutMs) {

@@ -276,7 +276,7 @@ public sealed interface ClusterCommand {
         }
     }
 
-    /** Moves partitions to other replicas, or calls off moves that are under way (KIP-455). */
+    /** Starts or cancels reassignments (KIP-455). */
     record ReassignPartitions(List<ReplicaChange> changes) implements ClusterCommand {
         @Override
         public <R> R accept(Visitor<R> visitor) {
@@ -287,9 +287,9 @@ public sealed interface ClusterCommand {
     /**
      * New replicas of one partition.
      *
-     * @param replicas the replicas to be, in order of preference; empty to call off the move that is under way
-     * @param throttleBytesPerS most bytes per second that a broker takes in for the replicas that are being added; 0 for no
-     *     limit
+     * @param replicas the target replicas, in order of preference; empty to cancel the reassignment in progress
+     * @param throttleBytesPerS most bytes per second that a broker takes in for the replicas that are being added; 0
+     *     for no limit
      */
     record ReplicaChange(PartitionKey partition, List<Integer> replicas, long throttleBytesPerS) {
         /** Without a limit. */
@@ -395,7 +395,7 @@ public sealed interface ClusterCommand {
     }
 
     /**
-     * Raises the cluster's feature level, for good. Controller only: it has asked the voters whether they support it.
+     * Permanently raises the cluster's feature level. Controller only: it has asked the voters whether they support it.
      *
      * @param level the level, not below the present one
      */

@@ -89,7 +89,7 @@ final class ConfigDecider {
         }
     }
 
-    /** A topic that becomes flushed is marked for good: what was counted before may not be on the disks (R59). */
+    /** Permanently marks a topic that is switched to flushed, because its earlier records may not be on disk (R59). */
     private void noteSwitch(UUID topicId) {
         boolean wasFlushed = TopicConfigs.of(cluster.before(), topicId).durability() == Durability.FLUSHED;
         if (!wasFlushed && cluster.configs(topicId).durability() == Durability.FLUSHED) {

@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 final class CutChanges {
     private CutChanges() {}
 
-    /** Completes a change of a link. A cut never moves back, and ends with its link or when that begins to copy anew. */
+    /**
+     * Completes a change of a link. A cut never moves back, and ends with its link or when the link starts copying
+     * again.
+     */
     static void onLinkChange(ClusterDraft cluster, @Nullable MirrorLink before, ChangeMirror change) {
         boolean wasFollowing = before == null || MirrorLinks.isFollowing(before);
         if (change.getDelete() || (!wasFollowing && change.hasLink() && MirrorLinks.isFollowing(change.getLink()))) {

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Checks a leader's proposals of new in-sync replicas, each for itself and in the order in which the errors tell most,
- * and carries out those that hold (KIP-497, KIP-841, KIP-903). A proposal of the present in-sync replicas is a change too:
- * it grows the partition epoch and so makes an attempt void that is still under way (guard G48).
+ * Validates a leader's ISR proposals independently of each other, and applies the valid ones (KIP-497, KIP-841,
+ * KIP-903). The checks are ordered so that the most informative error wins. Proposing the unchanged ISR also raises the
+ * partition epoch, which invalidates any attempt that is still in flight (guard G48).
  */
 final class IsrRules {
     private final ClusterDraft cluster;

@@ -14,15 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Moves partitions to other replicas (KIP-455). While a move is under way the replicas are the old and the new ones
- * together; it ends by itself once the replicas to be are all in sync, not counting those that go (guard G44). Whenever a
- * replica goes the leader epoch grows, so that one that goes, or one that leaves and comes back, is fenced.
+ * Reassigns partitions (KIP-455). During a reassignment, a partition has both its old and its new replicas. It
+ * completes once all target replicas are in sync, without counting those that leave (guard G44). Removing a replica
+ * raises the leader epoch, which fences that replica even if it is added again.
  *
- * <p>The minimum of in-sync replicas stays as it is until the end: a partition that gets more replicas must not stop
- * taking writes because the new ones have nothing yet.
+ * <p>Min ISR does not change until the end, so that empty new replicas cannot stop writes.
  *
- * <p>A limit on what brokers take in for the new replicas is part of the move and ends with it. Asking for the same move
- * again changes it.
+ * <p>The throttle is part of the reassignment and ends with it. Repeating the request changes it.
  */
 final class Reassignment {
     private Reassignment() {}
@@ -57,7 +55,10 @@ final class Reassignment {
         return BrokerIds.without(partition.replicas, partition.adding);
     }
 
-    /** Begins a move, or gives the one under way another end. Those that the old end brought in and the new does not leave. */
+    /**
+     * Starts a reassignment, or changes the target of the one in progress. Replicas that only the old target added are
+     * removed.
+     */
     private static ErrorCode start(
             ClusterDraft cluster, PartitionKey key, PartitionDraft partition, ReplicaChange change) {
         List<Integer> target = List.copyOf(change.replicas());

@@ -156,8 +156,8 @@ public final class TopicConfigs {
             "How long a deleted topic keeps its data and can be restored; 0 deletes it immediately.");
 
     /**
-     * Set by the controller on a topic whose durability was changed to flushed, for good; not to be set by anybody. What its
-     * replicas counted before need not be on their disks, and nobody can say when it is.
+     * Set permanently by the controller on a topic that was switched to flushed; clients cannot set it. Records that
+     * were counted before the switch may not be on disk, and it is unknown when they will be.
      */
     public static final String DURABILITY_SWITCHED = "durability.switched";
 

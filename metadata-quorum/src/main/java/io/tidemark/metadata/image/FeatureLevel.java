@@ -2,10 +2,10 @@
 package io.tidemark.metadata.image;
 
 /**
- * Feature levels of a cluster: what all its nodes must understand. The level stands in the image, so it is in the log, in
- * snapshots and with every broker. A new cluster begins with the highest level of the software that makes it; an older one
- * keeps its own until an operator raises it, so that until then nodes of the older software can go on and come back. It is
- * never lowered. A node whose software does not support the level does not take part.
+ * Feature levels: the formats and decisions that all nodes of a cluster must support. The level is part of the image. A
+ * new cluster starts at the highest level of its software. An existing one keeps its level until an operator raises it,
+ * so that older nodes can keep running or return until then. It is never lowered, and a node that does not support it
+ * cannot join.
  */
 public final class FeatureLevel {
     /** What there was before levels were written down. */

@@ -16,8 +16,8 @@ import org.pcollections.TreePVector;
  * @param name name, unique among live topics
  * @param partitions partitions by number; immutable
  * @param configs configs set on this topic; immutable
- * @param purgeAtMs when a deleted topic is removed for good, in milliseconds since 1970-01-01 UTC; {@link #LIVE} for a
- *     topic that is not deleted
+ * @param purgeAtMs when a deleted topic is purged, in milliseconds since 1970-01-01 UTC; {@link #LIVE} for a topic that
+ *     is not deleted
  * @param status state, owner, origins and cleanup hold
  */
 public record TopicImage(
@@ -101,7 +101,7 @@ public record TopicImage(
         return new TopicImage(topicId, name, changed, configs, purgeAtMs, status);
     }
 
-    /** This topic deleted, to be removed for good at a time in milliseconds since 1970-01-01 UTC. */
+    /** This topic marked as deleted, to be purged at a time in milliseconds since 1970-01-01 UTC. */
     public TopicImage deletedUntil(long timeMs) {
         return new TopicImage(topicId, name, partitions, configs, timeMs, status);
     }

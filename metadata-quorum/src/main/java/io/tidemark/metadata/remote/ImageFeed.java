@@ -57,7 +57,7 @@ public final class ImageFeed {
         wake();
     }
 
-    /** Tells every waker that there may be news. */
+    /** Notifies every waker that the image may have changed. */
     public void wake() {
         wakers.forEach(Runnable::run);
     }

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
 /**
- * What is in the log is applied by every voter, again at each start: whatever number stands in a command, deciding it must
- * end, in little time and memory, or it ends them all for good.
+ * Every voter applies each command, and replays it at every start. No number in a command may therefore make the
+ * decision take much time or memory, or all voters would fail permanently.
  */
 class AbsurdNumbersTest {
     private static final long[] NUMBERS = {

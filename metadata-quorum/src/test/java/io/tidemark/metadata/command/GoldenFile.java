@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 
-/** A file that holds what a format looked like when it was last agreed on; {@code -Dgolden.rewrite=true} agrees anew. */
+/** A file that pins a format. {@code -Dgolden.rewrite=true} rewrites it. */
 final class GoldenFile {
     private static final Path FOLDER = Path.of("src/test/resources/golden/metadata");
 

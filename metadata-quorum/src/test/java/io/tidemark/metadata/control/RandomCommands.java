@@ -40,7 +40,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 
-/** Draws commands that mostly fit the cluster's state and sometimes are late, wrong or of an older life. */
+/** Draws commands that mostly fit the cluster's state and sometimes are late, wrong or from an older incarnation. */
 final class RandomCommands {
     private static final int BROKERS = 5;
 

@@ -101,17 +101,17 @@ final class TestCluster {
         unfence(brokerId);
     }
 
-    /** A new life after a kill on the same boot, with an intact log. */
+    /** A registration after a kill on the same boot, with an intact log. */
     RegisterBroker registration(int brokerId) {
         return registration(brokerId, -1, false, rackOf(brokerId), List.of());
     }
 
-    /** A new life after a power cut. */
+    /** A registration after a power failure. */
     RegisterBroker lossyRegistration(int brokerId) {
         return registration(brokerId, -1, true, rackOf(brokerId), List.of());
     }
 
-    /** A new life after a stop in good order. */
+    /** A registration after a graceful shutdown. */
     RegisterBroker cleanRegistration(int brokerId) {
         return registration(brokerId, life(brokerId).brokerEpoch(), false, rackOf(brokerId), List.of());
     }

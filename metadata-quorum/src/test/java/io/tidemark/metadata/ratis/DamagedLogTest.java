@@ -140,7 +140,7 @@ class DamagedLogTest {
         return Long.parseLong(parts[1].equals("inprogress") ? parts[2] : parts[1]);
     }
 
-    /** What a crash in the middle of a write leaves: the beginning of an entry that nobody was told is there. */
+    /** Leaves what a crash during a write would: the beginning of an unacknowledged entry. */
     private static void tearNextEntry(Path segment) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
             byte[] beginning = new byte[5];

@@ -24,7 +24,7 @@ class KilledProcessTest {
     private static final long PAUSE_MS = 8000;
     private static final long LEASES_MS = 3000;
     private static final int APART = 9;
-    /** {@code -Dfailover.rounds=20} for a distribution, which the log tells. */
+    /** {@code -Dfailover.rounds=20} logs a distribution. */
     private static final int ROUNDS = Integer.getInteger("failover.rounds", 1);
 
     private static final Duration ROUND_LIMIT = Duration.ofSeconds(60);

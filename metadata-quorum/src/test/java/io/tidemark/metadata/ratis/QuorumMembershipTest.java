@@ -171,7 +171,7 @@ class QuorumMembershipTest {
             quorum.kill(nodeId);
             change(quorum, controller -> controller.removeVoter(nodeId, 20_000));
             quorum.start(nodeId);
-            // It still counts itself among the voters, so only their refusal can tell it.
+            // It still counts itself among the voters, so only their refusal shows that it is not.
             Await.until(
                     "the others told it to leave", () -> !quorum.node(nodeId).isRunning());
 
@@ -197,7 +197,7 @@ class QuorumMembershipTest {
                 .hasSize(3)
                 .contains(member);
 
-        // Its vote counts: the other two alone lose one of them and go on with it.
+        // Its vote counts: the other two alone lose one of them and keep a majority with it.
         int victim = quorum.runningIds().stream()
                 .filter(id -> id != nodeId)
                 .findFirst()

@@ -55,7 +55,9 @@ final class TestBroker implements AutoCloseable {
         return this;
     }
 
-    /** False where another attempt is due: nobody leads, or a voter that is behind showed an older life than there is. */
+    /**
+     * False if the registration must be retried: there is no leader, or a lagging voter showed an older incarnation.
+     */
     private boolean isRegistered(RegisterBroker registration) {
         CommandAnswer answer =
                 client.submit(registration, 15_000).toCompletableFuture().join();
@@ -84,7 +86,7 @@ final class TestBroker implements AutoCloseable {
         wantShutdown = true;
     }
 
-    /** Whether a client's image shows this broker registered in this life and not fenced. */
+    /** Whether a client's image shows this broker registered in this incarnation and not fenced. */
     boolean isUnfencedIn(RemoteMetadataClient other) {
         BrokerImage broker = other.image().brokers().get(brokerId);
         return broker != null && broker.brokerEpoch() == brokerEpoch && !broker.fenced();

@@ -197,7 +197,7 @@ final class TestQuorum implements AutoCloseable {
         return addresses;
     }
 
-    /** What the fatal handlers were told. */
+    /** What the fatal handlers received. */
     Queue<String> fatal() {
         return fatal;
     }

@@ -36,7 +36,7 @@ final class ProducerLane implements SteppedProducer.Listener {
     private SimProducer.@Nullable Stream stream;
     private @Nullable UUID topicId;
 
-    /** A batch under way, and the topic it was last sent to. */
+    /** A batch in flight, and the topic it was last sent to. */
     private record Batch(
             long firstValue,
             int count,

@@ -27,7 +27,7 @@ public final class SimTransactionalApp extends SimClient {
     private final TransactionApi api;
     private final List<SimTransactionalProducer> producers = new ArrayList<>();
     private final double delayChance = prng().pick(List.of(0.0, 0.02, 0.05, 0.15));
-    /** The newest producer that has been told its epoch. */
+    /** The newest producer that has received its epoch. */
     private int lastStarted = -1;
 
     private Phase phase = Phase.WORKING;

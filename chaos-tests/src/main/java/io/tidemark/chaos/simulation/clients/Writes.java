@@ -58,7 +58,7 @@ public final class Writes {
         return TIMESTAMP_MS + lastValue;
     }
 
-    /** An id that nobody has; it tells what its writes ask for. */
+    /** An unused producer id, which encodes the acks of its writes. */
     long producerId(int acks) {
         lastProducerId += 2;
         return lastProducerId + (acks < 0 ? 0 : 1);

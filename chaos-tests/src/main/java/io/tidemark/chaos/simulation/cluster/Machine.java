@@ -116,7 +116,7 @@ public final class Machine {
         return bootIdInFile == bootId;
     }
 
-    /** What this start found, and what earlier ones found and could not tell. */
+    /** Adds the findings of earlier starts that never reached the controller. */
     StopReport extendUntold(StopReport found) {
         StopReport whole = found.with(untold);
         untold = whole;

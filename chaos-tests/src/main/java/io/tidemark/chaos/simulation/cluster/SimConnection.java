@@ -45,7 +45,7 @@ public final class SimConnection {
         return client == node || server == node;
     }
 
-    /** Tells a process when the stream breaks. */
+    /** Notifies a process when the stream breaks. */
     public void onBroken(SimProcess whom, Runnable told) {
         brokenListeners.add(() -> network.world().after(0, whom, World.MESSAGE, told));
     }

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The metadata log as a quorum gives it: entries commit in order, each is decided when it is applied, and a change of leader
- * keeps any prefix of what was under way and loses the rest, without reporting which.
+ * The metadata log as a quorum gives it: entries commit in order, each is decided when it is applied, and a change of
+ * leader keeps any prefix of what was in flight and loses the rest, without reporting which.
  */
 public final class SimQuorum {
     private static final int VOTERS = 3;
@@ -44,7 +44,7 @@ public final class SimQuorum {
 
     private long silentSinceMs;
 
-    /** What the quorum tells and asks of the rest. */
+    /** The quorum's callbacks into the simulated cluster. */
     public interface Cluster {
         /** An entry was applied. */
         void onApplied(ClusterImage before, ClusterImage after, ClusterCommand command, CommandAnswer answer);

@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of the metadata quorum: applies the log some time after it was committed, and does the controller's duties while
- * it believes to lead. One that was deposed goes on believing for a while; nothing it proposes commits.
+ * A node of the metadata quorum: applies the log some time after it was committed, and does the controller's duties
+ * while it considers itself the leader. A deposed voter does so for a while, but nothing it proposes commits.
  */
 public final class SimVoter extends SimProcess {
     /** How long an election waits for an intact replica: shorter than the default, so that runs reach its end. */

@@ -41,7 +41,7 @@ public interface Witness {
     /** A client received the offset of a time; -1 for none. */
     void onTime(PartitionKey key, long offset);
 
-    /** A reader was told that its position, which it reached by reading, lies above the log. */
+    /** A reader got an out-of-range error for a position that it had reached by reading. */
     void onReaderOutOfRange(PartitionKey key, long position, Object answer);
 
     /** A broker treated everything below the offset as committed or aborted, for the given purpose. */

@@ -24,9 +24,9 @@ public record Fault(long atMs, Kind kind, int a, int b, long forMs) {
         LOSS,
         /** a of 1000 messages between broker b and voters are lost, and some of others: brokers are fenced and come back. */
         LOSS_CONTROL,
-        /** a of 1000 commands wait at the controllers until after their senders gave up; heartbeats go on. */
+        /** a of 1000 commands wait at the controllers until after their senders gave up; heartbeats continue. */
         LATE_COMMANDS,
-        /** Broker a hears of the metadata up to b milliseconds late, while its heartbeats and commands go on. */
+        /** Broker a receives the metadata up to b milliseconds late, while its heartbeats and commands continue. */
         STALE_IMAGE,
         /** Messages take up to a milliseconds more. */
         SLOW_NETWORK,

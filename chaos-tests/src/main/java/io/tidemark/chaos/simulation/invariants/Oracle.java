@@ -158,7 +158,7 @@ public final class Oracle implements Witness {
         }
     }
 
-    /** A replica that was taken away in this round does not tell its high watermark any more either. */
+    /** Forgets the replicas that were removed in this iteration, since they no longer report a high watermark. */
     private void forgetRemoved(SimBroker broker, Map<PartitionKey, ReplicaState> before, List<PartitionHost> hosts) {
         Set<PartitionKey> removed = new TreeSet<>(before.keySet());
         hosts.forEach(host -> removed.remove(host.key()));

@@ -89,7 +89,10 @@ final class ProducersFollowTheLog implements Invariant {
         return partition == null || partition.lastUncleanLeaderEpoch() >= 0;
     }
 
-    /** Whether the log lost what it knew, and is not in sync again: the leader tells before it is. */
+    /**
+     * Whether the replica has lost its producer state and not yet rejoined the ISR. The leader sends the state before
+     * it does.
+     */
     private static boolean isYetToBeTold(Stage stage, int broker, PartitionKey key, PartitionLog log) {
         PartitionImage partition = partition(stage, key);
         boolean isInSync = partition != null && partition.isr().contains(broker);

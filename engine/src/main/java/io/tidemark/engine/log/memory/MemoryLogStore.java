@@ -35,9 +35,9 @@ public final class MemoryLogStore implements LogStore {
     }
 
     /**
-     * As on disk: what is deleted goes on counting in folds.
+     * Keeps the producer state of deleted batches, as a store on disk does.
      *
-     * @param folds makes a fold of the only kind that its logs are asked for; null for none
+     * @param folds creates the one kind of {@link LogFold} that its logs replay into; null for none
      */
     public MemoryLogStore(LongSupplier clockMs, @Nullable Supplier<LogFold> folds) {
         this.clockMs = clockMs;

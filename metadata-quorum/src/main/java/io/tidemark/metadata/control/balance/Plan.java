@@ -160,7 +160,9 @@ final class Plan {
         return BalancerCommands.isDecommissioned(image, brokerId);
     }
 
-    /** Whether more than a third of the brokers are down. Those that hold nothing, or were told to leave, do not count. */
+    /**
+     * Whether more than a third of the brokers are down. Those that hold nothing, or are decommissioned, do not count.
+     */
     boolean isOutage() {
         List<BrokerImage> counted = image.brokers().values().stream()
                 .filter(broker -> !isDecommissioned(broker.brokerId()))
