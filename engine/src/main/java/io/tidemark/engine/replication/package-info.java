@@ -12,6 +12,7 @@
  *   <li>Follower: {@code PartitionFollower} and {@code FollowerReads}.
  *   <li>Log state: {@code ReplicaLog}, with its {@code HighWatermark}, {@link EpochHistory}, {@link ProducerStates} and
  *       {@code ArrivalClock}.
+ *   <li>Transactions: {@code LeaderTransactions} handles grants and markers, and {@code MarkerIndex} locates outcomes.
  * </ul>
  *
  * <p>Nothing here is thread-safe. One thread at a time calls a replica: its shard's owner in {@code engine.runtime}, or

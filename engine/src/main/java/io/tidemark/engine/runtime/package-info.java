@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Executes the effects of the pure replication and group cores: log I/O, fetches and controller requests.
+ * Executes the effects of the pure replication, group and transaction cores: log I/O, fetches and controller requests.
  *
  * <p>The entry classes are {@link PartitionEngine}, which assembles the parts, {@link PartitionDirectory}, which finds
- * a partition's shard, and {@link GroupHost}.
+ * a partition's shard, {@link GroupHost} and {@code TransactionHost}.
  *
  * <ul>
  *   <li>Event loop: a {@link PartitionShard} takes inputs from its {@code Mailbox} and runs one {@link PartitionHost}
@@ -16,12 +16,14 @@
  *   <li>Crash detection: {@link StopReport}, {@link CleanShutdownFile}, {@link RegisteredBoot}, {@link VolumeStamp} and
  *       {@link UntoldReport}.
  *   <li>Consumer groups: {@code HostedGroups}, {@code CoordinatorLog} and {@code CoordinatorLoad}.
+ *   <li>Transactions: {@code HostedTransactions}, {@code TransactionGrants}, {@code TransactionCaller} and {@code
+ *       OrphanCheck}.
  * </ul>
  *
  * <p>A shard runs on one thread at a time: its {@code tidemark-shard} thread or, while that is parked, a network
  * thread. Blocking work runs on the {@link EngineThreads}: {@code tidemark-log} (opening, closing and cold reads),
  * {@code tidemark-flush}, {@code tidemark-cleaner} and {@code tidemark-housekeeping}. All group coordinators share the
- * {@code tidemark-groups} thread.
+ * {@code tidemark-groups} thread, and all transaction coordinators {@code tidemark-transactions}.
  */
 @NullMarked
 package io.tidemark.engine.runtime;
