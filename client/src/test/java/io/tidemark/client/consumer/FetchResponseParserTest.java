@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnknownFieldSet;
 import io.grpc.KnownLength;
 import io.grpc.StatusRuntimeException;
 import io.tidemark.client.TidemarkException;
@@ -16,7 +18,9 @@ import io.tidemark.v1.FetchResponse;
 import io.tidemark.v1.FetchedPartition;
 import io.tidemark.wire.FieldBytes;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -82,6 +86,59 @@ class FetchResponseParserTest {
                 .isInstanceOf(StatusRuntimeException.class);
     }
 
+    @Test
+    @SuppressWarnings("ByteBufferBackingArray") // It compares the arrays' identities.
+    void theTransportWritesEachBatchIntoTheArrayThatKeepsIt() {
+        Received message =
+                new Received(response(batches(300).concat(batches(60_000))).toByteArray());
+
+        FetchResponse parsed = FetchResponseParser.fetchMethod().parseResponse(message);
+
+        assertThat(FieldBytes.pieces(parsed.getPartitions(0).getBatches()))
+                .allMatch(piece -> message.targets.contains(piece.array()));
+    }
+
+    @Test
+    void fieldsOfANewerNodeSurviveOnBothSidesOfTheBatches() throws IOException {
+        UnknownFieldSet.Field everyType = UnknownFieldSet.Field.newBuilder()
+                .addVarint(-1)
+                .addFixed32(2)
+                .addFixed64(3)
+                .addLengthDelimited(ByteString.copyFrom(bytes(300)))
+                .build();
+        UnknownFieldSet unknown =
+                UnknownFieldSet.newBuilder().addField(1_000, everyType).build();
+        FetchResponse.Builder response = response(batches(100_000)).toBuilder().setUnknownFields(unknown);
+        response.getPartitionsBuilder(0)
+                .setHighWatermark(-1)
+                .setLastStableOffset(0)
+                .setUnknownFields(unknown);
+        byte[] message =
+                unknown.toByteString().concat(response.build().toByteString()).toByteArray();
+
+        assertThat(parse(message).equals(FetchResponse.parseFrom(message))).isTrue();
+    }
+
+    @Test
+    void aDamagedMessageIsParsedOrRefusedAsProtobufDoes() {
+        byte[] intact = response(ByteString.EMPTY, batches(300_000).substring(0, 600_000))
+                .toByteArray();
+        for (int at = 0; at < 64; at++) {
+            for (int bit : new int[] {0x01, 0x10, 0x80}) {
+                byte[] message = intact.clone();
+                message[at] ^= (byte) bit;
+                try {
+                    FetchResponse expected = FetchResponse.parseFrom(message);
+                    assertThat(parse(message).equals(expected))
+                            .as("byte %d, bit %d", at, bit)
+                            .isTrue();
+                } catch (InvalidProtocolBufferException malformed) {
+                    assertThatThrownBy(() -> parse(message)).isInstanceOf(StatusRuntimeException.class);
+                }
+            }
+        }
+    }
+
     private List<ByteBuffer> piecesOf(ByteString batches) {
         return FieldBytes.pieces(
                 parse(response(batches).toByteArray()).getPartitions(0).getBatches());
@@ -119,8 +176,16 @@ class FetchResponseParserTest {
     }
 
     private static final class Received extends ByteArrayInputStream implements KnownLength {
+        final List<byte[]> targets = new ArrayList<>();
+
         Received(byte[] message) {
             super(message);
+        }
+
+        @Override
+        public synchronized int read(byte[] target, int offset, int count) {
+            targets.add(target);
+            return super.read(target, offset, count);
         }
     }
 }

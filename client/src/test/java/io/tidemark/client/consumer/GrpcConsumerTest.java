@@ -56,6 +56,20 @@ class GrpcConsumerTest extends ConsumerFixture {
     }
 
     @Test
+    void readsALargeResponseOfSmallAndLargeBatches() {
+        for (int from = 0; from < 60_000; from += 3_000) {
+            append(FIRST, Compression.NONE, from, from + 1);
+            append(FIRST, Compression.NONE, from + 1, from + 3_000);
+        }
+        try (Consumer consumer = Consumer.create(config())) {
+            consumer.assign(List.of(FIRST));
+
+            assertThat(pollUntil(consumer, 60_000)).isEqualTo(numbers(0, 60_000));
+            assertThat(consumer.metrics().get("incoming-byte-total")).isGreaterThan(FetchResponseParser.PIECE_BYTES);
+        }
+    }
+
+    @Test
     void rotatesThePartitionsOfOneLeaderBetweenFetches() {
         while (cluster.leaderOf(SECOND) != cluster.leaderOf(FIRST)) {
             cluster.moveLeader(SECOND);
