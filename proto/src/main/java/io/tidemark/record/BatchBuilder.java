@@ -35,6 +35,7 @@ public final class BatchBuilder {
     private long producerId;
     private short producerEpoch;
     private int baseSequence;
+    private boolean isChecksumDeferred;
 
     /** A builder that learns for itself how well records compress. */
     public BatchBuilder(Compression compression) {
@@ -85,6 +86,11 @@ public final class BatchBuilder {
         this.producerId = producerId;
         this.producerEpoch = producerEpoch;
         this.baseSequence = baseSequence;
+    }
+
+    /** From now on, batches are built without their CRC. Each is invalid until {@link RecordBatch#setProducer} computes it. */
+    public void deferChecksum() {
+        isChecksumDeferred = true;
     }
 
     /**
@@ -318,7 +324,9 @@ public final class BatchBuilder {
         batch.putInt(baseSequence);
         batch.putInt(count);
         batch.rewind();
-        RecordBatch.setCrc(batch, Crc.compute(batch));
+        if (!isChecksumDeferred) {
+            RecordBatch.setCrc(batch, Crc.compute(batch));
+        }
         return batch;
     }
 

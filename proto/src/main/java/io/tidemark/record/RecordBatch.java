@@ -194,6 +194,13 @@ public final class RecordBatch {
         setCrc(batch, Crc.compute(batch));
     }
 
+    /** Sets the producer, marks the batch as transactional, and recomputes the CRC once for both. */
+    public static void setTransactionalProducer(
+            ByteBuffer batch, long producerId, short producerEpoch, int baseSequence) {
+        batch.putShort(batch.position() + ATTRIBUTES_AT, (short) (attributes(batch) | TRANSACTIONAL_FLAG));
+        setProducer(batch, producerId, producerEpoch, baseSequence);
+    }
+
     /** Sets the largest timestamp and recomputes the CRC. */
     static void setMaxTimestampMs(ByteBuffer batch, long timestampMs) {
         batch.putLong(batch.position() + MAX_TIMESTAMP_AT, timestampMs);

@@ -8,6 +8,7 @@ import io.tidemark.client.TopicPartition;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.ClusterMetadata;
+import io.tidemark.client.metadata.ClusterView;
 import io.tidemark.client.metadata.Connections;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.client.metadata.ThreadInbox;
@@ -95,7 +96,7 @@ final class GrpcProducer implements Producer {
             throw new IllegalStateException("the producer is closed");
         }
         try {
-            return queue(record, MonotonicClock.nowMs() + maxBlockMs);
+            return queue(record);
         } catch (TidemarkException e) {
             metrics.failedRecords.increment();
             incomplete.onFailure(e);
@@ -103,14 +104,25 @@ final class GrpcProducer implements Producer {
         }
     }
 
-    private CompletableFuture<RecordMetadata> queue(ProducerRecord record, long deadlineMs) {
-        TopicView topic = metadata.awaitTopic(record.topic(), maxBlockMs);
+    /** Reads the monotonic clock only if it may have to wait for metadata. */
+    private CompletableFuture<RecordMetadata> queue(ProducerRecord record) {
         List<RecordHeader> headers = headersOf(record);
         int recordBytes = BatchBuilder.recordMaxBytes(record.key(), record.value(), headers);
-        BatchLimits limits = limitsOf(record.topic(), recordBytes);
+        int neededBytes = Math.min(maxRequestBytes, recordBytes + RecordBatch.HEADER_BYTES);
+        ClusterView view = metadata.view();
+        TopicView topic = view.topic(record.topic());
+        int topicMaxBytes = view.maxBatchBytes(record.topic());
+        long waitLeftMs = maxBlockMs;
+        if (topic == null || topicMaxBytes < neededBytes) {
+            long deadlineMs = MonotonicClock.nowMs() + maxBlockMs;
+            topic = metadata.awaitTopic(record.topic(), maxBlockMs);
+            topicMaxBytes = metadata.maxBatchBytes(record.topic(), neededBytes, maxBlockMs);
+            waitLeftMs = deadlineMs - MonotonicClock.nowMs();
+        }
+        BatchLimits limits = limitsOf(topicMaxBytes);
         checkSize(recordBytes, limits);
         int partition = checkPartition(partitioner.partition(record, topic, recordBytes), topic);
-        memory.reserve(recordBytes, deadlineMs - MonotonicClock.nowMs());
+        memory.reserve(recordBytes, waitLeftMs);
         long timestampMs = record.timestampMs().orElseGet(System::currentTimeMillis);
         try {
             return append(
@@ -128,8 +140,12 @@ final class GrpcProducer implements Producer {
 
     private CompletableFuture<RecordMetadata> append(
             TopicPartition partition, PartitionQueue.Entry entry, BatchLimits limits) {
-        PartitionQueue queue = queues.computeIfAbsent(partition, this::newQueue);
-        Appended appended = queue.append(entry, limits, MonotonicClock.nowMs());
+        // Unlike computeIfAbsent, get never locks a bin that two partitions share.
+        PartitionQueue queue = queues.get(partition);
+        if (queue == null) {
+            queue = queues.computeIfAbsent(partition, this::newQueue);
+        }
+        Appended appended = queue.append(entry, limits, MonotonicClock::nowMs);
         if (appended.isNews()) {
             sender.onRecords(queue);
         }
@@ -155,9 +171,7 @@ final class GrpcProducer implements Producer {
         return headers;
     }
 
-    private BatchLimits limitsOf(String topic, int recordBytes) {
-        int neededBytes = Math.min(maxRequestBytes, recordBytes + RecordBatch.HEADER_BYTES);
-        int topicMaxBytes = metadata.maxBatchBytes(topic, neededBytes, maxBlockMs);
+    private BatchLimits limitsOf(int topicMaxBytes) {
         int maxBytes = topicMaxBytes == 0 ? maxRequestBytes : Math.min(maxRequestBytes, topicMaxBytes);
         return new BatchLimits(Math.min(batchSizeBytes, maxBytes), maxBytes);
     }

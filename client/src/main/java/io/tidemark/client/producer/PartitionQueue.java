@@ -59,7 +59,8 @@ final class PartitionQueue {
     /** The record's future, and whether the append opened or closed a batch. */
     record Appended(CompletableFuture<RecordMetadata> future, boolean isNews) {}
 
-    synchronized Appended append(Entry entry, BatchLimits limits, long nowMs) {
+    /** Reads the clock only when it opens a batch. */
+    synchronized Appended append(Entry entry, BatchLimits limits, LongSupplier nowMs) {
         if (isShut) {
             throw new IllegalStateException("the producer is closed");
         }
@@ -70,7 +71,7 @@ final class PartitionQueue {
         }
         boolean isNews = batch == null;
         if (batch == null) {
-            batch = open(nowMs);
+            batch = open(nowMs.getAsLong());
         }
         CompletableFuture<RecordMetadata> future;
         try {

@@ -11,7 +11,6 @@ import io.tidemark.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +33,7 @@ final class ProducerBatch {
     private @Nullable BatchIdentity stamped;
     private int reservedBytes;
     private int attempts;
+    private boolean isTransactional;
 
     private record QueuedRecord(long timestampMs, CompletableFuture<RecordMetadata> future) {}
 
@@ -71,6 +71,8 @@ final class ProducerBatch {
     /** Returns the batch's size. A batch that would waste most of a borrowed array is copied out of it. */
     int close() {
         BatchBuilder full = builder();
+        // The checksum covers the identity, which is not known before the batch is stamped.
+        full.deferChecksum();
         ByteBuffer built;
         if (borrowed == null) {
             built = full.buildLast(0, -1);
@@ -93,9 +95,9 @@ final class ProducerBatch {
         }
     }
 
-    /** Call it on a closed batch before {@link #stamp}. */
+    /** Call it before {@link #stamp}. */
     void markTransactional() {
-        RecordBatch.setTransactional(Objects.requireNonNull(bytes), true);
+        isTransactional = true;
     }
 
     /** The batch with this identity. */
@@ -105,17 +107,26 @@ final class ProducerBatch {
             throw new IllegalStateException("the batch is not closed");
         }
         if (stamped == null) {
-            RecordBatch.setProducer(current, identity.producerId(), identity.producerEpoch(), identity.baseSequence());
+            write(identity, current);
         } else if (!stamped.equals(identity)) {
             current = ByteBuffer.allocate(current.limit())
                     .put(current.duplicate())
                     .flip();
-            RecordBatch.setProducer(current, identity.producerId(), identity.producerEpoch(), identity.baseSequence());
+            write(identity, current);
             bytes = current;
         }
         stamped = identity;
         attempts++;
         return UnsafeByteOperations.unsafeWrap(current.duplicate());
+    }
+
+    private void write(BatchIdentity identity, ByteBuffer batch) {
+        if (isTransactional) {
+            RecordBatch.setTransactionalProducer(
+                    batch, identity.producerId(), identity.producerEpoch(), identity.baseSequence());
+        } else {
+            RecordBatch.setProducer(batch, identity.producerId(), identity.producerEpoch(), identity.baseSequence());
+        }
     }
 
     boolean wasSent() {

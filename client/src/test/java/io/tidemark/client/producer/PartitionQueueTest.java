@@ -11,6 +11,8 @@ import io.tidemark.client.TopicPartition;
 import io.tidemark.client.producer.PartitionQueue.Entry;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
+import io.tidemark.record.Crc;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.wire.FieldBytes;
 import java.util.ArrayList;
@@ -82,25 +84,53 @@ class PartitionQueueTest {
     @Test
     void aRefusedFirstRecordReturnsItsArray() {
         closedBatch(100, 1);
-        assertThatThrownBy(() -> queue.append(entry(ILLEGAL_TIMESTAMP_MS), ROOMY, 0))
+        assertThatThrownBy(() -> queue.append(entry(ILLEGAL_TIMESTAMP_MS), ROOMY, () -> 0))
                 .isInstanceOf(IllegalArgumentException.class);
 
         assertThat(arrays.borrow()).isNotNull();
         assertThat(arrays.borrow()).isNull();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void everyIdentityOfABatchHasItsChecksum(boolean isTransactional) {
+        // A batch in a growing array, in a borrowed one, and copied out of a borrowed one.
+        for (int records : new int[] {100, 100, 1}) {
+            ProducerBatch batch = closedBatch(records, 1);
+            if (isTransactional) {
+                batch.markTransactional();
+            }
+
+            assertThat(List.of(batch.stamp(IDENTITY), batch.stamp(new BatchIdentity(2, (short) 1, 5))))
+                    .map(FieldBytes::inPlace)
+                    .allMatch(Crc::matches)
+                    .allMatch(sent -> RecordBatch.isTransactionalData(sent) == isTransactional);
+            batch.complete(WRITTEN);
+        }
+    }
+
+    @Test
+    void theClockIsReadOncePerBatch() {
+        AtomicLong reads = new AtomicLong();
+        queue.append(entry(1), ROOMY, reads::incrementAndGet);
+        queue.append(entry(1), ROOMY, reads::incrementAndGet);
+
+        assertThat(reads).hasValue(1);
+        assertThat(queue.growingOpenedMs()).isEqualTo(1);
+    }
+
     private ProducerBatch closedBatch(int records, long timestampMs) {
         for (int i = 0; i < records; i++) {
-            queue.append(entry(timestampMs), ROOMY, 0);
+            queue.append(entry(timestampMs), ROOMY, () -> 0);
         }
         return Objects.requireNonNull(queue.poll(0));
     }
 
     @Test
     void tellsOfEachBatchOnceHoweverManyRecordsItTakes() {
-        queue.append(entry(1), ROOMY, 0);
-        queue.append(entry(1), ROOMY, 0);
-        queue.append(entry(1), ROOMY, 0);
+        queue.append(entry(1), ROOMY, () -> 0);
+        queue.append(entry(1), ROOMY, () -> 0);
+        queue.append(entry(1), ROOMY, () -> 0);
 
         assertThat(opened).hasSize(1);
         assertThat(opened.get(0).recordCount()).isEqualTo(3);
@@ -110,15 +140,15 @@ class PartitionQueueTest {
     void onlyTheFirstRecordAndAFullBatchAreNews() {
         BatchLimits twoRecords = new BatchLimits(61 + 2 * RECORD_BYTES, 1 << 20);
 
-        assertThat(queue.append(entry(1), twoRecords, 0).isNews()).isTrue();
-        assertThat(queue.append(entry(1), ROOMY, 0).isNews()).isFalse();
-        assertThat(queue.append(entry(1), twoRecords, 0).isNews()).isTrue();
+        assertThat(queue.append(entry(1), twoRecords, () -> 0).isNews()).isTrue();
+        assertThat(queue.append(entry(1), ROOMY, () -> 0).isNews()).isFalse();
+        assertThat(queue.append(entry(1), twoRecords, () -> 0).isNews()).isTrue();
         assertThat(opened).hasSize(2);
     }
 
     @Test
     void aRefusedFirstRecordLeavesNoBatchThatSomebodyWouldWaitFor() {
-        assertThatThrownBy(() -> queue.append(entry(ILLEGAL_TIMESTAMP_MS), ROOMY, 0))
+        assertThatThrownBy(() -> queue.append(entry(ILLEGAL_TIMESTAMP_MS), ROOMY, () -> 0))
                 .isInstanceOf(IllegalArgumentException.class);
 
         assertThat(opened).isEmpty();
@@ -128,9 +158,9 @@ class PartitionQueueTest {
     @Test
     void everyBatchToldOfIsHandedOut() {
         BatchLimits oneRecord = new BatchLimits(1, 1 << 20);
-        queue.append(entry(1), oneRecord, 0);
-        queue.append(entry(1), oneRecord, 0);
-        queue.append(entry(1), ROOMY, 0);
+        queue.append(entry(1), oneRecord, () -> 0);
+        queue.append(entry(1), oneRecord, () -> 0);
+        queue.append(entry(1), ROOMY, () -> 0);
 
         List<ProducerBatch> taken = new ArrayList<>();
         taken.add(queue.poll(Long.MIN_VALUE));
