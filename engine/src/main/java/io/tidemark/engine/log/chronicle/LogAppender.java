@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,14 +71,15 @@ final class LogAppender implements Closeable {
         this.current = last == null || state.rollNext() ? null : last.segment();
         this.checkpointPosition = current == null ? 0 : current.endPosition();
         this.blockBytes = Math.max(BlockSize.initial(config), current == null ? 0 : BlockSize.toContinue(current));
+        space.mapsBy(blockBytes);
     }
 
     void append(ByteBuffer batch, long previousEndOffset, long given) throws IOException {
         state.requireUsable();
         BatchCheck.requireContinues(batch, previousEndOffset, state.view().logEndOffset(), config.maxBatchBytes());
         growBlocksFor(batch.remaining());
-        beginRecord();
         long nowMs = place.clockMs().getAsLong();
+        beginRecord(batch.remaining(), nowMs);
         Segment open = current;
         if (open != null && mustRoll(open, batch.remaining(), nowMs)) {
             current = null;
@@ -99,6 +101,7 @@ final class LogAppender implements Closeable {
         long neededBytes = BlockSize.forBatches(batchBytes);
         if (neededBytes > blockBytes) {
             blockBytes = neededBytes;
+            space.mapsBy(blockBytes);
             close();
         }
     }
@@ -141,7 +144,7 @@ final class LogAppender implements Closeable {
         if (leaderEpoch <= state.epochs().lastEpoch()) {
             return;
         }
-        beginRecord();
+        beginRecord(0, place.clockMs().getAsLong());
         writeEpoch(leaderEpoch);
     }
 
@@ -265,6 +268,19 @@ final class LogAppender implements Closeable {
         }
     }
 
+    /** Leaves a closed queue closed if the record can be written without it. */
+    private void beginRecord(int batchBytes, long nowMs) throws IOException {
+        Segment open = current;
+        if (writer != null
+                || open == null
+                || open.number() != lastNumber
+                || state.rollNext()
+                || mustRoll(open, batchBytes, nowMs)
+                || !ClosedQueue.takes(open)) {
+            beginRecord();
+        }
+    }
+
     /** Opens the writer. After an unclean stop, also rolls a segment whose marker records the log end. */
     private void beginRecord() throws IOException {
         openWriter();
@@ -303,7 +319,6 @@ final class LogAppender implements Closeable {
         int number = open == null ? lastNumber + 1 : open.number();
 
         try {
-            space.mapsBy(blockBytes);
             if (open != null) {
                 space.opens(open.file().path(), open.endPosition());
             }
@@ -370,16 +385,15 @@ final class LogAppender implements Closeable {
     private long write(Segment segment, byte kind, long previousEndOffset, int leaderEpoch, long stamp, ByteBuffer body)
             throws IOException {
         SegmentWriter to = writer;
-        if (to == null) {
-            throw new IllegalStateException("the queue is not open");
-        }
         reserve(segment, Envelope.BYTES + body.remaining());
         try {
             if (segment.number() > lastNumber) {
-                begin(to, segment.number());
+                begin(Objects.requireNonNull(to, "the queue is not open"), segment.number());
             }
             ByteBuffer head = envelope.sealStamped(kind, previousEndOffset, leaderEpoch, stamp, body);
-            long position = to.write(segment, head, body, space.allocatedTo());
+            long position = to == null
+                    ? ClosedQueue.write(segment, head, body)
+                    : to.write(segment, head, body, space.allocatedTo());
             if (position < segment.endPosition()) {
                 throw new IllegalStateException(
                         "record written at position " + position + ", before the segment end " + segment.endPosition());

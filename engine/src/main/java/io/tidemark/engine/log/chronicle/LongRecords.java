@@ -3,7 +3,6 @@ package io.tidemark.engine.log.chronicle;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.StreamCorruptedException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import net.openhft.chronicle.queue.impl.ExcerptContext;
@@ -56,7 +55,15 @@ final class LongRecords implements Closeable {
      * @return position of the envelope in the segment's file
      */
     long write(Segment segment, ByteBuffer envelope, ByteBuffer body) throws IOException {
-        SingleChronicleQueueStore told = storeOf(segment.number());
+        SingleChronicleQueueStore open = storeOf(segment.number());
+        long headerPosition = writeAtEnd(segment, envelope, body);
+        open.writePosition(headerPosition);
+        open.setPositionForSequenceNumber(context, segment.recordCount(), headerPosition);
+        return headerPosition + DocumentHeader.BYTES;
+    }
+
+    /** Writes a record after the segment's last one, without registering it. Returns the position of its header. */
+    static long writeAtEnd(Segment segment, ByteBuffer envelope, ByteBuffer body) throws IOException {
         long headerPosition = DocumentHeader.align(segment.endPosition());
         int recordBytes = HEAD_BYTES + body.remaining();
         ByteBuffer record = RECORD.get().clear();
@@ -69,14 +76,7 @@ final class LongRecords implements Closeable {
             record.limit(HEAD_BYTES);
         }
         segment.file().write(record, headerPosition);
-        tell(told, segment.recordCount(), headerPosition);
-        return headerPosition + DocumentHeader.BYTES;
-    }
-
-    private void tell(SingleChronicleQueueStore told, long record, long headerPosition)
-            throws StreamCorruptedException {
-        told.writePosition(headerPosition);
-        told.setPositionForSequenceNumber(context, record, headerPosition);
+        return headerPosition;
     }
 
     private SingleChronicleQueueStore storeOf(int segmentNumber) {

@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads the position of the last complete record from the queue's file header. The queue writes it through the mapping
+ * The position of the last complete record in the queue's file header. The queue writes it through the mapping
  * before the record is published, so it survives a process crash as the record does.
  */
 final class QueueHeader {
@@ -27,8 +27,29 @@ final class QueueHeader {
 
     /** Position of the last record's header; {@link #NOT_KNOWN} if the queue's header is invalid. */
     static long lastRecord(SegmentFile file) throws IOException {
+        return positionIn(read(file));
+    }
+
+    /** Whether the header is valid, and counts the records up to the one with this number. */
+    static boolean endsWith(SegmentFile file, long record) throws IOException {
+        ByteBuffer bytes = read(file);
+        return positionIn(bytes) != NOT_KNOWN && bytes.getInt(CHECK_AT) == record;
+    }
+
+    /** Registers a record that is complete. The queue must be closed. */
+    static void setLastRecord(SegmentFile file, long record, long headerPosition) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(BYTES - POSITION_AT).order(ByteOrder.LITTLE_ENDIAN);
+        bytes.putLong(headerPosition).putLong(headerPosition << Integer.SIZE | record);
+        file.write(bytes.flip(), POSITION_AT);
+    }
+
+    private static ByteBuffer read(SegmentFile file) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES).order(ByteOrder.LITTLE_ENDIAN);
         file.read(bytes, 0);
+        return bytes;
+    }
+
+    private static long positionIn(ByteBuffer bytes) {
         long position = bytes.getLong(POSITION_AT);
         boolean isNamed = bytes.slice(NAME_AT, NAME.remaining()).equals(NAME);
         boolean isWhole = (int) position == (int) (bytes.getLong(CHECK_AT) >>> Integer.SIZE);

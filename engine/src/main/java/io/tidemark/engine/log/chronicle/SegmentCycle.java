@@ -13,7 +13,7 @@ public final class SegmentCycle implements RollCycle {
     static final int INDEX_COUNT = 1024;
 
     /** Sparse, since we never use the queue's index and an indexed append costs several ordinary ones. */
-    private static final int INDEX_SPACING = 1024;
+    static final int INDEX_SPACING = 1024;
 
     private static final int CYCLE_MS = 1000;
 

@@ -24,7 +24,7 @@ final class SpaceGuard {
     /** Index pages that the queue may add beside any record, and its end-of-file mark. */
     private static final long SLACK_BYTES = 64 + 2 * (8L * SegmentCycle.INDEX_COUNT + 256);
 
-    /** All that a new file gets until its records need more: the header, the slack and a few KiB of records. */
+    /** All that a file gets until its records need more: the header, the slack and a few KiB of records. */
     private static final long SMALL_FILE_BYTES = 40 << 10;
 
     private static final Path NO_FILE = Path.of("");
@@ -105,7 +105,7 @@ final class SpaceGuard {
     private void extend(long need, boolean isNew) throws IOException {
         allocatedTo = Math.max(allocatedTo, ahead.take(file));
         chunkBytes = limited(chunkBytes);
-        if (startsSmall(need, isNew) && source.allocate(file, 0, SMALL_FILE_BYTES)) {
+        if (staysSmall(need) && source.allocate(file, 0, SMALL_FILE_BYTES)) {
             allocatedTo = SMALL_FILE_BYTES;
             askAt = allocatedTo;
             return;
@@ -127,8 +127,8 @@ final class SpaceGuard {
     }
 
     /** A mapped write needs blocks for its whole page, so the allocation must end where a page does. */
-    private boolean startsSmall(long need, boolean isNew) {
-        return isNew && allocatedTo == 0 && need <= SMALL_FILE_BYTES && SMALL_FILE_BYTES % OS.pageSize() == 0;
+    private boolean staysSmall(long need) {
+        return allocatedTo < SMALL_FILE_BYTES && need <= SMALL_FILE_BYTES && SMALL_FILE_BYTES % OS.pageSize() == 0;
     }
 
     private void grow(long need, boolean isNew) throws IOException {

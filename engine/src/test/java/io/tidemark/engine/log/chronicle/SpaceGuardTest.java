@@ -88,6 +88,17 @@ class SpaceGuardTest {
     }
 
     @Test
+    void aSmallFileDoesNotGrowBecauseItsLogRested() throws Exception {
+        guard.reserve(Path.of("a"), 0, 100);
+        guard.rest();
+
+        guard.reserve(Path.of("a"), 20_000, 100);
+
+        assertThat(disk.allocations).containsOnly("owner a 0+40960");
+        assertThat(ahead).isEmpty();
+    }
+
+    @Test
     void beginsAPreparedFileWithoutAllocating() throws Exception {
         fill("a", 0, 5);
         guard.prepare(Path.of("b"), 10 << 20);

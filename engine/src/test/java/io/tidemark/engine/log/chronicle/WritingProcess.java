@@ -39,6 +39,9 @@ final class WritingProcess {
         if (random.nextInt(20) == 0) {
             log.trimTo(log.retainedStart(new RetentionPolicy(32 << 20, -1), 0, log.logEndOffset()));
         }
+        if (random.nextInt(50) == 0) {
+            log.rest();
+        }
         if (random.nextInt(100) == 0) {
             log.flush();
         }
