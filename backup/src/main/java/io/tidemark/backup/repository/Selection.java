@@ -134,7 +134,7 @@ public final class Selection {
     }
 
     private void scan() {
-        Index tail = filter(repository.state().tail());
+        Index tail = repository.state().tail().only(wanted::get);
         tail.packs().forEach(pack -> pack.chunks().forEach(chunk -> {
             if (chunk.arrival().firstMs() <= untilMs) {
                 begun.set(chunk.timelineId());
@@ -170,7 +170,8 @@ public final class Selection {
                             .orElse(Index.ENTRIES_TARGET);
                     reads.add(
                             entries * Prefetch.ENTRY_BYTES,
-                            () -> filter(known.orElseGet(() -> repository.index(key))),
+                            // The late entries of another timeline need not follow those that are kept.
+                            () -> known.orElseGet(() -> repository.index(key)).only(needed::get),
                             index -> keep(key, index));
                 }
             });
@@ -237,9 +238,5 @@ public final class Selection {
             starts.merge(chunk.timelineId(), part.endOffset(), Math::max);
             open.clear(chunk.timelineId());
         }
-    }
-
-    private Index filter(Index index) {
-        return index.only(wanted::get);
     }
 }

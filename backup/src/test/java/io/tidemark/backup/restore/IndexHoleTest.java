@@ -8,11 +8,15 @@ import io.tidemark.backup.format.Change;
 import io.tidemark.backup.repository.RepositoryWriter;
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.restore.plan.RestorePlan;
+import io.tidemark.backup.restore.plan.TopicPlan;
+import io.tidemark.backup.run.BackupOptions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -69,6 +73,25 @@ class IndexHoleTest {
                 .singleElement()
                 .asString()
                 .contains("Offsets 4 to 5");
+    }
+
+    /** The index with the late topic's old record also has a much later record of the other, but not its next one. */
+    @Test
+    void aTopicThatWasCopiedLateLeavesNoHoleInAnother() {
+        SourceModel.Topic late = source.create("late", 1);
+        source.backUp();
+        late.write(0, 1);
+        long timeMs = source.nowMs();
+        for (String topics : List.of("orders", ".*")) {
+            source.shiftClock(Duration.ofHours(1).toMillis());
+            topic.write(0, 1, 2);
+            source.backUp(BackupOptions.defaults().withTopics(Pattern.compile(topics)));
+        }
+
+        RestorePlan plan = plan(RestoreOptions.defaults().withTime(timeMs));
+
+        assertThat(plan.problems()).isEmpty();
+        assertThat(plan.topics()).map(TopicPlan::sourceName).containsExactly("late", "orders");
     }
 
     @Test
