@@ -102,6 +102,7 @@ final class ContentCheck {
                 .as("%s; its group must skip no record", subject)
                 .isLessThanOrEqualTo(Math.min(reading.end(), family.highestCommit(partition)));
         boolean sameCommit = earlier.ownCommit() && (earlier.committed() == reading.committed() || truncated);
+        boolean mayBeCopy = earlier.mayBeCopy() || topic.isMirror();
         if (before != null && before.listing().isWritable() && topic.isWritable() && known.ownCommit()) {
             assertThat(reading.committed()).as("%s; its group", subject).isEqualTo(known.committed());
         }
@@ -109,7 +110,7 @@ final class ContentCheck {
             assertThat(reading.mismatch(known.entries(), System.currentTimeMillis(), family.compacted))
                     .as(subject)
                     .isEmpty();
-            return new Log(known.entries(), reading.committed(), sameCommit);
+            return new Log(known.entries(), reading.committed(), sameCommit, mayBeCopy);
         }
         Topic origin = world.model(side.other()).topics.get(topic.origin());
         // If the records that tell two logs apart were all removed, the first that fits is as good as any.
@@ -120,7 +121,7 @@ final class ContentCheck {
                 .filter(log -> isCopy(reading, log, family))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(subject + ", a log that never existed"));
-        return new Log(copied.subList(0, reading.end()), reading.committed(), sameCommit);
+        return new Log(copied.subList(0, reading.end()), reading.committed(), sameCommit, mayBeCopy);
     }
 
     /** An incremental failback keeps only the tail of a log. */

@@ -156,7 +156,8 @@ final class DataSteps {
                         log.entries().stream(), records.stream().map(each -> new Entry(each, sentMs, acknowledgedMs)))
                 .toList();
         world.family(topic.listing()).add(partition, entries);
-        world.model(side).put(topic.with(partition, new Log(entries, log.committed(), log.ownCommit())));
+        world.model(side)
+                .put(topic.with(partition, new Log(entries, log.committed(), log.ownCommit(), log.mayBeCopy())));
         passTime(acknowledgedMs);
         return "acknowledged";
     }

@@ -10,9 +10,14 @@ import java.util.stream.IntStream;
  * @param entries by offset, including those that were removed
  * @param committed the offset of the history's group, or -1
  * @param ownCommit whether a client made that commit in this cluster, rather than a link
+ * @param mayBeCopy whether a link may since have replaced an own commit with a copy of the same offset
  */
-record Log(List<Entry> entries, long committed, boolean ownCommit) {
+record Log(List<Entry> entries, long committed, boolean ownCommit, boolean mayBeCopy) {
     static final Log EMPTY = new Log(List.of(), -1, false);
+
+    Log(List<Entry> entries, long committed, boolean ownCommit) {
+        this(entries, committed, ownCommit, false);
+    }
 
     int end() {
         return entries.size();

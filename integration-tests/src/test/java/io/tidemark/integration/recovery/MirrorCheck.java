@@ -88,7 +88,9 @@ final class MirrorCheck {
 
     /** A commit that a client made in this cluster yields to any client's commit in the source, but not to an older copy. */
     private static boolean keepsOwnCommit(Log wanted, Log found) {
-        return found.ownCommit() && !wanted.ownCommit() && found.committed() > wanted.committed();
+        return found.ownCommit()
+                && (!wanted.ownCommit() || wanted.mayBeCopy())
+                && found.committed() > wanted.committed();
     }
 
     /** A switchover has moved every selected topic with all its records and offsets, except one that appeared too late. */

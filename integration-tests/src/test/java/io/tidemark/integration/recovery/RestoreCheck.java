@@ -104,12 +104,12 @@ final class RestoreCheck {
         world.tally.add("restored topic checked");
     }
 
-    /** A failback truncates a tail that the backup may never have read. */
+    /** A failback truncates a tail that the backup may never have read, and the model sees that only at its next moment. */
     private Log required(Topic held, List<Topic> states, int partition) {
         Log log = held.log(partition);
         int common = states.stream()
-                .filter(state -> !promised
-                        && state.listing().truncatedMs() != held.listing().truncatedMs())
+                .filter(state -> state.listing().truncatedMs() != held.listing().truncatedMs())
+                .filter(state -> !promised || state.listing().truncatedMs() <= plan.timeMs())
                 .flatMapToInt(state -> state.log(partition).lacks(log, 0))
                 .min()
                 .orElse(log.end());
