@@ -10,11 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine;
@@ -29,16 +32,28 @@ import picocli.CommandLine.Option;
 public final class TransactionBenchmark implements Callable<Integer> {
     private static final TopicSpec TOPIC = new TopicSpec("transactions", 3, false);
 
-    @Option(names = "--pairs", description = "Turns of each system. Every second pair runs in reverse order.")
+    /**
+     * Kafka's coordinator takes one change of a transaction at a time, and the other partition leaders retry after 20 ms. With
+     * three leaders, a transaction waits up to three times: for the previous one's markers, and for two partitions to be added.
+     */
+    private static final Map<String, String> SHORTEST_BACKOFF = Map.of("add.partitions.to.txn.retry.backoff.ms", "1");
+
+    private static final String TIDEMARK = "tidemark-kafka";
+    private static final String TUNED = "kafka-tuned";
+
+    @Option(names = "--pairs", description = "Turns of each system. Every second round runs in reverse order.")
     private int pairs = 3;
 
     @Option(names = "--warm-up-s", description = "Seconds of transactions on a new cluster before anything counts.")
-    private int warmUpSeconds = 60;
+    private int warmUpSeconds = 20;
 
     @Option(names = "--measure-s", description = "Seconds for the rate, and again for the latency.")
-    private int measureSeconds = 10;
+    private int measureSeconds = 4;
 
-    @Option(names = "--tuned", description = "Run Kafka with its lowest safe failure timeouts, as kafka-tuned.")
+    @Option(
+            names = "--tuned",
+            description =
+                    "Run only the tuned Kafka, which has the shortest retry backoff and the lowest safe failure timeouts.")
     private boolean isTuned;
 
     @Option(names = "--work", paramLabel = "DIR", description = "Data and fetched libraries go here.")
@@ -53,28 +68,36 @@ public final class TransactionBenchmark implements Callable<Integer> {
             return CommandLine.ExitCode.USAGE;
         }
         Path directory = Files.createDirectories(work.toAbsolutePath());
-        // Without Tidemark's class archive, because Kafka has none.
-        Setup setup = new Setup(
-                Setup.RELEASE_HOME, false, Map.of(), Setup.installed(directory).kafka());
-        SystemOptions options = new SystemOptions(directory, "1g", null, setup);
-        List<String> names = List.of("tidemark-kafka", isTuned ? "kafka-tuned" : "kafka");
-        List<List<Turn>> turns = List.of(new ArrayList<>(), new ArrayList<>());
+        List<String> peers = isTuned ? List.of(TUNED) : List.of("kafka", TUNED);
+        List<String> order = new ArrayList<>(peers);
+        order.add(0, TIDEMARK);
+        Map<String, List<Turn>> turns = new HashMap<>();
         for (int pair = 0; pair < pairs; pair++) {
-            for (int side : pair % 2 == 0 ? List.of(0, 1) : List.of(1, 0)) {
-                try (LogSystem system = Systems.open(names.get(side), options)) {
+            for (String name : order) {
+                try (LogSystem system = Systems.open(name, options(name, directory))) {
                     Turn turn = run(system);
-                    System.err.println("pair " + (pair + 1) + " of " + pairs + ", " + system.name() + ": " + turn);
-                    turns.get(side).add(turn);
+                    System.err.println("pair " + (pair + 1) + " of " + pairs + ", " + name + ": " + turn);
+                    turns.computeIfAbsent(name, first -> new ArrayList<>()).add(turn);
                 }
             }
+            Collections.reverse(order);
         }
-        System.out.printf("| Median | Tidemark | Kafka %s | Ratio | Its range |%n", Setup.KAFKA_VERSION);
-        System.out.println("|---|---|---|---|---|");
-        printRow("Back-to-back transactions per second", turns, Turn::perSecond);
-        printRow("Commit to visible, p50, ms", turns, Turn::visibleP50Ms);
-        printRow("Commit to visible, p99, ms", turns, Turn::visibleP99Ms);
-        printRow("First commit after the coordinator is killed, ms", turns, Turn::resumeMs);
+        System.out.print("| Median | Tidemark |");
+        peers.forEach(peer -> System.out.printf(
+                " Kafka %s%s | Ratio | Its range |", Setup.KAFKA_VERSION, peer.equals(TUNED) ? ", tuned" : ""));
+        System.out.printf("%n|---|---|%s%n", "---|---|---|".repeat(peers.size()));
+        printRow("Back-to-back transactions per second", peers, turns, Turn::perSecond);
+        printRow("Commit to visible, p50, ms", peers, turns, Turn::visibleP50Ms);
+        printRow("Commit to visible, p99, ms", peers, turns, Turn::visibleP99Ms);
+        printRow("First commit after the coordinator is killed, ms", peers, turns, Turn::resumeMs);
         return 0;
+    }
+
+    private static SystemOptions options(String name, Path directory) {
+        Setup.Kafka kafka = new Setup.Kafka(
+                Setup.KAFKA_VERSION, directory, false, name.equals(TUNED) ? SHORTEST_BACKOFF : Map.of());
+        // Without Tidemark's class archive, because Kafka has none.
+        return new SystemOptions(directory, "1g", null, new Setup(Setup.RELEASE_HOME, false, Map.of(), kafka));
     }
 
     private Turn run(LogSystem system) throws IOException, InterruptedException, ExecutionException {
@@ -100,18 +123,25 @@ public final class TransactionBenchmark implements Callable<Integer> {
         }
     }
 
-    private static void printRow(String name, List<List<Turn>> turns, ToDoubleFunction<Turn> figure) {
-        List<Double> ours = turns.get(0).stream().map(figure::applyAsDouble).toList();
-        List<Double> theirs = turns.get(1).stream().map(figure::applyAsDouble).toList();
-        MedianInterval ratio = MedianInterval.ofRatios(ours, theirs);
+    private static void printRow(
+            String name, List<String> peers, Map<String, List<Turn>> turns, ToDoubleFunction<Turn> figure) {
+        Function<String, List<Double>> figures = system -> turns.getOrDefault(system, List.of()).stream()
+                .map(figure::applyAsDouble)
+                .toList();
+        List<Double> ours = figures.apply(TIDEMARK);
         System.out.printf(
-                Locale.ROOT,
-                "| %s | %.1f | %.1f | %.2f | %.2f to %.2f |%n",
-                name,
-                MedianInterval.of(ours).median(),
-                MedianInterval.of(theirs).median(),
-                ratio.median(),
-                ratio.low(),
-                ratio.high());
+                Locale.ROOT, "| %s | %.1f |", name, MedianInterval.of(ours).median());
+        for (String peer : peers) {
+            List<Double> theirs = figures.apply(peer);
+            MedianInterval ratio = MedianInterval.ofRatios(ours, theirs);
+            System.out.printf(
+                    Locale.ROOT,
+                    " %.1f | %.2f | %.2f to %.2f |",
+                    MedianInterval.of(theirs).median(),
+                    ratio.median(),
+                    ratio.low(),
+                    ratio.high());
+        }
+        System.out.println();
     }
 }
