@@ -90,20 +90,20 @@ final class DevSettings {
         all.put("node.id", Integer.toString(DevDirectory.NODE_ID));
         all.put("cluster.id", data.clusterId());
         all.put("log.dirs", data.path().toString());
-        // The voter's entry needs the node's listener, which only a loaded configuration can pick from a list.
-        all.put(VOTERS, DevDirectory.NODE_ID + "@" + LOOPBACK + ":1:2");
-        Endpoint bound = NodeConfig.load(null, environment, all).listener();
+        return NodeConfig.loadDeriving(environment, all, DevSettings::soleVoter);
+    }
 
+    private static Map<String, String> soleVoter(Endpoint bound) {
         boolean isWildcard = new HostPort(bound.host(), bound.port()).isWildcard();
         int raftPort = FreePorts.take(2).stream()
                 .filter(free -> free != bound.port())
                 .findFirst()
                 .orElseThrow();
-        all.put(
+        HostPort raft = new HostPort(isWildcard ? LOOPBACK : bound.host(), raftPort);
+        return Map.of(
                 VOTERS,
-                DevDirectory.NODE_ID + "@" + new HostPort(isWildcard ? LOOPBACK : bound.host(), raftPort) + ":"
-                        + bound.port());
-        all.put("controller.listener", LOOPBACK + ":" + raftPort);
-        return NodeConfig.load(null, environment, all);
+                DevDirectory.NODE_ID + "@" + raft + ":" + bound.port(),
+                "controller.listener",
+                LOOPBACK + ":" + raftPort);
     }
 }

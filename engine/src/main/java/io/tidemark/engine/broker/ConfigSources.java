@@ -25,6 +25,12 @@ final class ConfigSources {
     /** Returns the explicitly set values, valid and in canonical form. Each source overrides those before it. */
     static Map<String, String> load(@Nullable Path file, Map<String, String> environment, Map<String, String> overrides)
             throws ConfigException {
+        return of(file, environment, overrides).complete(Map.of());
+    }
+
+    /** Reads all sources and checks each value. Required settings may still be missing. */
+    static ConfigSources of(@Nullable Path file, Map<String, String> environment, Map<String, String> overrides)
+            throws ConfigException {
         ConfigSources sources = new ConfigSources();
         if (file != null) {
             sources.add(read(file), file.toString());
@@ -43,8 +49,28 @@ final class ConfigSources {
         });
         sources.add(overrides, "--set");
         Placeholders.expand(sources.values, environment);
+        sources.missing().forEach(setting -> sources.values.remove(setting.name()));
         sources.validate();
-        return ConfigKey.ALL.canonical(sources.values);
+        return sources;
+    }
+
+    Map<String, String> values() {
+        return ConfigKey.ALL.canonical(values);
+    }
+
+    /** The final values, with valid ones on top that were derived from the others. */
+    Map<String, String> complete(Map<String, String> derived) throws ConfigException {
+        values.putAll(derived);
+        // Reported last, because a missing key is often a misspelled one.
+        List<Setting<?>> missing = missing();
+        if (!missing.isEmpty()) {
+            throw new ConfigException(missing.stream()
+                            .map(setting -> setting.name() + " is not set")
+                            .collect(Collectors.joining(", "))
+                    + "; use the config file, --set or an environment variable such as "
+                    + ConfigKey.variable(missing.get(0)));
+        }
+        return values();
     }
 
     private static Map<String, String> read(Path file) throws ConfigException {
@@ -81,12 +107,14 @@ final class ConfigSources {
         }
     }
 
-    private void validate() throws ConfigException {
-        List<Setting<?>> missing = ConfigKey.ALL.all().stream()
+    private List<Setting<?>> missing() {
+        return ConfigKey.ALL.all().stream()
                 .filter(setting -> setting.defaultText() == null
                         && values.getOrDefault(setting.name(), "").isEmpty())
                 .toList();
-        missing.forEach(setting -> values.remove(setting.name()));
+    }
+
+    private void validate() throws ConfigException {
         values.replaceAll(this::checked);
         if (problems.size() == 1) {
             throw new ConfigException(problems.get(0));
@@ -96,14 +124,6 @@ final class ConfigSources {
                     .limit(PROBLEMS_SHOWN_MAX)
                     .collect(Collectors.joining(
                             "\n  ", "the configuration has " + problems.size() + " problems:\n  ", "")));
-        }
-        // Reported last, because a missing key is often one of the misspelled keys above.
-        if (!missing.isEmpty()) {
-            throw new ConfigException(missing.stream()
-                            .map(setting -> setting.name() + " is not set")
-                            .collect(Collectors.joining(", "))
-                    + "; use the config file, --set or an environment variable such as "
-                    + ConfigKey.variable(missing.get(0)));
         }
     }
 }

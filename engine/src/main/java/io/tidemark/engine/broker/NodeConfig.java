@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +83,24 @@ public final class NodeConfig {
     public static NodeConfig load(@Nullable Path file, Map<String, String> environment, Map<String, String> overrides)
             throws ConfigException {
         NodeConfig config = new NodeConfig(ConfigSources.load(file, environment, overrides));
+        config.check();
+        return config;
+    }
+
+    /**
+     * Like {@link #load} without a file, for a node whose voter entry is not known in advance.
+     *
+     * @param derive given the node's {@link #listener}, returns valid settings that override all others
+     */
+    public static NodeConfig loadDeriving(
+            Map<String, String> environment,
+            Map<String, String> overrides,
+            Function<Endpoint, Map<String, String>> derive)
+            throws ConfigException {
+        ConfigSources sources = ConfigSources.of(null, environment, overrides);
+        NodeConfig partial = new NodeConfig(sources.values());
+        ConfigKey.LISTENER_ROLES.checkRoles(partial);
+        NodeConfig config = new NodeConfig(sources.complete(derive.apply(partial.listener())));
         config.check();
         return config;
     }
