@@ -26,6 +26,7 @@ import io.tidemark.v1.TransactionLookup;
 import io.tidemark.v1.TransactionMarker;
 import io.tidemark.v1.TransactionParticipant;
 import io.tidemark.v1.TransactionResult;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -160,24 +161,20 @@ public final class TransactionCaller implements TransactionGrants {
     /** The unfinished transactions of these producers. It fails unless every coordinator responds. */
     CompletionStage<TransactionResult> lookUp(List<Long> producerIds) {
         TopicImage topic = TransactionTopic.of(latest.get());
-        CompletionStage<TransactionResult> all =
-                CompletableFuture.completedFuture(topic == null ? UNREACHABLE : Results.DONE);
-        for (int number = 0; topic != null && number < topic.partitions().size(); number++) {
+        if (topic == null) {
+            return CompletableFuture.completedFuture(UNREACHABLE);
+        }
+        List<CompletionStage<TransactionResult>> calls = new ArrayList<>();
+        for (int number = 0; number < topic.partitions().size(); number++) {
             TransactionLookup.Builder lookup =
                     TransactionLookup.newBuilder().setPartition(number).addAllProducerIds(producerIds);
-            all = all.thenCombine(
-                    call(TransactionCall.newBuilder().setLookup(lookup).build()), TransactionCaller::merged);
+            calls.add(call(TransactionCall.newBuilder().setLookup(lookup).build()));
         }
-        return all;
-    }
-
-    private static TransactionResult merged(TransactionResult first, TransactionResult second) {
-        if (Results.isOk(first) && Results.isOk(second)) {
-            return first.toBuilder()
-                    .addAllTransactions(second.getTransactionsList())
-                    .build();
-        }
-        return Results.isOk(first) ? second : first;
+        return AllCoordinators.gather(calls, result -> result, results -> {
+            TransactionResult.Builder all = TransactionResult.newBuilder();
+            results.forEach(each -> all.addAllTransactions(each.getTransactionsList()));
+            return all.build();
+        });
     }
 
     private CompletionStage<TransactionResult> call(TransactionCall call) {

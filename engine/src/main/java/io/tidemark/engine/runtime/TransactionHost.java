@@ -38,7 +38,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -280,23 +279,16 @@ public final class TransactionHost implements ImageListener {
 
     /** Reads all coordinators on this broker. */
     public CompletionStage<Read> readAll() {
-        return onThread(() -> {
-            CompletionStage<Read> all = CompletableFuture.completedFuture(new Read(Results.DONE, List.of()));
-            for (HostedTransactions coordinator : hosted.values()) {
-                all = all.thenCombine(read(coordinator), TransactionHost::merged);
-            }
-            return isRunning ? all : failedRead(Results.LOADING);
-        });
-    }
-
-    private static Read merged(Read first, Read second) {
-        if (Results.isOk(first.result()) && Results.isOk(second.result())) {
-            return new Read(
-                    Results.DONE,
-                    Stream.concat(first.states().stream(), second.states().stream())
-                            .toList());
-        }
-        return Results.isOk(first.result()) ? second : first;
+        return onThread(() -> isRunning
+                ? AllCoordinators.gather(
+                        hosted.values().stream().map(TransactionHost::read).toList(),
+                        Read::result,
+                        reads -> new Read(
+                                Results.DONE,
+                                reads.stream()
+                                        .flatMap(each -> each.states().stream())
+                                        .toList()))
+                : failedRead(Results.LOADING));
     }
 
     private static CompletionStage<Read> read(HostedTransactions coordinator) {
