@@ -51,7 +51,7 @@ final class GroupMembership implements AutoCloseable {
     private String memberId = newId();
     private int memberEpoch;
     private long appliedVersion;
-    private Assigned told = Assigned.nothing(0, false);
+    private Assigned latest = Assigned.nothing(0, false);
     private int life;
     private int intervalMs = DEFAULT_INTERVAL_MS;
     private int sessionTimeoutMs = Integer.MAX_VALUE;
@@ -118,8 +118,8 @@ final class GroupMembership implements AutoCloseable {
     }
 
     /** The latest assignment from the coordinator. */
-    synchronized Assigned told() {
-        return told;
+    synchronized Assigned latest() {
+        return latest;
     }
 
     /** A failure that is not retriable; returned once. */
@@ -155,7 +155,7 @@ final class GroupMembership implements AutoCloseable {
         if (done.life() == life) {
             appliedVersion = done.version();
             if (done.isLost()) {
-                told = Assigned.nothing(life, false);
+                latest = Assigned.nothing(life, false);
             }
             wake();
         }
@@ -211,7 +211,7 @@ final class GroupMembership implements AutoCloseable {
         }
         Supplier<SortedSet<String>> topics;
         synchronized (this) {
-            if (!isSubscribed || told.isLost() || isPollOverdue(nowMs)) {
+            if (!isSubscribed || latest.isLost() || isPollOverdue(nowMs)) {
                 pause(PAUSE_MS);
                 return;
             }
@@ -230,7 +230,7 @@ final class GroupMembership implements AutoCloseable {
     }
 
     private synchronized boolean isApplied() {
-        return appliedVersion == told.version();
+        return appliedVersion == latest.version();
     }
 
     private synchronized void pauseUntilApplied(long durationMs) {
@@ -243,7 +243,7 @@ final class GroupMembership implements AutoCloseable {
     private boolean endLifeIfDue(long nowMs) {
         String reason;
         synchronized (this) {
-            if (memberEpoch == 0 || told.isLost()) {
+            if (memberEpoch == 0 || latest.isLost()) {
                 return false;
             }
             if (isPollOverdue(nowMs)) {
@@ -275,7 +275,7 @@ final class GroupMembership implements AutoCloseable {
                     .addAllTopics(names)
                     .setRebalanceTimeoutMs(settings.maxPollIntervalMs())
                     .setAssignor(settings.assignor())
-                    .setSeenAssignmentVersion(told.version())
+                    .setSeenAssignmentVersion(latest.version())
                     .setAppliedAssignmentVersion(appliedVersion)
                     .setMaxWaitMs(waitMs)
                     .build();
@@ -337,9 +337,9 @@ final class GroupMembership implements AutoCloseable {
             intervalMs = Math.max(1, answer.getHeartbeatIntervalMs());
             sessionTimeoutMs = answer.getSessionTimeoutMs();
             lastGoodMs = MonotonicClock.nowMs();
-            isNews = answer.getAssignmentVersion() != told.version();
+            isNews = answer.getAssignmentVersion() != latest.version();
             if (isNews) {
-                told = Assigned.of(life, answer);
+                latest = Assigned.of(life, answer);
             }
         }
         if (isNews) {
@@ -356,7 +356,7 @@ final class GroupMembership implements AutoCloseable {
             memberEpoch = 0;
             appliedVersion = 0;
             life++;
-            told = Assigned.nothing(life, true);
+            latest = Assigned.nothing(life, true);
         }
         onNews.run();
         return old;
@@ -374,7 +374,7 @@ final class GroupMembership implements AutoCloseable {
             memberEpoch = 0;
             appliedVersion = 0;
             life++;
-            told = Assigned.nothing(life, false);
+            latest = Assigned.nothing(life, false);
             wake();
         }
         if (wasMember) {

@@ -110,7 +110,7 @@ final class SubscribedConsumer implements GroupConsumer {
         if (isSubscribed()) {
             giveUp(new TreeSet<>(owned), new TreeSet<>());
             membership.unsubscribe();
-            done = membership.told();
+            done = membership.latest();
             subscription = null;
             topicIds = Map.of();
         }
@@ -157,36 +157,36 @@ final class SubscribedConsumer implements GroupConsumer {
 
     /** Applies the membership's latest assignment. */
     private void reconcile() {
-        GroupMembership.Assigned told = membership.told();
-        if (!isSubscribed() || told.equals(done)) {
+        GroupMembership.Assigned latest = membership.latest();
+        if (!isSubscribed() || latest.equals(done)) {
             return;
         }
-        if (told.isLost()) {
+        if (latest.isLost()) {
             lose();
         } else {
             SortedSet<TopicPartition> kept = new TreeSet<>(owned);
-            kept.retainAll(told.partitions());
-            kept.removeIf(partition -> isRecreated(partition.topic(), told));
+            kept.retainAll(latest.partitions());
+            kept.removeIf(partition -> isRecreated(partition.topic(), latest));
             SortedSet<TopicPartition> revoked = new TreeSet<>(owned);
             revoked.removeAll(kept);
-            SortedSet<TopicPartition> added = new TreeSet<>(told.partitions());
+            SortedSet<TopicPartition> added = new TreeSet<>(latest.partitions());
             added.removeAll(kept);
             if (!revoked.isEmpty()) {
                 giveUp(revoked, kept);
             }
-            topicIds = told.topicIds();
+            topicIds = latest.topicIds();
             if (!take(added)) {
                 return;
             }
         }
-        done = told;
+        done = latest;
         consumer.counters().rebalances.increment();
-        membership.applied(told);
+        membership.applied(latest);
     }
 
-    private boolean isRecreated(String topic, GroupMembership.Assigned told) {
+    private boolean isRecreated(String topic, GroupMembership.Assigned latest) {
         ByteString id = topicIds.get(topic);
-        return id != null && !id.equals(told.topicIds().get(topic));
+        return id != null && !id.equals(latest.topicIds().get(topic));
     }
 
     private boolean isNewerThanSubscription(TopicPartition partition) {
