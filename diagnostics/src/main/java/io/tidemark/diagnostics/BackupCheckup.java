@@ -7,6 +7,7 @@ import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.RestoreDrillResult;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
+import io.tidemark.wire.ReservedNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import java.util.Set;
 
 /** Checks the results that backups and restore drills have recorded, and what restores have left to do. */
 final class BackupCheckup {
-    static final Set<String> INTERNAL_TOPICS = Set.of("__consumer_offsets", TransactionCheckup.STATE_TOPIC);
+    static final Set<String> INTERNAL_TOPICS = Set.of("__consumer_offsets", ReservedNames.TRANSACTION_TOPIC);
 
     private final DescribeBackupsResponse backups;
     private final Duration maxAge;

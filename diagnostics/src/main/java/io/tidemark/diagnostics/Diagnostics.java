@@ -9,6 +9,7 @@ import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.wire.ReservedNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -98,7 +99,7 @@ public final class Diagnostics {
         }
         TransactionCheckup.durability(described, configsOf).ifPresent(findings::add);
         // The listing would wait for a broker that does not respond.
-        if (described.stream().anyMatch(topic -> topic.getName().equals(TransactionCheckup.STATE_TOPIC))
+        if (described.stream().anyMatch(topic -> topic.getName().equals(ReservedNames.TRANSACTION_TOPIC))
                 && findings.stream().noneMatch(finding -> finding.code() == FindingCode.BROKER_UNREACHABLE)) {
             TransactionCheckup.oldTransactions(admin, nowMs).ifPresent(findings::add);
         }

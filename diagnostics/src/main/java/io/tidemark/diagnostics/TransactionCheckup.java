@@ -8,6 +8,7 @@ import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TransactionInfo;
 import io.tidemark.v1.TransactionState;
+import io.tidemark.wire.ReservedNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,7 +19,6 @@ import java.util.function.Function;
 
 /** Finds old transactions, and a state topic that is less durable than the data. */
 final class TransactionCheckup {
-    static final String STATE_TOPIC = "__transaction_state";
 
     /** The alert TidemarkTransactionOpenLong has the same threshold. */
     static final Duration OLD = Duration.ofMinutes(10);
@@ -47,7 +47,7 @@ final class TransactionCheckup {
                 .min(Comparator.comparingLong(TransactionInfo::getStartTimeMs))
                 .map(oldest -> new Finding(
                         FindingCode.TRANSACTION_OPEN_LONG,
-                        Resource.topic(STATE_TOPIC),
+                        Resource.topic(ReservedNames.TRANSACTION_TOPIC),
                         "has " + old.size() + " old unfinished transaction(s): that of "
                                 + oldest.getTransactionalId().replaceAll("\\p{C}", "?")
                                 + " has held back consumers, backups and mirrors for "
@@ -61,7 +61,7 @@ final class TransactionCheckup {
     static Optional<Finding> durability(
             List<TopicDescription> topics, Function<TopicDescription, Map<String, String>> configs) {
         return topics.stream()
-                .filter(topic -> topic.getName().equals(STATE_TOPIC))
+                .filter(topic -> topic.getName().equals(ReservedNames.TRANSACTION_TOPIC))
                 .findAny()
                 .flatMap(state -> {
                     Durability own = Durability.of(state, configs.apply(state));
@@ -82,11 +82,12 @@ final class TransactionCheckup {
         List<String> named = safer.stream().sorted().limit(NAMED_MAX).toList();
         return new Finding(
                 FindingCode.TRANSACTION_STATE_LESS_DURABLE,
-                Resource.topic(STATE_TOPIC),
+                Resource.topic(ReservedNames.TRANSACTION_TOPIC),
                 "is less durable than " + String.join(", ", named)
                         + (safer.size() > named.size() ? " and " + (safer.size() - named.size()) + " more" : "")
                         + ": a failure that their records survive can lose a transaction's outcome",
-                "if they are written in transactions, run 'tidemark topic alter " + STATE_TOPIC + "' to give it "
+                "if they are written in transactions, run 'tidemark topic alter " + ReservedNames.TRANSACTION_TOPIC
+                        + "' to give it "
                         + needed.replicas + " replica(s), min.insync.replicas=" + needed.minIsr
                         + (needed.isFlushed ? " and durability=flushed" : ""));
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.diagnostics;
 
-import static io.tidemark.diagnostics.TransactionCheckup.STATE_TOPIC;
+import static io.tidemark.wire.ReservedNames.TRANSACTION_TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.v1.PartitionRecord;
@@ -28,7 +28,7 @@ class TransactionCheckupTest {
     @Test
     void theStateTopicMustBeAsDurableAsEveryUserTopic() {
         Finding finding = durability(
-                        topic(STATE_TOPIC, 3, 2, "replicated"),
+                        topic(TRANSACTION_TOPIC, 3, 2, "replicated"),
                         topic("equal", 3, 2, "replicated"),
                         topic("flushed", 1, 1, "flushed"),
                         topic("wide", 5, 3, "replicated"))
@@ -40,7 +40,8 @@ class TransactionCheckupTest {
 
     @Test
     void internalTopicsAndClustersWithoutTransactionsAreNotCompared() {
-        assertThat(durability(topic(STATE_TOPIC, 3, 2, "replicated"), topic("__consumer_offsets", 3, 2, "flushed")))
+        assertThat(durability(
+                        topic(TRANSACTION_TOPIC, 3, 2, "replicated"), topic("__consumer_offsets", 3, 2, "flushed")))
                 .isEmpty();
         assertThat(durability(topic("orders", 3, 2, "flushed"))).isEmpty();
     }

@@ -22,6 +22,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
+import io.tidemark.wire.ReservedNames;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,7 +40,6 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterSource implements BackupSource {
     private static final int ARRIVAL_TIMES_FEATURE_LEVEL = 5;
     private static final int TRANSACTIONS_FEATURE_LEVEL = 9;
-    private static final String TRANSACTION_STATE = "__transaction_state";
     private static final long CLOCK_CHECK_MS = 60_000;
 
     /** In place of a metadata index, after a node has responded with an older state than the last listing. */
@@ -161,7 +161,7 @@ public final class ClusterSource implements BackupSource {
 
     /** A backup holds only decided transactions, and needs no coordinator's state. Before they existed, the name was a user's. */
     private boolean isTransactionState(String topic) {
-        if (!topic.equals(TRANSACTION_STATE)) {
+        if (!topic.equals(ReservedNames.TRANSACTION_TOPIC)) {
             return false;
         }
         hasTransactions = hasTransactions || admin.describeQuorum().getFeatureLevel() >= TRANSACTIONS_FEATURE_LEVEL;

@@ -13,6 +13,7 @@ import io.tidemark.chaos.workload.PollOperation.Seen;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.wire.ReservedNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -42,7 +43,6 @@ public final class TransactionWorkload implements AutoCloseable {
     static final int TIMEOUT_MS = 5_000;
 
     private static final String TOPIC = "transactions";
-    private static final String STATE_TOPIC = "__transaction_state";
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final int COMMITS_MIN = 10;
 
@@ -82,9 +82,9 @@ public final class TransactionWorkload implements AutoCloseable {
         }
         try (Admin admin = Admin.create(cluster.config())) {
             ProcessCluster.await(
-                    "the configs of " + STATE_TOPIC,
+                    "the configs of " + ReservedNames.TRANSACTION_TOPIC,
                     LIMIT,
-                    () -> succeeds(() -> admin.alterConfigs(STATE_TOPIC, configs, List.of())));
+                    () -> succeeds(() -> admin.alterConfigs(ReservedNames.TRANSACTION_TOPIC, configs, List.of())));
         }
         AtomicLong values = new AtomicLong();
         for (int partition = 0; partition < PARTITIONS; partition++) {
@@ -101,7 +101,7 @@ public final class TransactionWorkload implements AutoCloseable {
      */
     public void awaitInSync(Duration limit) {
         cluster.awaitWhole(TOPIC, limit);
-        cluster.awaitWhole(STATE_TOPIC, limit);
+        cluster.awaitWhole(ReservedNames.TRANSACTION_TOPIC, limit);
     }
 
     /**

@@ -10,6 +10,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ListTransactionsRequest;
+import io.tidemark.wire.ReservedNames;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -23,7 +24,6 @@ import picocli.CommandLine.Option;
         description =
                 "List the transactional ids with the state of their latest transaction. Exits with 3 if a coordinator is offline.")
 final class TransactionList implements Callable<Integer> {
-    private static final String STATE_TOPIC = "__transaction_state";
 
     private final Session session;
 
@@ -68,7 +68,7 @@ final class TransactionList implements Callable<Integer> {
         }
         if (offline > 0) {
             session.terminal()
-                    .warn("the list is incomplete: " + offline + " partition(s) of " + STATE_TOPIC
+                    .warn("the list is incomplete: " + offline + " partition(s) of " + ReservedNames.TRANSACTION_TOPIC
                             + " have no leader; see 'tidemark cluster health'");
         }
         return offline > 0 ? ExitCode.UNHEALTHY : ExitCode.OK;
@@ -76,7 +76,7 @@ final class TransactionList implements Callable<Integer> {
 
     private static long offlineCoordinators(Admin admin) {
         try {
-            return admin.describeTopics(List.of(STATE_TOPIC)).get(0).getPartitionsList().stream()
+            return admin.describeTopics(List.of(ReservedNames.TRANSACTION_TOPIC)).get(0).getPartitionsList().stream()
                     .filter(partition -> partition.getLeader() < 0)
                     .count();
         } catch (TidemarkException e) {

@@ -8,6 +8,7 @@ import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.TransactionCall;
+import io.tidemark.wire.ReservedNames;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TransactionTopic {
     /** Its name. */
-    public static final String NAME = "__transaction_state";
+    public static final String NAME = ReservedNames.TRANSACTION_TOPIC;
 
     /** A new coordinator replays the active segment, which compaction leaves alone, so it must be small. */
     private static final String SEGMENT_BYTES = String.valueOf(4 << 20);

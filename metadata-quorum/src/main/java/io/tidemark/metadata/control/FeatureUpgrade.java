@@ -5,6 +5,7 @@ import io.tidemark.metadata.command.ClusterCommand.UpgradeFeatures;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.wire.ReservedNames;
 import java.util.List;
 
 /**
@@ -12,7 +13,6 @@ import java.util.List;
  * come back. It is never lowered: what was written since may mean nothing to the older software.
  */
 final class FeatureUpgrade {
-    private static final String TRANSACTION_TOPIC = "__transaction_state";
 
     private FeatureUpgrade() {}
 
@@ -37,10 +37,11 @@ final class FeatureUpgrade {
         if (present < FeatureLevel.TRANSACTIONS
                 && command.level() >= FeatureLevel.TRANSACTIONS
                 && cluster.before().topics().values().stream()
-                        .anyMatch(topic -> topic.name().equals(TRANSACTION_TOPIC))) {
+                        .anyMatch(topic -> topic.name().equals(ReservedNames.TRANSACTION_TOPIC))) {
             return cluster.refused(
                     ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
-                    "feature level " + FeatureLevel.TRANSACTIONS + " reserves the topic name " + TRANSACTION_TOPIC
+                    "feature level " + FeatureLevel.TRANSACTIONS + " reserves the topic name "
+                            + ReservedNames.TRANSACTION_TOPIC
                             + "; rename that topic, or delete it without a grace period");
         }
         cluster.setFeatureLevel(command.level());

@@ -10,6 +10,7 @@ import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
 import io.tidemark.client.transfer.BatchMark;
 import io.tidemark.text.Times;
+import io.tidemark.wire.ReservedNames;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,7 +26,6 @@ import java.util.stream.Collectors;
 
 /** Chooses the topics and timelines of a point in time, and checks that the backup covers it. */
 final class SourceSelection {
-    private static final String TRANSACTION_STATE = "__transaction_state";
     private static final int WINDOWS_SHOWN = 3;
     /** Topics of a healthy backup differ by one interval. */
     private static final long LAG_WARNING_MS = 60_000;
@@ -229,10 +229,10 @@ final class SourceSelection {
     /** Release 0.2.0 backs up the coordinators' state like a user's topic of that name. Only the fixed settings tell them apart. */
     private boolean isTransactionState(TopicHistory topic) {
         TopicSettings settings = topic.latest().settings();
-        return settings.name().equals(TRANSACTION_STATE)
+        return settings.name().equals(ReservedNames.TRANSACTION_TOPIC)
                 && settings.isCompacted()
                 && "false".equals(settings.configs().get("unclean.leader.election.enable"))
-                && !options.renames().containsKey(TRANSACTION_STATE);
+                && !options.renames().containsKey(ReservedNames.TRANSACTION_TOPIC);
     }
 
     private boolean isExact(TopicHistory topic, long timeMs) {

@@ -3,6 +3,7 @@ package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.DiskFullException;
 import io.tidemark.engine.log.chronicle.Volume.Purpose;
+import io.tidemark.wire.ReservedNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Gives one log disk blocks as far as the {@link Volume} allows for what the log is doing. Thread-safe. */
 final class LogSpace extends ForwardingSpace {
     /** A consumer group cannot read, and a transaction cannot end, without writing to these topics. */
-    private static final Set<String> INTERNAL_TOPICS = Set.of("__consumer_offsets", "__transaction_state");
+    private static final Set<String> INTERNAL_TOPICS = Set.of("__consumer_offsets", ReservedNames.TRANSACTION_TOPIC);
     /** A directory, a mark and a manifest. */
     private static final long NEW_LOG_BYTES = 12 << 10;
 
