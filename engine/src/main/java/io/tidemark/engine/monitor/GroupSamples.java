@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.monitor;
 
-import io.tidemark.engine.group.CommittedOffset;
 import io.tidemark.engine.group.Group;
 import io.tidemark.engine.monitor.LagQueries.Position;
 import io.tidemark.engine.observe.Metric;
@@ -21,6 +20,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes consumer lag per subscription, that is, per group and topic. The first round of queries gets each partition's range
@@ -69,7 +69,7 @@ public final class GroupSamples {
             Map<UUID, Double> lags = new HashMap<>();
             group.offsets().forEach((key, committed) -> {
                 if (committed.isPosition()) {
-                    lags.merge(key.topicId(), lag(key, committed), Double::sum);
+                    lags.merge(key.topicId(), lag(key, committed.offset()), Double::sum);
                 }
             });
             lags.forEach((topicId, lag) -> {
@@ -87,12 +87,16 @@ public final class GroupSamples {
     }
 
     /** NaN if unknown. */
-    private double lag(PartitionKey key, CommittedOffset committed) {
+    private double lag(PartitionKey key, long committed) {
         LagReading range = ranges.get(new Position(key, -1));
         return range == null
                 ? Double.NaN
-                : (double)
-                        Math.max(0, range.getHighWatermark() - Math.max(committed.offset(), range.getLogStartOffset()));
+                : (double) Math.max(0, range.getHighWatermark() - Math.max(committed, range.getLogStartOffset()));
+    }
+
+    /** Whether only transaction markers and aborted records follow the position. */
+    private static boolean holdsNoRecord(@Nullable LagReading reading) {
+        return reading != null && reading.hasAgeMs() && reading.getAgeMs() == 0;
     }
 
     private Stream<Position> unread(Subscription subscription) {
@@ -103,7 +107,8 @@ public final class GroupSamples {
                 .subMap(new PartitionKey(topicId, 0), new PartitionKey(topicId, Integer.MAX_VALUE))
                 .entrySet()
                 .stream()
-                .filter(entry -> entry.getValue().isPosition() && lag(entry.getKey(), entry.getValue()) > 0)
+                .filter(entry -> entry.getValue().isPosition()
+                        && lag(entry.getKey(), entry.getValue().offset()) > 0)
                 .map(entry -> new Position(entry.getKey(), entry.getValue().offset()));
     }
 
@@ -115,9 +120,13 @@ public final class GroupSamples {
                     .map(position -> ages.getOrDefault(position, LagReading.getDefaultInstance()))
                     .mapToDouble(reading -> reading.hasAgeMs() ? reading.getAgeMs() / 1e3 : Double.NaN)
                     .reduce(0, Math::max);
+            double unreadable = unread(subscription)
+                    .filter(position -> holdsNoRecord(ages.get(position)))
+                    .mapToDouble(position -> lag(position.key(), position.offset()))
+                    .sum();
             out.add(
                     Metric.GROUP_LAG_RECORDS,
-                    subscription.lagRecords(),
+                    subscription.lagRecords() - (long) unreadable,
                     group.groupId(),
                     subscription.topic().name());
             out.add(

@@ -161,8 +161,9 @@ public final class LagReader implements AutoCloseable {
         return ageOf(arrivalMs.getAsLong());
     }
 
+    /** At least 1, because 0 means that there is no record. */
     private OptionalLong ageOf(long arrivalMs) {
-        return arrivalMs < 0 ? OptionalLong.empty() : OptionalLong.of(Math.max(0, clock.wallMs() - arrivalMs));
+        return arrivalMs < 0 ? OptionalLong.empty() : OptionalLong.of(Math.max(1, clock.wallMs() - arrivalMs));
     }
 
     /** Call before the shards stop. It interrupts only as a last resort, because that closes a file that is being read. */

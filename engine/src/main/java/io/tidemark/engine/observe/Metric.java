@@ -162,7 +162,7 @@ public enum Metric {
     GROUP_LAG_RECORDS(
             Section.GROUP,
             "tidemark_group_lag_records",
-            "Retained offsets from the committed offset to the high watermark, summed over partitions",
+            "Retained offsets from the committed offset to the high watermark, summed over partitions with unread records",
             "group",
             "topic"),
     GROUP_LAG_SECONDS(

@@ -28,6 +28,7 @@ import org.pcollections.TreePMap;
 
 class GroupSamplesTest {
     private int queries;
+    private long recordsEnd = 100;
 
     @Test
     void sumsRetainedRecordsAndTakesTheOldest() throws Exception {
@@ -38,6 +39,16 @@ class GroupSamplesTest {
                         "group_lag_records{group=\"a\\\"\\\\\\n\",topic=\"orders\"} 95.0",
                         "group_lag_seconds{group=\"a\\\"\\\\\\n\",topic=\"orders\"} 100.0",
                         "group_lag_seconds{group=\"done\",topic=\"orders\"} 0.0");
+    }
+
+    @Test
+    void markersAndAbortedRecordsAfterTheLastRecordAreNoLag() throws Exception {
+        recordsEnd = 97;
+
+        assertThat(scrape(image(inSync(1), inSync(2)), List.of(group("done", 97, 99), group("half", 97, 96))))
+                .contains(
+                        "group_lag_records{group=\"done\",topic=\"orders\"} 0.0",
+                        "group_lag_records{group=\"half\",topic=\"orders\"} 4.0");
     }
 
     @Test
@@ -86,7 +97,7 @@ class GroupSamplesTest {
                 .forEach(query -> response.addReadings(LagReading.newBuilder()
                         .setLogStartOffset(10)
                         .setHighWatermark(100)
-                        .setAgeMs(1_000 * (100 - query.getOffset()))));
+                        .setAgeMs(query.getOffset() >= recordsEnd ? 0 : 1_000 * (100 - query.getOffset()))));
         return broker.brokerId() == 3
                 ? CompletableFuture.failedFuture(new IOException("refused"))
                 : CompletableFuture.completedFuture(response.build());
