@@ -42,7 +42,12 @@ final class LeaderWrites {
         if (!leadership.isWritable() && !sequence.isDuplicate()) {
             leadership.reject(input.replyToken(), ReplicaError.TOPIC_NOT_WRITABLE, false, out);
         } else if (sequence.error() != null) {
-            leadership.reject(input.replyToken(), sequence.error(), false, out);
+            // As in Kafka, a producer that its coordinator refuses gets that error, which says how to continue.
+            boolean asksCoordinator =
+                    input.transaction() != null && sequence.error() != ReplicaError.INVALID_PRODUCER_EPOCH;
+            if (!asksCoordinator || mayAppend.test(input, out)) {
+                leadership.reject(input.replyToken(), sequence.error(), false, out);
+            }
         } else if (sequence.isDuplicate()) {
             await(input, sequence.baseOffset(), endOfOriginal(sequence), true, out);
         } else if (isRefusedBelowMinimum(input)) {

@@ -254,7 +254,18 @@ class LeaderTransactionsTest {
                 .matches(Effect.CompleteProduce::duplicate);
         end(marker(0, 0, false));
 
-        assertOnlyRefuses(send(0, 0, VERSION_1), ReplicaError.OUT_OF_ORDER_SEQUENCE);
+        assertOnlyRefuses(leader.grant(asked(send(0, 0, VERSION_1)), 1), ReplicaError.OUT_OF_ORDER_SEQUENCE);
+    }
+
+    @Test
+    void theCoordinatorsRefusalTakesPrecedenceOverASequenceError() {
+        assertOnlyRefuses(leader.grant(asked(send(0, 3, VERSION_2)), -1), ReplicaError.INVALID_TRANSACTION_STATE);
+        assertOnlyRefuses(leader.grant(asked(send(0, 3, VERSION_2)), 0), ReplicaError.UNKNOWN_PRODUCER_ID);
+        open(0, 0);
+
+        assertOnlyRefuses(send(0, 3, VERSION_1), ReplicaError.OUT_OF_ORDER_SEQUENCE);
+        assertOnlyRefuses(leader.grant(asked(send(1, 3, VERSION_1)), -1), ReplicaError.INVALID_TRANSACTION_STATE);
+        assertThat(leader.replica.transactions().open()).hasSize(1);
     }
 
     @Test
