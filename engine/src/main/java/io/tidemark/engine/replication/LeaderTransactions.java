@@ -111,7 +111,9 @@ final class LeaderTransactions {
         if (number < 0) {
             refuse(producerId, waiting.claim::equals, ReplicaError.INVALID_TRANSACTION_STATE, nowMs, out);
         } else if (isAboveLastMarker(producerId, number)) {
-            abortAbandoned(producerId, waiting.claim, number, nowMs, out);
+            if (leadership.isWritable()) {
+                abortAbandoned(producerId, waiting.claim.producerEpoch, number, nowMs, out);
+            }
             grants.put(producerId, waiting.claim);
             parked.remove(producerId);
             waiting.inputs.forEach(input -> resume(input, nowMs, out));
@@ -127,19 +129,35 @@ final class LeaderTransactions {
     }
 
     /**
-     * A transaction that is still open when a later epoch gets a grant has lost its marker, for example in an unclean election.
-     * Its outcome is unknown, and must not become that of the granted transaction.
+     * Aborts open records that are older than the transaction with this number. They have lost their marker, so their outcome
+     * is unknown, and must not become that of the later transaction.
+     *
+     * @param lowestEpoch the lowest producer epoch that the transaction's own records can have
      */
-    private void abortAbandoned(long producerId, Claim claim, long number, long nowMs, Effects out) {
+    private void abortAbandoned(long producerId, int lowestEpoch, long number, long nowMs, Effects out) {
         ProducerTransaction known = log.producers().transactionOf(producerId);
         short epoch = log.producers().epochOf(producerId);
-        if (known.isOpen() && epoch < claim.producerEpoch && number > 0 && leadership.isWritable()) {
+        if (known.isOpen() && number > 0 && (epoch < lowestEpoch || hasLostMarker(producerId, known, number))) {
             long wallMs = log.arrivals().wallMs();
             writes.append(
                     new TransactionMarker(producerId, epoch, number - 1, false, wallMs).toBatch(known.openOffset()),
                     nowMs,
                     out);
         }
+    }
+
+    /**
+     * In version 1 consecutive transactions share an epoch, and the log does not hold an open transaction's number. But a number
+     * is also a time, after the previous transaction's markers were acknowledged. That evidence depends on clocks, so it counts
+     * only where a marker can have been lost.
+     */
+    private boolean hasLostMarker(long producerId, ProducerTransaction open, long number) {
+        long arrivalMs = log.producers().lastArrivalMsOf(producerId);
+        return log.epochs().leaderEpochAt(open.openOffset())
+                        < leadership.assignment().lastUncleanLeaderEpoch()
+                && log.transactions().lastEndedNumber(producerId) < number - 1
+                && arrivalMs >= 0
+                && arrivalMs < number;
     }
 
     private boolean isAboveLastMarker(long producerId, long number) {
@@ -168,12 +186,6 @@ final class LeaderTransactions {
     void onMarker(MarkerInput input, long nowMs, Effects out) {
         TransactionMarker marker = input.marker();
         ProducerTransaction known = log.producers().transactionOf(marker.producerId());
-        ProduceInput write = new ProduceInput(
-                input.replyToken(),
-                marker.toBatch(known.openOffset()),
-                ProduceInput.ACKS_ALL,
-                OptionalInt.empty(),
-                input.deadlineMs());
         // Only the leader that granted the open transaction knows its number, and can tell a delayed marker from its
         // own.
         ReplicaError fenced = LeaderWrites.fence(input.leaderEpoch(), leadership.leaderEpoch);
@@ -181,7 +193,7 @@ final class LeaderTransactions {
             leadership.reject(input.replyToken(), fenced, false, out);
         } else if (!isAboveLastMarker(marker.producerId(), marker.number())) {
             // As for any duplicate, the original may not be committed yet (guard G11).
-            writes.await(write, known.markerOffset(), known.markerOffset() + 1, true, out);
+            writes.await(writeOf(input), known.markerOffset(), known.markerOffset() + 1, true, out);
         } else if (!log.transactions().isOpen(known) && !(leadership.isWritable() && input.hasRoom())) {
             refuseOvertaken(marker, nowMs, out);
             skip(input, nowMs, out);
@@ -192,9 +204,24 @@ final class LeaderTransactions {
             leadership.reject(input.replyToken(), ReplicaError.NOT_ENOUGH_REPLICAS, false, out);
         } else {
             grants.remove(marker.producerId());
-            writes.append(write, nowMs, out);
+            if (marker.isCommit()) {
+                // In version 2 the marker's epoch is one above that of its records.
+                abortAbandoned(marker.producerId(), marker.producerEpoch() - 1, marker.number(), nowMs, out);
+            }
+            writes.append(writeOf(input), nowMs, out);
             refuseOvertaken(marker, nowMs, out);
         }
+    }
+
+    private ProduceInput writeOf(MarkerInput input) {
+        long firstOffset =
+                log.producers().transactionOf(input.marker().producerId()).openOffset();
+        return new ProduceInput(
+                input.replyToken(),
+                input.marker().toBatch(firstOffset),
+                ProduceInput.ACKS_ALL,
+                OptionalInt.empty(),
+                input.deadlineMs());
     }
 
     /**

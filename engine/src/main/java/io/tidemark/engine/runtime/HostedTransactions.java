@@ -182,7 +182,10 @@ final class HostedTransactions extends HostedCoordinator<StateRecord, Transactio
         caller.deliver(
                 marker,
                 () -> generation == sentIn,
-                () -> guarded(() -> coordinator.onMarkerWritten(id, marker, nowMs(), wallMs(), effects::add)),
+                timeMs -> guarded(() -> {
+                    coordinator.onParticipantClock(timeMs, wallMs());
+                    coordinator.onMarkerWritten(id, marker, nowMs(), wallMs(), effects::add);
+                }),
                 () -> guarded(() -> coordinator.onMarkerDeferred(id, marker, nowMs(), wallMs(), effects::add)));
     }
 

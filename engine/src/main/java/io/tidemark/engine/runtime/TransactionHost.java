@@ -332,7 +332,12 @@ public final class TransactionHost implements ImageListener {
     public void serve(TransactionCall call, Consumer<TransactionResult> done) {
         switch (call.getKindCase()) {
             case GRANT -> request(FairShare.EXEMPT, toRequest(call.getGrant()), done);
-            case MARKER -> participants.write(call.getMarker(), done);
+            case MARKER ->
+                participants.write(
+                        call.getMarker(),
+                        result -> done.accept(result.toBuilder()
+                                .setTimeMs(parts.clock().wallMs())
+                                .build()));
             case ABORT -> {
                 AbortTransactionRequest abort = call.getAbort();
                 ProducerEpoch producer = abort.hasProducer() ? abort.getProducer() : null;

@@ -39,6 +39,7 @@ final class TransactionRules {
 
     private final TransactionSettings settings;
     private final LongSupplier producerIds;
+    private long lowestNumber;
 
     /**
      * What follows from a request.
@@ -62,6 +63,11 @@ final class TransactionRules {
     TransactionRules(TransactionSettings settings, LongSupplier producerIds) {
         this.settings = settings;
         this.producerIds = producerIds;
+    }
+
+    /** Transactions that begin from now on get higher numbers. */
+    void numberAbove(long number) {
+        lowestNumber = Math.max(lowestNumber, number + 1);
     }
 
     Step decide(@Nullable TransactionRecord record, TransactionRequest request, long wallMs) {
@@ -146,7 +152,7 @@ final class TransactionRules {
         if (!isOpen(record)) {
             // Participants refuse a number that has ended, so it must rise even if this record's successors were lost.
             next.setState(TRANSACTION_STATE_ONGOING)
-                    .setNumber(Math.max(record.getNumber() + 1, wallMs))
+                    .setNumber(Math.max(record.getNumber() + 1, Math.max(wallMs, lowestNumber)))
                     .setStartTimeMs(wallMs)
                     .clearPrevious()
                     .setForced(false);
