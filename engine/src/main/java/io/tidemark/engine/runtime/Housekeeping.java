@@ -103,7 +103,9 @@ final class Housekeeping {
                     if (compaction != null) {
                         host.compact(
                                 compaction.keepingTombstonesFrom(firstKeptTombstone(host.state())),
-                                MirrorCuts.visibility(image.get(), key),
+                                host.state().role() == ReplicaState.Role.LEADER
+                                        ? MirrorCuts.visibility(image.get(), key)
+                                        : MirrorCuts.followerVisibility(image.get(), key),
                                 wallMs,
                                 cleaner);
                     }
