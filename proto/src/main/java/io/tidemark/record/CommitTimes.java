@@ -45,6 +45,14 @@ public final class CommitTimes {
                         | (RecordBatch.baseSequence(batch) & Integer.MAX_VALUE);
     }
 
+    /** Whether a batch has records of a producer and no trace of a transaction, as compaction leaves a producer's last batches. */
+    public static boolean mayBeLost(ByteBuffer batch) {
+        return RecordBatch.count(batch) > 0
+                && RecordBatch.producerId(batch) >= 0
+                && !RecordBatch.isTransactional(batch)
+                && of(batch) == NONE;
+    }
+
     /** The batch without its commit time: a copy if it has one. */
     public static ByteBuffer without(ByteBuffer batch) {
         if (of(batch) == NONE) {

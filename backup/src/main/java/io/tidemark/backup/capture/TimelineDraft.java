@@ -2,6 +2,7 @@
 package io.tidemark.backup.capture;
 
 import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.Gap;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.source.BackupSource;
@@ -114,11 +115,14 @@ final class TimelineDraft {
     /** Returns the batches to store. */
     List<ArrivedBatch> append(BackupSource.Records read, boolean compacted, long nowMs) {
         List<ArrivedBatch> stored = new ArrayList<>(read.batches().size());
+        boolean lacksOnlyTimes = read.cleanedEndOffset() > 0
+                && read.batches().stream().map(ArrivedBatch::batch).noneMatch(TimelineDraft::isSparse);
         for (ArrivedBatch arrived : read.batches()) {
             ByteBuffer batch = CompactedBatches.clip(arrived.batch(), endOffset);
-            boolean sparse = RecordBatch.count(batch) <= RecordBatch.lastOffsetDelta(batch);
+            boolean sparse = isSparse(batch);
+            boolean undated = lacksOnlyTimes && CommitTimes.mayBeLost(batch);
             // A topic may have been compacted before the backup first saw its configs.
-            if (sparse && (compacted || baseBytes < 0) && read.cleanedEndOffset() > endOffset) {
+            if ((sparse || undated) && (compacted || baseBytes < 0) && read.cleanedEndOffset() > endOffset) {
                 gaps.openCompacted(endOffset, read.cleanedEndOffset(), completeUntilMs + 1);
             }
             if (endOffset == 0 && fromMs == 0 && !sparse) {
@@ -143,6 +147,10 @@ final class TimelineDraft {
             baseBytes = bytes;
         }
         return stored;
+    }
+
+    private static boolean isSparse(ByteBuffer batch) {
+        return RecordBatch.count(batch) <= RecordBatch.lastOffsetDelta(batch);
     }
 
     /** Takes the result of {@link #append}. Pending offsets may still commit with an earlier time, so they hold the timeline back. */
@@ -193,6 +201,18 @@ final class TimelineDraft {
         }
     }
 
+    /** By its coordinator's clock, a record that replaced a compacted one can commit after its marker has arrived. */
+    private Gap untilCommitted(Gap gap) {
+        if (latenessMs < 0
+                || gap.cause() != Gap.Cause.COMPACTED
+                || GapList.isOpen(gap)
+                || origin.gaps().contains(gap)) {
+            return gap;
+        }
+        Window affected = new Window(gap.affected().firstMs(), gap.affected().lastMs() + CommitTimes.CLOCK_ERROR_MS);
+        return new Gap(gap.cause(), gap.startOffset(), gap.endOffset(), affected);
+    }
+
     Timeline toTimeline() {
         Timeline.Resume resume = new Timeline.Resume(
                 leaderEpoch,
@@ -215,7 +235,7 @@ final class TimelineDraft {
                 endOffset,
                 approximateEndOffset,
                 completeUntilMs,
-                gaps.toList(),
+                gaps.toList().stream().map(this::untilCommitted).toList(),
                 resume);
     }
 }

@@ -85,6 +85,50 @@ class RestoreTransactionsTest {
     }
 
     @Test
+    void noTimeIsRestorableUntilTheReplacementOfACompactedRecordHasCommitted() {
+        debits.configs.put("cleanup.policy", "compact");
+        source.backUp();
+        commit(begin(1), source.nowMs());
+        Open replacement = begin(2);
+        long commitMs = source.nowMs() + CommitTimes.CLOCK_ERROR_MS - 10;
+        commit(replacement, commitMs);
+        debits.compactFirstBatch();
+        source.shiftClock(1_000);
+
+        assertRestorableOnlyAfter(commitMs, "credits1", "debits2", "credits2");
+    }
+
+    @Test
+    void norUntilATransactionWhoseCommitTimeWasCompactedAwayHasEnded() {
+        debits.configs.put("cleanup.policy", "compact");
+        source.backUp();
+        Open transaction = begin(1);
+        source.shiftClock(500);
+        long commitMs = source.nowMs();
+        commit(transaction, commitMs);
+        RecordBatch.setProducer(transaction.batches.get(0), 1, (short) 0, 0);
+        writePlain(0);
+        debits.logs.get(0).cleanedEnd = 2;
+        source.shiftClock(1_000);
+
+        assertRestorableOnlyAfter(commitMs, "debits1", "plain0", "credits1");
+    }
+
+    private void assertRestorableOnlyAfter(long commitMs, String... keys) {
+        source.backUp();
+        RestoreOptions before = RestoreOptions.defaults().withTime(commitMs - 1);
+
+        assertThat(Restore.prepare(source.repository(), new TargetModel(), before)
+                        .plan()
+                        .problems())
+                .anyMatch(line -> line.contains("compacted before the backup read them"));
+        assertThat(warnings(before.with(RestoreOptions.Flag.ALLOW_GAPS)))
+                .anyMatch(line -> line.contains("restored in part"));
+        assertThat(warnings(RestoreOptions.defaults())).isEmpty();
+        assertThat(keys(restore(RestoreOptions.defaults()))).containsExactlyInAnyOrder(keys);
+    }
+
+    @Test
     void pendingOffsetsHoldTheRecoveryPointBackAcrossRuns() {
         writePlain(0);
         source.backUp();

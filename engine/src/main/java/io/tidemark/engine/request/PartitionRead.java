@@ -211,6 +211,12 @@ final class PartitionRead {
             transferInfo = keepBatches ? TransferInfos.of(slice, limits) : TransferInfos.at(fetchOffset(), limits);
             transferInfo.setCompactedEndOffset(compactedEndOffset).setBrokerStartedMs(startedMs);
             transferInfo.setHasTransactions(topics.hasTransactions(key()));
+            if (keepBatches
+                    && transferInfo.getHasTransactions()
+                    && TransferInfos.mayLackCommitTimes(
+                            slice.buffers(), compactedEndOffset, slice.endOffset() >= limits.highWatermark())) {
+                transferInfo.setCleanedEndOffset(limits.logEndOffset());
+            }
             transferInfo.setMayEndInTransaction(found != null && found.mayEndInTransaction());
         }
         batches = ByteString.EMPTY;

@@ -4,8 +4,13 @@ package io.tidemark.engine.request;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.record.ArrivalStamp;
+import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.TransferInfo;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 
 /** Describes a read for a backup or a mirror. */
 final class TransferInfos {
@@ -39,5 +44,26 @@ final class TransferInfos {
             }
         });
         return info;
+    }
+
+    /**
+     * Whether a stored batch may be of a transaction without showing it. Compaction leaves no commit time in a batch whose sequence
+     * its producer still needs, and only the marker that follows tells it from a plain one.
+     *
+     * @param reachesEnd whether no committed batch follows these
+     */
+    static boolean mayLackCommitTimes(List<ByteBuffer> batches, long compactedEndOffset, boolean reachesEnd) {
+        Set<Long> producers = new HashSet<>();
+        for (ByteBuffer batch : batches) {
+            if (CommitTimes.mayBeLost(batch)) {
+                if (!reachesEnd && RecordBatch.baseOffset(batch) < compactedEndOffset) {
+                    return true;
+                }
+                producers.add(RecordBatch.producerId(batch));
+            } else if (RecordBatch.isControl(batch) && producers.contains(RecordBatch.producerId(batch))) {
+                return true;
+            }
+        }
+        return false;
     }
 }

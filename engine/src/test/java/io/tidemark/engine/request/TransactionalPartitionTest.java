@@ -277,6 +277,32 @@ class TransactionalPartitionTest {
     }
 
     @Test
+    void aTransferReportsABatchThatHasLostItsCommitTime() {
+        write(1);
+        end(1, true);
+        assertThat(fetch(from(0).setTransfer(true)).getTransfer().getCleanedEndOffset())
+                .isZero();
+        List<ByteBuffer> stored = batches(fetch(from(0).setRawBatches(true)));
+        ByteBuffer data = stored.get(0);
+        assertThat(TransferInfos.mayLackCommitTimes(List.of(data), 1, false)).isFalse();
+
+        RecordBatch.setTransactional(data, false);
+
+        assertThat(TransferInfos.mayLackCommitTimes(stored, 0, true))
+                .as("followed by its marker")
+                .isTrue();
+        assertThat(TransferInfos.mayLackCommitTimes(List.of(data), 1, false))
+                .as("its marker may be in the next response")
+                .isTrue();
+        assertThat(TransferInfos.mayLackCommitTimes(List.of(data), 1, true))
+                .as("of a producer without transactions")
+                .isFalse();
+        assertThat(TransferInfos.mayLackCommitTimes(List.of(data), 0, false))
+                .as("not compacted")
+                .isFalse();
+    }
+
+    @Test
     void oneGrantCoversATransactionWhichIsListedWhileOpen() {
         write(1);
         write(1);

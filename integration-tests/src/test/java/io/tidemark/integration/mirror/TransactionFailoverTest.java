@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.integration.mirror;
 
+import io.tidemark.record.CommitTimes;
 import static io.tidemark.integration.mirror.LinkSite.eventually;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -181,6 +182,47 @@ class TransactionFailoverTest {
             });
             assertThat(values).containsExactly("whole", "local");
         }
+    }
+
+    @Test
+    @Tag("full")
+    void aFailoverKeepsNoTransactionThatTheSourceHasCompactedInPart() {
+        east.create(INPUT.topic(), "first", "second", "third");
+        east.create(CREDITS.topic());
+        east.admin.createTopic(
+                DEBITS.topic(),
+                1,
+                0,
+                Map.of("cleanup.policy", "compact", "segment.ms", "1", "min.cleanable.dirty.ratio", "0.0"));
+        west.mirrors.create(east.spec("bank").build());
+        try (TransactionalProducer teller = producer("teller");
+                TransactionalProducer stuck = producer("stuck")) {
+            transfer(teller, "whole", 1);
+            west.awaitCommitted(GROUP, INPUT.topic(), 1);
+            west.pause("bank");
+            transfer(teller, "replaced", 2);
+            long laterMs = System.currentTimeMillis() + 2 * CommitTimes.CLOCK_ERROR_MS;
+            eventually(() -> assertThat(System.currentTimeMillis()).isGreaterThan(laterMs));
+            east.write(CREDITS.topic(), "plain");
+            stuck.begin();
+            stuck.send(LinkSite.record(CREDITS.topic(), "open")).join();
+            transfer(teller, "replacement", 3);
+            eventually(() -> {
+                east.write(DEBITS.topic(), "filler");
+                assertThat(read(east, DEBITS)).doesNotContain("replaced");
+            });
+            long caughtUpMs = System.currentTimeMillis() + 2_000;
+            west.mirrors.resume("bank");
+            eventually(() -> assertThat(west.mirrors.describe("bank").getPartitionsList())
+                    .allMatch(copy -> copy.getCopiedUntilMs()
+                            >= (copy.getTopic().equals(CREDITS.topic()) ? laterMs : caughtUpMs)));
+
+            west.mirrors.failover("bank");
+        }
+
+        assertThat(read(west, CREDITS)).containsExactly("whole", "plain");
+        assertThat(read(west, DEBITS)).containsOnly("whole", "filler");
+        assertThat(west.committed(GROUP, INPUT.topic())).isOne();
     }
 
     private void tear(TransactionalProducer stuck) {

@@ -163,7 +163,8 @@ final class CutFollower implements AutoCloseable {
             return;
         }
         MirrorDescription mirror = descriptions.describe(target.image(), link);
-        long copiedMs = Cuts.copiedUntilMs(mirror, target.broker().clock().wallMs());
+        long wallMs = target.broker().clock().wallMs();
+        long copiedMs = Cuts.copiedUntilMs(mirror, wallMs);
         long timeMs = Math.min(copiedMs, readOffsets(link, copiedMs));
         OffsetsAtCut offsets = reading == null ? new OffsetsAtCut(0) : reading.offsets();
         Map<GroupOffsetKey, GroupOffsetValue> due = offsets.dueBy(timeMs);
@@ -171,9 +172,13 @@ final class CutFollower implements AutoCloseable {
         // A cut is a metadata entry, so it stays while no transaction waits for it.
         boolean isAwaited = !due.isEmpty()
                 || stored.getTimeMs() != committedMs
+                || Cuts.isTornAt(mirror, stored.getTimeMs(), wallMs)
                 || !problem.equals(stored.getOffsetsProblem())
                 || mirror.getPartitionsList().stream().anyMatch(MirrorPartitionStatus::getBeyondCut);
-        if (!isAwaited || timeMs <= stored.getTimeMs() || !offsets.canMoveTo(timeMs)) {
+        if (!isAwaited
+                || timeMs <= stored.getTimeMs()
+                || !offsets.canMoveTo(timeMs)
+                || Cuts.isTornAt(mirror, timeMs, wallMs)) {
             return;
         }
         TopicSync sync = TopicSync.of(target.image(), link, source.topics());

@@ -175,6 +175,7 @@ final class LinkDescriptions {
                 .setTopicId(Uuids.toBytes(topic.topicId()))
                 .setPartition(number)
                 .setSourceTopic(topic.status().getOrigins(0).getTopic())
-                .addAllGaps(row.getGapsList());
+                .addAllGaps(row.getGapsList())
+                .setTornCuts(row.getTornCuts());
     }
 }

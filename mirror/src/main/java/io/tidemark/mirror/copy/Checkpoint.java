@@ -2,6 +2,7 @@
 package io.tidemark.mirror.copy;
 
 import io.tidemark.engine.request.WireIds;
+import io.tidemark.v1.MirrorCutRange;
 import io.tidemark.v1.MirrorGap;
 import io.tidemark.v1.MirrorPartitionRecord;
 import io.tidemark.v1.MirrorPartitionRecordOrBuilder;
@@ -115,6 +116,10 @@ final class Checkpoint {
 
     void putCutFrom(long offset) {
         change().setCutFromOffset(offset);
+    }
+
+    void putTornCuts(MirrorCutRange range) {
+        change().setTornCuts(range);
     }
 
     /** A failover searches the log from this offset, so it is saved more often than other progress. */

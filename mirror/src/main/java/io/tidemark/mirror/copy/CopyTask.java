@@ -10,6 +10,7 @@ import io.tidemark.mirror.source.SourcePartition;
  * @param topic the local topic's name
  * @param owner the local topic's owner
  * @param tombstoneRetentionMs {@code delete.retention.ms} of a compacted topic; otherwise {@link Long#MAX_VALUE}
+ * @param chained whether the source topic was itself a mirror when the copy began
  */
 public record CopyTask(
         PartitionKey key,
@@ -18,7 +19,20 @@ public record CopyTask(
         String owner,
         SourcePartition source,
         long tombstoneRetentionMs,
-        Fork fork) {
+        Fork fork,
+        boolean chained) {
+    /** For a source topic that is an original. */
+    public CopyTask(
+            PartitionKey key,
+            String topic,
+            int leaderEpoch,
+            String owner,
+            SourcePartition source,
+            long tombstoneRetentionMs,
+            Fork fork) {
+        this(key, topic, leaderEpoch, owner, source, tombstoneRetentionMs, fork, false);
+    }
+
     /**
      * Where a switchover turned the local log into a mirror.
      *

@@ -87,6 +87,11 @@ final class CutProgress {
         }
     }
 
+    /** The link's cut; negative unless it applies to this partition. */
+    long cutMs() {
+        return fromOffset < 0 ? -1 : cutMs;
+    }
+
     long fromOffset() {
         return fromOffset;
     }

@@ -99,7 +99,8 @@ public record LinkPlan(
                         topic.status().getOwner(),
                         new SourcePartition(origin.getTopic(), sourceId, number),
                         retentionMs,
-                        fork(topic, number)));
+                        fork(topic, number),
+                        topic.status().getOriginsCount() > 1));
             }
         }
         return tasks;

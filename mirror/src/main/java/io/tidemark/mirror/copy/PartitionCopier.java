@@ -32,6 +32,7 @@ final class PartitionCopier {
     private final HistoryCheck continuity = new HistoryCheck();
     private final LocalEnd localEnd;
     private final CutProgress cut;
+    private final TornCuts torn;
     private final Standstill standstill = new Standstill();
     private final EarlierRecords earlier = new EarlierRecords();
     private final Retry source = new Retry(CopyState.STARTING);
@@ -73,6 +74,7 @@ final class PartitionCopier {
         this.checkpoint = new Checkpoint(task, stored, respondedMs);
         this.queue = new ImportQueue(task);
         this.cut = new CutProgress(checkpoint.row(), clock.wallMs());
+        this.torn = new TornCuts(checkpoint);
         this.recoveryPoint = new RecoveryPoint(checkpoint.row().getCompleteUntilMs());
         this.sourceEndOffset =
                 checkpoint.row().hasSourceEndOffset() ? checkpoint.row().getSourceEndOffset() : -1;
@@ -294,19 +296,21 @@ final class PartitionCopier {
         highestSourceEndOffset = Math.max(highestSourceEndOffset, sourceEndOffset);
         SourceRead.History history = records.history();
         long sequence = checkpoint.row().getSequence();
-        int accepted = accept(batches, history, answered.sentWallMs());
+        List<ByteBuffer> accepted = batches.subList(0, accept(batches, history, answered.sentWallMs()));
         cut.onFetched(batches, history, queue.endOffset(), checkpoint, clock.wallMs());
+        if (history != null && cut.cutMs() >= 0) {
+            torn.onFetched(task, records, accepted, queue.endOffset(), recoveryPoint.completeUntilMs(), cut.cutMs());
+        }
         if (checkpoint.row().getSequence() != sequence) {
             requiredSequence = checkpoint.row().getSequence();
         }
-        for (ImportRequest.Builder chunk :
-                ImportChunks.of(records, batches.subList(0, accepted), limits.chunkBytes(), suspectEndOffset)) {
+        for (ImportRequest.Builder chunk : ImportChunks.of(records, accepted, limits.chunkBytes(), suspectEndOffset)) {
             queue.add(chunk, requiredSequence, answered.buffer());
         }
-        Marks.last(batches.subList(0, accepted), history).ifPresent(continuity::onCopied);
+        Marks.last(accepted, history).ifPresent(continuity::onCopied);
         if (history == null) {
             recoveryPoint.mark(highestSourceEndOffset, answered.sentWallMs());
-        } else if (history.completeUntilMs() > 0 && accepted == batches.size()) {
+        } else if (history.completeUntilMs() > 0 && accepted.size() == batches.size()) {
             // The cap keeps a source whose clock is ahead from hiding an outage.
             recoveryPoint.mark(queue.endOffset(), Math.min(history.completeUntilMs(), clock.wallMs()));
         }

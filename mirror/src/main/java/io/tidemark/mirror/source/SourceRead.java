@@ -63,13 +63,25 @@ public sealed interface SourceRead {
      * @param completeUntilMs all later batches arrive after this time; 0 if unknown
      * @param compactedEndOffset values that were replaced or deleted below this offset had been removed before the read
      * @param hasTransactions whether the partition may get batches with a commit time
+     * @param lacksRecords whether a stored batch may have lost records, or its commit time, to compaction or an earlier copy
      */
     record History(
             List<Long> arrivalTimesMs,
             long approximateEndOffset,
             long completeUntilMs,
             long compactedEndOffset,
-            boolean hasTransactions) {
+            boolean hasTransactions,
+            boolean lacksRecords) {
+        /** Of complete batches. */
+        public History(
+                List<Long> arrivalTimesMs,
+                long approximateEndOffset,
+                long completeUntilMs,
+                long compactedEndOffset,
+                boolean hasTransactions) {
+            this(arrivalTimesMs, approximateEndOffset, completeUntilMs, compactedEndOffset, hasTransactions, false);
+        }
+
         /** Of a cluster without transactions. */
         public History(
                 List<Long> arrivalTimesMs, long approximateEndOffset, long completeUntilMs, long compactedEndOffset) {

@@ -27,7 +27,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Decides how far a link's cut can move, and what a switch can promise about transactions. */
 public final class Cuts {
@@ -43,11 +45,26 @@ public final class Cuts {
      * transaction commits, so this is the time up to which all are complete, less the clock error.
      */
     public static long copiedUntilMs(MirrorDescription mirror, long wallMs) {
-        return mirror.getPartitionsList().stream()
-                .filter(partition -> !isBypassed(mirror.getLink(), partition, wallMs))
+        long timeMs = awaited(mirror, wallMs)
                 .mapToLong(partition -> Math.max(0, partition.getCopiedUntilMs() - CommitTimes.CLOCK_ERROR_MS))
                 .min()
                 .orElse(0);
+        return isTornAt(mirror, timeMs, wallMs) ? 0 : timeMs;
+    }
+
+    /** Whether the cut must skip a time, because the source has compacted part of a transaction before it was copied. */
+    public static boolean isTornAt(MirrorDescription mirror, long timeMs, long wallMs) {
+        return awaited(mirror, wallMs).anyMatch(partition -> isTornAt(partition, timeMs));
+    }
+
+    private static boolean isTornAt(MirrorPartitionStatus partition, long timeMs) {
+        return partition.getTornCuts().getAfterMs() < timeMs
+                && timeMs < partition.getTornCuts().getBeforeMs();
+    }
+
+    private static Stream<MirrorPartitionStatus> awaited(MirrorDescription mirror, long wallMs) {
+        return mirror.getPartitionsList().stream()
+                .filter(partition -> !isBypassed(mirror.getLink(), partition, wallMs));
     }
 
     /** Whether a description has every partition of a later listing of the source, except those that cannot be copied. */
@@ -149,6 +166,10 @@ public final class Cuts {
         if (!uncopied.isEmpty()) {
             plan.addWarnings(TORN + "the mirror could not copy " + named(uncopied) + ".");
         }
+        List<String> trimmed = partitions(mirror, partition -> partition.getGapsCount() > 0);
+        if (!trimmed.isEmpty()) {
+            plan.addWarnings(TORN + "the source deleted records of " + named(trimmed) + " before they were copied.");
+        }
         if (spec.getSkipGroups() || spec.getGroupsCount() + spec.getExcludeGroupsCount() > 0) {
             plan.addWarnings(
                     "An application whose group this mirror does not select can skip or repeat the input of its transactions.");
@@ -168,14 +189,18 @@ public final class Cuts {
         MirrorCut cut = MirrorCuts.of(image, mirror.getLink().getSpec().getName());
         plan.addSteps("Drop the copied records of transactions that committed after the recovery point.");
         // The state says nothing here: once the source is lost, every partition is retrying.
-        List<String> behind = mirror.getPartitionsList().stream()
-                .filter(partition -> cut.getTimeMs() > 0
-                        && partition.getCopiedUntilMs() - CommitTimes.CLOCK_ERROR_MS < cut.getTimeMs())
-                .map(partition -> partition.getTopic() + "-" + partition.getPartition())
-                .toList();
+        List<String> behind = partitions(
+                mirror,
+                partition -> cut.getTimeMs() > 0
+                        && partition.getCopiedUntilMs() - CommitTimes.CLOCK_ERROR_MS < cut.getTimeMs());
         if (!behind.isEmpty()) {
             plan.addWarnings(
                     TORN + "the copy of " + named(behind) + " is behind the others, or its progress is unknown.");
+        }
+        List<String> compacted = partitions(mirror, partition -> isTornAt(partition, cut.getTimeMs()));
+        if (!compacted.isEmpty()) {
+            plan.addWarnings(TORN + "the source compacted records of " + named(compacted)
+                    + " before they were copied, and the mirror has not caught up since.");
         }
         boolean chained = Links.topicsOf(image, mirror.getLink()).stream()
                 .anyMatch(topic -> topic.status().getOriginsCount() > 1);
@@ -203,6 +228,13 @@ public final class Cuts {
                     + " begin with the first transaction that the failover dropped. This cluster may have some of the"
                     + " later ones, at the same offsets. Compare them before you replay any, or you duplicate them.");
         }
+    }
+
+    private static List<String> partitions(MirrorDescription mirror, Predicate<MirrorPartitionStatus> condition) {
+        return mirror.getPartitionsList().stream()
+                .filter(condition)
+                .map(partition -> partition.getTopic() + "-" + partition.getPartition())
+                .toList();
     }
 
     private static String named(List<String> names) {

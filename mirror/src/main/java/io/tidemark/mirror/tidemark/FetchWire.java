@@ -97,7 +97,8 @@ public final class FetchWire {
                         info.getApproximateEndOffset(),
                         info.getCompleteUntilMs(),
                         info.getCompactedEndOffset(),
-                        info.getHasTransactions()),
+                        info.getHasTransactions(),
+                        info.getCleanedEndOffset() > 0),
                 ReadSession.of(connection, info),
                 read.hasLastStableOffset() ? read.getLastStableOffset() : read.getHighWatermark());
     }

@@ -41,6 +41,7 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
     int frozenBroker = -2;
     boolean keepsHistory;
     boolean confirmsCompleteness;
+    boolean hasTransactions;
     boolean quorumDown;
     long roundTripMs = 2;
     double importLoss;
@@ -142,7 +143,16 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
                     bytes == 0,
                     keepsHistory
                             ? new SourceRead.History(
-                                    List.of(), 0, confirmsCompleteness ? wallMs() : 0, log.compactedEnd)
+                                    List.of(),
+                                    0,
+                                    confirmsCompleteness
+                                                    && position.offset() >= log.stableOffset()
+                                                    && log.stableOffset() == log.end
+                                            ? wallMs()
+                                            : 0,
+                                    log.compactedEnd,
+                                    hasTransactions,
+                                    position.offset() < log.sparseEnd)
                             : null);
             bytes += read instanceof SourceRead.Records records
                     ? records.batches().remaining()

@@ -29,6 +29,9 @@ final class ModelLog {
     long start;
     long end;
     long compactedEnd;
+    /** Batches below it lack records, even while the pass that removed them is still running. */
+    long sparseEnd;
+
     long completeUntilMs;
     int epoch;
     int restarts;

@@ -22,7 +22,9 @@ import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.v1.MirrorCut;
 import io.tidemark.v1.MirrorCutOffset;
+import io.tidemark.v1.MirrorCutRange;
 import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorGap;
 import io.tidemark.v1.MirrorPartitionRecord;
 import io.tidemark.v1.MirrorPartitionState;
 import io.tidemark.v1.MirrorPartitionStatus;
@@ -363,6 +365,52 @@ class CutsTest {
                 .setTopic(topic)
                 .setState(state)
                 .setCopiedUntilMs(copiedUntilMs)
+                .build();
+    }
+
+    @Test
+    void theCutSkipsTheTimesAtWhichCompactionHasTornACopy() {
+        MirrorPartitionStatus slow = status("u", MIRROR_PARTITION_STATE_COPYING, CUT_MS + CommitTimes.CLOCK_ERROR_MS);
+
+        assertThat(copiedUntil(slow, tornBetween(CUT_MS - 1, CUT_MS + 1))).isZero();
+        assertThat(copiedUntil(slow, tornBetween(CUT_MS - 1, CUT_MS))).isEqualTo(CUT_MS);
+        assertThat(copiedUntil(slow, tornBetween(CUT_MS, Long.MAX_VALUE))).isEqualTo(CUT_MS);
+        assertThat(copiedUntil(
+                        slow,
+                        tornBetween(0, Long.MAX_VALUE).toBuilder()
+                                .setState(MIRROR_PARTITION_STATE_STOPPED)
+                                .setCopiedUntilMs(1)
+                                .build()))
+                .as("a stopped copy never gets past them")
+                .isEqualTo(CUT_MS);
+    }
+
+    @Test
+    void thePlanWarnsOfCompactionOnlyWhileTheCutLiesInSuchATime() {
+        beginCut();
+
+        assertThat(warnings(spec -> {}, tornBetween(-1, CUT_MS + 1)))
+                .singleElement()
+                .asString()
+                .contains("torn", "compacted", "t-0");
+        assertThat(warnings(spec -> {}, tornBetween(-1, CUT_MS))).isEmpty();
+        assertThat(warnings(spec -> {}, tornBetween(CUT_MS, Long.MAX_VALUE))).isEmpty();
+    }
+
+    @Test
+    void thePlanSaysThatRecordsDeletedBeforeTheCopyTearTransactions() {
+        MirrorPartitionStatus trimmed = status("t", MIRROR_PARTITION_STATE_COPYING, 2 * CUT_MS).toBuilder()
+                .addGaps(MirrorGap.newBuilder().setEndOffset(3))
+                .build();
+        assertThat(warnings(spec -> {}, trimmed)).as("without transactions").isEmpty();
+
+        beginCut();
+        assertThat(warnings(spec -> {}, trimmed)).singleElement().asString().contains("torn", "deleted", "t-0");
+    }
+
+    private static MirrorPartitionStatus tornBetween(long afterMs, long beforeMs) {
+        return status("t", MIRROR_PARTITION_STATE_COPYING, 2 * CUT_MS).toBuilder()
+                .setTornCuts(MirrorCutRange.newBuilder().setAfterMs(afterMs).setBeforeMs(beforeMs))
                 .build();
     }
 }
