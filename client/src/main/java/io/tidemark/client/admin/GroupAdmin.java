@@ -23,6 +23,14 @@ public interface GroupAdmin extends AutoCloseable {
     List<GroupListing> listGroups();
 
     /**
+     * As {@link #listGroups}, with digests that equal those of {@link #describeGroup} while a group's offsets stay the same. Brokers
+     * that compute none return 0.
+     */
+    default List<GroupListing> listGroupsWithDigests() {
+        return listGroups();
+    }
+
+    /**
      * Whether {@link #listGroups} leaves out a group with members because the caller may not describe it. Brokers reveal this from
      * release 0.3.0, and only to a caller that may describe the cluster.
      */

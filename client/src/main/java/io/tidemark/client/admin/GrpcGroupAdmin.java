@@ -63,24 +63,35 @@ final class GrpcGroupAdmin implements GroupAdmin {
 
     @Override
     public List<GroupListing> listGroups() {
+        return groups(false);
+    }
+
+    @Override
+    public List<GroupListing> listGroupsWithDigests() {
+        return groups(true);
+    }
+
+    private List<GroupListing> groups(boolean withDigests) {
         List<GroupListing> groups = new ArrayList<>();
-        listings().forEach(listing -> groups.addAll(listing.getGroupsList()));
+        listings(withDigests).forEach(listing -> groups.addAll(listing.getGroupsList()));
         groups.sort(Comparator.comparing(GroupListing::getGroupId));
         return groups;
     }
 
     @Override
     public boolean hidesActiveGroups() {
-        return listings().stream().anyMatch(ListGroupsResponse::getHidesActiveGroups);
+        return listings(false).stream().anyMatch(ListGroupsResponse::getHidesActiveGroups);
     }
 
-    private List<ListGroupsResponse> listings() {
+    private List<ListGroupsResponse> listings(boolean withDigests) {
         return new EveryBroker(anyNode, connections, timeoutMs)
                 .ask(
                         new AnyNodeCalls.Question<>(
                                 "groups",
                                 GroupServiceGrpc.getListGroupsMethod(),
-                                ListGroupsRequest.getDefaultInstance(),
+                                ListGroupsRequest.newBuilder()
+                                        .setWithOffsetsDigests(withDigests)
+                                        .build(),
                                 ListGroupsResponse::getError),
                         ListGroupsResponse::getErrorMessage);
     }

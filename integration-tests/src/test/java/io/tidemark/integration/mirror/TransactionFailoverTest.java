@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.integration.mirror;
 
-import io.tidemark.record.CommitTimes;
 import static io.tidemark.integration.mirror.LinkSite.eventually;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,6 +21,7 @@ import io.tidemark.client.consumer.ConsumerGroupMetadata;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.client.producer.TransactionalProducer;
+import io.tidemark.record.CommitTimes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

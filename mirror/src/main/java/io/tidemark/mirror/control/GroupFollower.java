@@ -72,7 +72,7 @@ final class GroupFollower {
     private record Work(
             String groupId, List<OffsetToCommit> offsets, boolean concerned, boolean usedLocally, String failure) {}
 
-    private record Read(String groupId, List<SourceOffset> offsets, String failure) {}
+    private record Read(String groupId, List<SourceOffset> offsets, long round, String failure) {}
 
     /** A refresh has its own pool, so that it does not wait for the reads of idle groups. */
     GroupFollower(
@@ -115,12 +115,16 @@ final class GroupFollower {
         latest = link.getPhase() == MIRROR_PHASE_MIRRORING ? scope : null;
         LinkFilter filter = new LinkFilter(link);
         boolean complete = true;
-        List<String> groupIds = (cut.suppliesOffsets(link) ? cut.groups() : source.groups())
+        boolean atCut = cut.suppliesOffsets(link);
+        long listedRound = rounds.incrementAndGet();
+        List<String> groupIds = (atCut ? cut.groups() : source.groups())
                 .stream().filter(filter::selectsGroup).toList();
+        // A drain asks for every group's offsets, because they are final.
+        Map<String, Read> listed = atCut || link.getPhase() != MIRROR_PHASE_MIRRORING ? Map.of() : listed(listedRound);
         awaitsCut = cut.suppliesOffsets(link) && groupIds.isEmpty() && !cut.isLoaded();
         copiedRounds.keySet().retainAll(Set.copyOf(groupIds));
         for (List<String> chunk : Tasks.chunks(groupIds, TopicFollower.CHUNK)) {
-            for (Work work : copy(scope, chunk, pool)) {
+            for (Work work : copy(scope, chunk, listed, pool)) {
                 if (!work.failure().isEmpty()) {
                     complete = false;
                     report.addProblems(
@@ -147,23 +151,29 @@ final class GroupFollower {
         try {
             if (scope != null) {
                 Tasks.chunks(List.copyOf(movedAtMs.keySet()), TopicFollower.CHUNK)
-                        .forEach(chunk -> copy(scope, chunk, refreshPool));
+                        .forEach(chunk -> copy(scope, chunk, Map.of(), refreshPool));
             }
         } catch (RuntimeException failure) {
             LOG.debug("Failed to refresh group offsets", failure);
         }
     }
 
-    private List<Work> copy(Scope scope, List<String> groupIds, ExecutorService calls) {
-        long polledRound = rounds.incrementAndGet();
+    /** The groups that need no request, because the listing shows that their offsets are unchanged. */
+    private Map<String, Read> listed(long round) {
+        return source.listedOffsets().entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, group -> new Read(group.getKey(), group.getValue(), round, "")));
+    }
+
+    private List<Work> copy(Scope scope, List<String> groupIds, Map<String, Read> listed, ExecutorService calls) {
+        long round = rounds.incrementAndGet();
         List<Read> polled = cut.suppliesOffsets(scope.link())
                 ? List.of()
-                : Tasks.map(calls, groupIds, groupId -> read(scope.link(), groupId));
+                : Tasks.map(calls, groupIds, groupId -> read(scope.link(), groupId, listed.get(groupId), round));
         copying.lock();
         try {
             boolean atCut = cut.suppliesOffsets(scope.link());
             List<Read> reads = atCut ? readAtCut(scope, groupIds) : polled;
-            long round = atCut ? rounds.incrementAndGet() : polledRound;
             // The partitions are described afterwards. One that is still copying then has the history that the offsets
             // refer to.
             List<MirrorPartitionStatus> partitions = scope.partitions().get();
@@ -173,7 +183,7 @@ final class GroupFollower {
             }
             GroupSync sync = new GroupSync(
                     scope.topics(), partitions, target.broker().clock().wallMs() - REFRESH_MS);
-            List<Work> pending = Tasks.map(calls, reads, read -> compare(sync, read, round));
+            List<Work> pending = Tasks.map(calls, reads, read -> compare(sync, read));
             if (pending.stream()
                     .anyMatch(
                             work -> !work.offsets().isEmpty() || !work.failure().isEmpty())) {
@@ -195,23 +205,24 @@ final class GroupFollower {
         Map<ByteString, String> names = scope.topics().stream()
                 .collect(Collectors.toMap(pair -> Uuids.toBytes(pair.source().topicId()), pair -> pair.source()
                         .name()));
+        long round = rounds.incrementAndGet();
         return groupIds.stream()
-                .map(groupId -> new Read(groupId, cut.offsets(groupId, names), ""))
+                .map(groupId -> new Read(groupId, cut.offsets(groupId, names), round, ""))
                 .toList();
     }
 
-    private Read read(MirrorLink link, String groupId) {
+    private Read read(MirrorLink link, String groupId, @Nullable Read listed, long round) {
         target.requireUnchanged(link);
         try {
-            return new Read(groupId, source.groupOffsets(groupId), "");
+            return listed != null ? listed : new Read(groupId, source.groupOffsets(groupId), round, "");
         } catch (SourceException failure) {
             // Ends the synchronization if the whole source is gone, instead of timing out once per group.
             Links.requireSource(link, source.clusterId());
-            return new Read(groupId, List.of(), String.valueOf(failure.getMessage()));
+            return new Read(groupId, List.of(), round, String.valueOf(failure.getMessage()));
         }
     }
 
-    private Work compare(GroupSync sync, Read read, long round) {
+    private Work compare(GroupSync sync, Read read) {
         String groupId = read.groupId();
         if (!sync.concerns(read.offsets())) {
             return new Work(groupId, List.of(), false, false, read.failure());
@@ -219,7 +230,7 @@ final class GroupFollower {
         try {
             DescribeGroupResponse local = target.describeGroup(groupId);
             GroupSync.Commits commits = sync.decide(read.offsets(), local);
-            if (copiedRounds.merge(groupId, round, Math::max) > round) {
+            if (copiedRounds.merge(groupId, read.round(), Math::max) > read.round()) {
                 return new Work(groupId, List.of(), true, commits.usedLocally(), "");
             }
             if (commits.moves(local)) {

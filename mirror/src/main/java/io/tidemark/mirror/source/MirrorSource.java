@@ -44,6 +44,11 @@ public interface MirrorSource extends AutoCloseable {
     /** A group's committed offsets; empty if the group does not exist. */
     List<SourceOffset> groupOffsets(String groupId);
 
+    /** The offsets that groups had at the last {@link #groups}, as far as they are known without a request. Does not block. */
+    default Map<String, List<SourceOffset>> listedOffsets() {
+        return Map.of();
+    }
+
     /** All ACLs. Some may not be valid in this cluster. */
     default List<Acl> acls() {
         throw new SourceException("this kind of source has no ACLs", null);

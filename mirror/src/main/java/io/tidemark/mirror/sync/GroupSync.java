@@ -29,7 +29,7 @@ public final class GroupSync {
      * @param usedLocally whether offsets were skipped because the group has members or its own commits in the target
      */
     public record Commits(List<OffsetToCommit> offsets, boolean usedLocally) {
-        /** Whether a commit changes a position of the group, rather than renewing it. */
+        /** Whether a commit changes a position of the group, rather than setting its first or renewing it. */
         public boolean moves(DescribeGroupResponse local) {
             Map<PartitionKey, Long> positions = new HashMap<>();
             local.getOffsetsList()
@@ -38,7 +38,8 @@ public final class GroupSync {
             return offsets.stream()
                     .anyMatch(each -> each.getOffset()
                             != positions.getOrDefault(
-                                    new PartitionKey(Uuids.of(each.getTopicId()), each.getPartition()), -1L));
+                                    new PartitionKey(Uuids.of(each.getTopicId()), each.getPartition()),
+                                    each.getOffset()));
         }
     }
 

@@ -16,6 +16,7 @@ import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.SourceOffset;
 import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.v1.Acl;
+import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.TopicDescription;
@@ -37,6 +38,7 @@ final class TidemarkSource implements MirrorSource {
     private final ClientConfig config;
     private final Admin admin;
     private final GroupAdmin groups;
+    private final KnownOffsets known = new KnownOffsets();
 
     TidemarkSource(ClientConfig config) {
         this.config = config;
@@ -129,16 +131,16 @@ final class TidemarkSource implements MirrorSource {
 
     @Override
     public List<String> groups() {
-        return call(groups::listGroups).stream()
-                .map(GroupListing::getGroupId)
-                .distinct()
-                .toList();
+        List<GroupListing> listed = call(groups::listGroupsWithDigests);
+        known.onListed(listed);
+        return listed.stream().map(GroupListing::getGroupId).distinct().toList();
     }
 
     @Override
     public List<SourceOffset> groupOffsets(String groupId) {
         try {
-            return groups.describeGroup(groupId).getOffsetsList().stream()
+            DescribeGroupResponse group = groups.describeGroup(groupId);
+            List<SourceOffset> offsets = group.getOffsetsList().stream()
                     .filter(offset -> !offset.getTopic().isEmpty() && offset.getOffset() >= 0)
                     .map(offset -> new SourceOffset(
                             offset.getTopic(),
@@ -147,12 +149,19 @@ final class TidemarkSource implements MirrorSource {
                             offset.getMetadata(),
                             offset.getMirrored()))
                     .toList();
+            known.onRead(groupId, group.getOffsetsDigest(), offsets);
+            return offsets;
         } catch (TidemarkException failure) {
             if (failure.code() == ErrorCode.ERROR_CODE_GROUP_NOT_FOUND) {
                 return List.of();
             }
             throw unavailable(failure);
         }
+    }
+
+    @Override
+    public Map<String, List<SourceOffset>> listedOffsets() {
+        return known.unchanged();
     }
 
     @Override

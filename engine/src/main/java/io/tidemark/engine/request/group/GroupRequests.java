@@ -217,7 +217,7 @@ public final class GroupRequests {
     public CompletionStage<ListGroupsResponse> listGroups(RequestContext context, ListGroupsRequest request) {
         CompletableFuture<List<GroupReply>> replies = new CompletableFuture<>();
         host.describeAll(replies::complete);
-        return replies.thenApply(wire(context)::listing);
+        return replies.thenApply(all -> wire(context).listing(all, request.getWithOffsetsDigests()));
     }
 
     /** Describes members and offsets, without the topics that the caller may not describe. */

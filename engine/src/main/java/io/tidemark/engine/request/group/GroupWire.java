@@ -257,7 +257,15 @@ final class GroupWire {
         group.classic().members().forEach((memberId, member) -> response.addMembers(member(group, memberId, member)));
         group.members().forEach((memberId, member) -> response.addMembers(member(group, memberId, member)));
         response.addAllOffsets(visibleOffsets(group));
-        return response;
+        return response.setOffsetsDigest(digest(response.getOffsetsList()));
+    }
+
+    /** Never 0. A consumer that commits the same positions again does not change it. */
+    private static long digest(List<io.tidemark.v1.CommittedOffset> offsets) {
+        FetchOffsetsResponse.Builder positions = FetchOffsetsResponse.newBuilder();
+        offsets.forEach(offset ->
+                positions.addOffsets(offset.toBuilder().clearCommitTimestampMs().clearLeaderEpoch()));
+        return UUID.nameUUIDFromBytes(positions.build().toByteArray()).getLeastSignificantBits() | 1;
     }
 
     private GroupMember member(Group group, String memberId, Member member) {
@@ -304,7 +312,7 @@ final class GroupWire {
         return group.classic().state() == null ? "" : "classic";
     }
 
-    ListGroupsResponse listing(List<GroupReply> replies) {
+    ListGroupsResponse listing(List<GroupReply> replies, boolean withDigests) {
         ListGroupsResponse.Builder response = ListGroupsResponse.newBuilder();
         List<GroupListing> groups = new ArrayList<>();
         for (GroupReply reply : replies) {
@@ -320,6 +328,7 @@ final class GroupWire {
                                 .setState(state(group))
                                 .setMemberCount(group.memberCount())
                                 .setProtocol(protocol(group))
+                                .setOffsetsDigest(withDigests ? digest(visibleOffsets(group)) : 0)
                                 .build()));
             }
         }

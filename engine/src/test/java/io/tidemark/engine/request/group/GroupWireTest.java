@@ -48,7 +48,7 @@ class GroupWireTest {
 
     @Test
     void listsOnlyVisibleGroups() {
-        assertThat(wire.listing(List.of(reply)).getGroupsList())
+        assertThat(wire.listing(List.of(reply), false).getGroupsList())
                 .extracting(GroupListing::getGroupId)
                 .containsExactly("open");
     }
