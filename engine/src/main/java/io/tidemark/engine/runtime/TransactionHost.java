@@ -202,7 +202,8 @@ public final class TransactionHost implements ImageListener {
         long nowMs = parts.clock().monotonicMs();
         if (nowMs >= nextEvictionMs) {
             nextEvictionMs = nowMs + EVICTION_INTERVAL_MS;
-            usersWithoutRoom.forEach(user -> hosted.values().forEach(each -> each.makeRoom(user)));
+            usersWithoutRoom.forEach(
+                    user -> hosted.values().forEach(each -> each.makeRoom(user, followed.featureLevel())));
             usersWithoutRoom.clear();
         }
         hosted.values().forEach(HostedTransactions::tick);
@@ -231,12 +232,12 @@ public final class TransactionHost implements ImageListener {
             charge.onAnswered();
             done.accept(result);
         };
-        if (!thread.execute(() -> decide(request, counted))) {
+        if (!thread.execute(() -> decide(user, request, counted))) {
             counted.accept(Results.NOT_COORDINATOR);
         }
     }
 
-    private void decide(TransactionRequest request, Consumer<TransactionResult> done) {
+    private void decide(String user, TransactionRequest request, Consumer<TransactionResult> done) {
         follow();
         HostedTransactions coordinator = hostedAt(TransactionTopic.partitionOf(followed, request.transactionalId()));
         if (coordinator == null) {
@@ -246,8 +247,8 @@ public final class TransactionHost implements ImageListener {
                     ERROR_CODE_COORDINATOR_NOT_AVAILABLE, "the coordinator does not know the partition yet; retry"));
         } else {
             coordinator.onRequest(request, result -> {
-                if (request instanceof TransactionRequest.Init init && result.equals(TransactionBudget.FULL)) {
-                    usersWithoutRoom.add(init.user());
+                if (result.equals(TransactionBudget.FULL)) {
+                    usersWithoutRoom.add(user);
                 }
                 done.accept(result);
             });

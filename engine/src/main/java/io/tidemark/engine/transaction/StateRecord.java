@@ -2,6 +2,7 @@
 package io.tidemark.engine.transaction;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.tidemark.v1.PackedTransactionalIds;
 import io.tidemark.v1.TransactionRecord;
 import io.tidemark.v1.TransactionRecordKey;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,23 @@ public sealed interface StateRecord {
         }
     }
 
+    /**
+     * Idle ids in their packed form.
+     *
+     * @param value null once all of them have expired
+     */
+    record Pack(long number, @Nullable PackedTransactionalIds value) implements StateRecord {
+        @Override
+        public TransactionRecordKey key() {
+            return TransactionRecordKey.newBuilder().setPack(number).build();
+        }
+
+        @Override
+        public byte @Nullable [] encodeValue() {
+            return value == null ? null : value.toByteArray();
+        }
+    }
+
     /** Changes nothing. Committing it proves that the coordinator leads its partition. */
     record Leadership() implements StateRecord {
         @Override
@@ -56,6 +74,8 @@ public sealed interface StateRecord {
             TransactionRecordKey kind = TransactionRecordKey.parseFrom(key);
             if (kind.hasTransactionalId()) {
                 return new Id(kind.getTransactionalId(), value == null ? null : TransactionRecord.parseFrom(value));
+            } else if (kind.hasPack()) {
+                return new Pack(kind.getPack(), value == null ? null : PackedTransactionalIds.parseFrom(value));
             }
             return new Leadership();
         } catch (InvalidProtocolBufferException malformed) {

@@ -4,6 +4,7 @@ package io.tidemark.engine.transaction;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE;
 
 import io.tidemark.security.FairShare;
+import io.tidemark.v1.PackedTransactionalIds;
 import io.tidemark.v1.TransactionParticipant;
 import io.tidemark.v1.TransactionRecord;
 import io.tidemark.v1.TransactionResult;
@@ -58,12 +59,25 @@ public final class TransactionBudget {
     /** Counts a record, or with a sign of -1 releases it. */
     void add(String id, @Nullable TransactionRecord record, int sign) {
         if (record != null) {
-            long bytes = sign * sizeOf(id, record);
-            long before = usedBytes;
-            usedBytes = before + bytes;
-            byUser.merge(record.getUser(), bytes, Long::sum);
-            byUser.remove(record.getUser(), 0L);
+            add(record.getUser(), sign * sizeOf(id, record));
         }
+    }
+
+    void add(@Nullable PackedTransactionalIds pack, int sign) {
+        if (pack != null) {
+            add(pack.getUser(), sign * sizeOf(pack));
+        }
+    }
+
+    private void add(String user, long bytes) {
+        long before = usedBytes;
+        usedBytes = before + bytes;
+        byUser.merge(user, bytes, Long::sum);
+        byUser.remove(user, 0L);
+    }
+
+    static long sizeOf(PackedTransactionalIds pack) {
+        return ID_BYTES + 3L * pack.getUser().length() + (long) PackedIds.ID_BYTES * pack.getFingerprintsCount();
     }
 
     private static long sizeOf(String id, TransactionRecord record) {

@@ -130,7 +130,8 @@ public final class TransactionCoordinator {
     private Step step(TransactionRequest request, long wallMs) {
         String id = request.transactionalId();
         TransactionRecord before = writes.latest(id);
-        Step step = rules.decide(before, request, wallMs);
+        TransactionRecord known = before == null ? writes.packed(id, wallMs - settings.idExpirationMs()) : before;
+        Step step = rules.decide(known, request, wallMs);
         TransactionRecord after = step.record();
         if (after == null) {
             return step;
@@ -308,6 +309,7 @@ public final class TransactionCoordinator {
             if (nowMs >= nextExpiryMs) {
                 nextExpiryMs = nowMs + Math.min(EXPIRY_CHECK_MS, settings.idExpirationMs());
                 idleSince(wallMs - settings.idExpirationMs()).forEach(idle -> writes.put(idle.getKey(), null));
+                expirePacks(wallMs - settings.idExpirationMs());
             }
         }
         List.copyOf(parked.keySet()).forEach(id -> unpark(id, nowMs, wallMs, out));
@@ -315,15 +317,42 @@ public final class TransactionCoordinator {
         writes.flush(out);
     }
 
+    private void expirePacks(long idleSinceMs) {
+        if (writes.arePacksSettled()) {
+            writes.committed().packs().forEach((number, pack) -> {
+                if (PackedIds.isIdleSince(pack, idleSinceMs)) {
+                    writes.putPack(number, null);
+                }
+            });
+        }
+    }
+
     /** A user was refused for memory. The oldest of its ids expire early, if they are idle for the maximum timeout. */
     public void makeRoom(String user, long wallMs) {
-        if (isWritable) {
-            idleSince(wallMs - settings.maxTimeoutMs()).stream()
-                    .filter(idle -> idle.getValue().getUser().equals(user))
-                    .sorted(Comparator.comparingLong(idle -> idle.getValue().getUpdateTimeMs()))
-                    .limit(1 + writes.committed().byId().size() / EVICTED_FRACTION)
-                    .forEach(idle -> writes.put(idle.getKey(), null));
+        oldestIdle(user, wallMs).forEach(idle -> writes.put(idle.getKey(), null));
+    }
+
+    /** Like {@link #makeRoom}, but the ids are packed, and keep working until they expire. Needs feature level 10. */
+    public void pack(String user, long wallMs) {
+        if (!writes.arePacksSettled()) {
+            return;
         }
+        List<Map.Entry<String, TransactionRecord>> idle = oldestIdle(user, wallMs).stream()
+                .filter(entry -> PackedIds.canHold(entry.getValue()))
+                .toList();
+        PackedIds.add(writes.committed().packs(), user, idle, settings.maxBatchBytes())
+                .forEach(writes::putPack);
+        idle.forEach(entry -> writes.put(entry.getKey(), null));
+    }
+
+    private List<Map.Entry<String, TransactionRecord>> oldestIdle(String user, long wallMs) {
+        return !isWritable
+                ? List.of()
+                : idleSince(wallMs - settings.maxTimeoutMs()).stream()
+                        .filter(idle -> idle.getValue().getUser().equals(user))
+                        .sorted(Comparator.comparingLong(idle -> idle.getValue().getUpdateTimeMs()))
+                        .limit(1 + writes.committed().byId().size() / EVICTED_FRACTION)
+                        .toList();
     }
 
     private List<Map.Entry<String, TransactionRecord>> idleSince(long wallMs) {

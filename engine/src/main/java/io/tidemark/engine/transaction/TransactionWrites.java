@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.transaction;
 
+import io.tidemark.v1.PackedTransactionalIds;
 import io.tidemark.v1.TransactionRecord;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +24,10 @@ final class TransactionWrites {
     private final TransactionBudget budget;
     private final Map<String, Change> waiting = new LinkedHashMap<>();
     private final Map<String, Change> inFlight = new LinkedHashMap<>();
+    /** Written before all waiting changes, so that no id is deleted before its pack is stored. */
+    private final Deque<StateRecord.Pack> waitingPacks = new ArrayDeque<>();
+
+    private final List<StateRecord.Pack> packsInFlight = new ArrayList<>();
     private Transactions committed = Transactions.NONE;
     private boolean isUrgent;
 
@@ -41,6 +49,15 @@ final class TransactionWrites {
         return change == null ? committed.byId().get(id) : change.record().value();
     }
 
+    /** The id's newest packed record, committed or not, unless it last changed before {@code sinceMs}. */
+    @Nullable
+    TransactionRecord packed(String id, long sinceMs) {
+        Stream<PackedTransactionalIds> uncommitted = Stream.concat(packsInFlight.stream(), waitingPacks.stream())
+                .flatMap(pack -> Stream.ofNullable(pack.value()));
+        return PackedIds.find(
+                Stream.concat(committed.packs().values().stream(), uncommitted).toList(), id, sinceMs);
+    }
+
     private @Nullable Change uncommitted(String id) {
         return waiting.getOrDefault(id, inFlight.get(id));
     }
@@ -55,9 +72,19 @@ final class TransactionWrites {
                 new Change(new StateRecord.Id(id, record), earlier == null ? new ArrayList<>() : earlier.answers()));
     }
 
+    /** Whether the committed packs are the newest ones. Only then may they be changed. */
+    boolean arePacksSettled() {
+        return waitingPacks.isEmpty() && packsInFlight.isEmpty();
+    }
+
+    /** Changes or deletes a pack. It counts towards the budget once it is committed. */
+    void putPack(long number, @Nullable PackedTransactionalIds pack) {
+        waitingPacks.add(new StateRecord.Pack(number, pack));
+    }
+
     /** The next {@link #flush} writes all changes. */
     void hurry() {
-        isUrgent = !waiting.isEmpty();
+        isUrgent = !waiting.isEmpty() || !waitingPacks.isEmpty();
     }
 
     /** Gives the answer once the id's newest state is committed. */
@@ -72,11 +99,20 @@ final class TransactionWrites {
     }
 
     void flush(Consumer<TransactionEffect> out) {
-        if (!isUrgent || !inFlight.isEmpty()) {
+        if (!isUrgent || !inFlight.isEmpty() || !packsInFlight.isEmpty()) {
             return;
         }
         List<StateRecord> records = new ArrayList<>();
         long sizeBytes = 0;
+        while (!waitingPacks.isEmpty()) {
+            PackedTransactionalIds pack = waitingPacks.getFirst().value();
+            sizeBytes += TransactionBudget.sizeOf(pack == null ? PackedTransactionalIds.getDefaultInstance() : pack);
+            if (sizeBytes > maxBatchBytes && !records.isEmpty()) {
+                break;
+            }
+            packsInFlight.add(waitingPacks.getFirst());
+            records.add(waitingPacks.removeFirst());
+        }
         for (Iterator<Change> changes = waiting.values().iterator(); changes.hasNext(); ) {
             Change change = changes.next();
             StateRecord.Id record = change.record();
@@ -88,12 +124,18 @@ final class TransactionWrites {
             inFlight.put(record.transactionalId(), change);
             records.add(record);
         }
-        isUrgent = !waiting.isEmpty();
+        hurry();
         out.accept(new TransactionEffect.Append(records));
     }
 
     /** Returns the records of the batch, which is now committed. */
     List<StateRecord.Id> onAppended(Consumer<TransactionEffect> out) {
+        for (StateRecord.Pack pack : packsInFlight) {
+            budget.add(committed.packs().get(pack.number()), -1);
+            budget.add(pack.value(), 1);
+            committed = committed.with(pack);
+        }
+        packsInFlight.clear();
         List<StateRecord.Id> records = new ArrayList<>();
         for (Change change : inFlight.values()) {
             committed = committed.with(change.record());
@@ -114,6 +156,8 @@ final class TransactionWrites {
                 budget.add(id, latest(id), 1);
             }
         }
+        waitingPacks.clear();
+        packsInFlight.clear();
         isUrgent = false;
         return tokens;
     }
@@ -122,6 +166,8 @@ final class TransactionWrites {
     void restart(Transactions read) {
         committed.byId().forEach((id, record) -> budget.add(id, record, -1));
         read.byId().forEach((id, record) -> budget.add(id, record, 1));
+        committed.packs().values().forEach(pack -> budget.add(pack, -1));
+        read.packs().values().forEach(pack -> budget.add(pack, 1));
         committed = read;
     }
 }

@@ -5,6 +5,7 @@ import static io.tidemark.v1.TransactionState.TRANSACTION_STATE_ONGOING;
 import static io.tidemark.v1.TransactionState.TRANSACTION_STATE_PREPARE_ABORT;
 import static io.tidemark.v1.TransactionState.TRANSACTION_STATE_PREPARE_COMMIT;
 
+import io.tidemark.v1.PackedTransactionalIds;
 import io.tidemark.v1.TransactionInfo;
 import io.tidemark.v1.TransactionRecord;
 import java.util.ArrayList;
@@ -17,17 +18,27 @@ import org.pcollections.TreePMap;
  * The state of one partition of the transaction state topic at one point of its log. Immutable.
  *
  * @param byId the records by transactional id
+ * @param packs the packed ids, by the number of their pack
  */
-public record Transactions(TreePMap<String, TransactionRecord> byId) {
+public record Transactions(TreePMap<String, TransactionRecord> byId, TreePMap<Long, PackedTransactionalIds> packs) {
     /** Before the first record. */
     public static final Transactions NONE = new Transactions(TreePMap.empty());
+
+    /** A state without packed ids. */
+    public Transactions(TreePMap<String, TransactionRecord> byId) {
+        this(byId, TreePMap.empty());
+    }
 
     /** The state after a record. */
     public Transactions with(StateRecord record) {
         if (record instanceof StateRecord.Id id) {
             TransactionRecord value = id.value();
             return new Transactions(
-                    value == null ? byId.minus(id.transactionalId()) : byId.plus(id.transactionalId(), value));
+                    value == null ? byId.minus(id.transactionalId()) : byId.plus(id.transactionalId(), value), packs);
+        } else if (record instanceof StateRecord.Pack pack) {
+            PackedTransactionalIds value = pack.value();
+            return new Transactions(
+                    byId, value == null ? packs.minus(pack.number()) : packs.plus(pack.number(), value));
         }
         return this;
     }

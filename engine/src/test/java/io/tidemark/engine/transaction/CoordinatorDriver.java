@@ -202,6 +202,12 @@ final class CoordinatorDriver {
         settle();
     }
 
+    /** Starts packing. The records are in flight. */
+    void pack(String user) {
+        coordinator.pack(user, wallMs);
+        pass(0);
+    }
+
     /** Replaces the coordinator with one that is not loaded yet. Whatever is in flight is lost. */
     void resign() {
         coordinator.onResigned(this::take);

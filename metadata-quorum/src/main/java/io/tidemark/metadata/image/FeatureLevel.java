@@ -74,8 +74,11 @@ public final class FeatureLevel {
     /** Replica moves that the controller starts by itself, decommissioned brokers and granted stops. */
     public static final int SELF_REPAIR = 9;
 
+    /** Idle transactional ids are packed when memory is short, and no longer expire early. */
+    public static final int PACKED_TRANSACTIONAL_IDS = 10;
+
     /** The highest level that this software supports. */
-    public static final int LATEST = TRANSACTIONS;
+    public static final int LATEST = PACKED_TRANSACTIONAL_IDS;
 
     private FeatureLevel() {}
 
