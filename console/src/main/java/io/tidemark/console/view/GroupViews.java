@@ -13,12 +13,14 @@ import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.GroupMember;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,9 @@ final class GroupViews {
     private static final int GROUPS_PER_PAGE = 20;
 
     private static final int MEMBERS_MAX = 200;
+
+    /** Each costs a read of one batch, so only the smallest lags are checked for records. */
+    private static final int PROBES_MAX = 500;
 
     record Group(
             String id,
@@ -68,10 +73,12 @@ final class GroupViews {
                 .filter(query::matches)
                 .toList();
         var page = Page.of(ids, query, GROUPS_PER_PAGE).map(id -> Map.entry(id, describeListed(groups, id)));
-        var ranges = source.offsets(page.items().stream()
+        List<CommittedOffset> offsets = page.items().stream()
                 .flatMap(group -> committed(group.getValue()))
-                .map(GroupViews::partitionOf));
-        return page.map(group -> row(group.getKey(), group.getValue(), ranges));
+                .toList();
+        var ranges = source.offsets(offsets.stream().map(GroupViews::partitionOf));
+        Map<TopicPartition, Long> recordEnds = recordEnds(groups, offsets, ranges);
+        return page.map(group -> row(group.getKey(), group.getValue(), ranges, recordEnds));
     }
 
     Detail detail(Query query) {
@@ -100,8 +107,11 @@ final class GroupViews {
             // This end excludes trailing transaction markers.
             ranges.put(partition, new OffsetRange(lag.logStartOffset(), lag.endOffset()));
         });
+        List<CommittedOffset> others = committed(group)
+                .filter(offset -> !lags.containsKey(partitionOf(offset)))
+                .toList();
         return new Detail(
-                row(id, group, ranges),
+                row(id, group, ranges, recordEnds(groups, others, ranges)),
                 group.getMembersList().stream()
                         .limit(MEMBERS_MAX)
                         .map(GroupViews::member)
@@ -137,12 +147,47 @@ final class GroupViews {
         }
     }
 
-    private static Group row(String id, DescribeGroupResponse group, Map<TopicPartition, OffsetRange> ranges) {
+    /**
+     * For each partition, the lowest of the offsets after which only transaction markers and aborted records are left. A round
+     * reads each partition at one offset, from the highest down to the first that has a record.
+     */
+    private static Map<TopicPartition, Long> recordEnds(
+            GroupAdmin groups, List<CommittedOffset> offsets, Map<TopicPartition, OffsetRange> ranges) {
+        ToLongFunction<CommittedOffset> lagOf = offset -> Objects.requireNonNullElse(lag(offset, ranges), 0L);
+        List<CommittedOffset> left = new ArrayList<>(offsets.stream()
+                .filter(offset -> lagOf.applyAsLong(offset) > 0)
+                .sorted(Comparator.comparingLong(lagOf))
+                .limit(PROBES_MAX)
+                .toList());
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        while (!left.isEmpty()) {
+            Map<TopicPartition, CommittedOffset> round = new HashMap<>();
+            left.forEach(offset -> round.putIfAbsent(partitionOf(offset), offset));
+            Map<TopicPartition, GroupLag> lags = lags(groups, List.copyOf(round.values()));
+            left.removeIf(offset -> {
+                GroupLag lag = lags.get(partitionOf(offset));
+                if (lag == null || lag.records() > 0) {
+                    return true;
+                }
+                ends.put(partitionOf(offset), lag.committedOffset());
+                return offset.getOffset() >= lag.committedOffset();
+            });
+        }
+        return ends;
+    }
+
+    private static Group row(
+            String id,
+            DescribeGroupResponse group,
+            Map<TopicPartition, OffsetRange> ranges,
+            Map<TopicPartition, Long> recordEnds) {
         if (group.getError() != ErrorCode.ERROR_CODE_UNSPECIFIED) {
             return new Group(id, Values.label(group.getError(), "ERROR_CODE_", ""), null, null, null, null);
         }
         long[] lags = committed(group)
-                .map(offset -> lag(offset, ranges))
+                .map(offset -> offset.getOffset() >= recordEnds.getOrDefault(partitionOf(offset), Long.MAX_VALUE)
+                        ? Long.valueOf(0)
+                        : lag(offset, ranges))
                 .filter(Objects::nonNull)
                 .mapToLong(Long::longValue)
                 .toArray();

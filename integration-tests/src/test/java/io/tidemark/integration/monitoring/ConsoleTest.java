@@ -101,6 +101,34 @@ class ConsoleTest {
     }
 
     @Test
+    void theGroupListCountsNoLagAfterTheLastCommittedRecord() {
+        ADMIN.source.admin().createTopic("ended", 1, 1, Map.of());
+        try (TransactionalProducer producer = TransactionalProducer.create(CLUSTER.clientConfig()
+                        .with("transactional.id", "ended")
+                        .with("transaction.timeout.ms", "10m"));
+                GroupAdmin groups = ADMIN.source.newGroupAdmin()) {
+            for (boolean commits : List.of(true, false)) {
+                producer.begin();
+                producer.send(ProducerRecord.of("ended", null, new byte[1])).join();
+                if (commits) {
+                    producer.commit();
+                } else {
+                    producer.abort();
+                }
+            }
+            for (int offset = 0; offset < 3; offset++) {
+                groups.alterGroupOffsets(
+                        "at-" + offset, Map.of(new TopicPartition("ended", 0), new OffsetAndMetadata(offset)));
+            }
+        }
+
+        Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(ADMIN.get("groups"))
+                .containsPattern("at-0[^}]*\"lag\":\"4\"")
+                .containsPattern("at-1[^}]*\"lag\":\"0\"")
+                .containsPattern("at-2[^}]*\"lag\":\"0\""));
+    }
+
+    @Test
     void showsOnlyWhatTheCallerMaySee() {
         ADMIN.source
                 .admin()
