@@ -3,6 +3,7 @@ package io.tidemark.engine.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.LogConfig;
@@ -273,6 +274,21 @@ class StoredTransactionsTest {
     @Test
     void outcomesInMemorySurviveTruncationTrimsAndCompaction() throws IOException {
         runHistory(2, 200);
+    }
+
+    @Test
+    void aSnapshotThatCannotBeWrittenLosesNoAbortAndNoOpenTransaction() throws IOException {
+        useDisk();
+        write(1, 1, 10);
+        end(1, Kind.ABORT);
+        write(2, 2, 10);
+        Files.createDirectory(directory.resolve("accounts-0." + new UUID(1, 1) + "/19700101-000000P.state.new"));
+        roll();
+        assertThatThrownBy(log::close).hasMessageContaining(".state.new");
+        restart(new Random(1));
+
+        assertThat(openIn(states)).containsExactly(Map.entry(2L, 2L));
+        assertThat(consume(1 << 20)).isEmpty();
     }
 
     @Test
