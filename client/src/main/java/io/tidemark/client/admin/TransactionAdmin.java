@@ -20,12 +20,15 @@ import io.tidemark.v1.TransactionServiceGrpc;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Lists, describes and aborts transactions; see {@link Admin#transactions}. Thread-safe. Calls block and fail with {@link
  * TidemarkException}.
  */
 public final class TransactionAdmin {
+    private static final int PAGE_SIZE = 10_000;
+
     private final ClusterMetadata metadata;
     private final Connections connections;
     private final AnyNodeCalls anyNode;
@@ -40,22 +43,42 @@ public final class TransactionAdmin {
 
     /**
      * The matching transactional ids that the caller may describe, in order, without their partitions and groups. Fails if
-     * an unfenced broker does not respond. An id is missing while its coordinator's partition has no leader.
+     * an unfenced broker does not respond. An id is missing while its coordinator's partition has no leader. It requests
+     * all pages.
      */
     public List<TransactionInfo> list(ListTransactionsRequest filter) {
         // An id can appear twice while its coordinator moves.
         Map<String, TransactionInfo> byId = new TreeMap<>();
-        new EveryBroker(anyNode, connections, timeoutMs)
+        ListTransactionsRequest.Builder page = filter.toBuilder();
+        if (page.getPageSize() <= 0) {
+            page.setPageSize(PAGE_SIZE);
+        }
+        while (true) {
+            // Every broker has listed its ids up to the lowest end of a page.
+            TreeSet<String> pageEnds = new TreeSet<>();
+            for (ListTransactionsResponse response : listPage(page.build())) {
+                response.getTransactionsList().forEach(each -> byId.put(each.getTransactionalId(), each));
+                if (response.getHasMore()) {
+                    pageEnds.add(response.getTransactions(response.getTransactionsCount() - 1)
+                            .getTransactionalId());
+                }
+            }
+            if (pageEnds.isEmpty()) {
+                return List.copyOf(byId.values());
+            }
+            page.setAfterTransactionalId(pageEnds.first());
+        }
+    }
+
+    private List<ListTransactionsResponse> listPage(ListTransactionsRequest page) {
+        return new EveryBroker(anyNode, connections, timeoutMs)
                 .ask(
                         new AnyNodeCalls.Question<>(
                                 "transactions",
                                 TransactionServiceGrpc.getListTransactionsMethod(),
-                                filter,
+                                page,
                                 ListTransactionsResponse::getError),
-                        ListTransactionsResponse::getErrorMessage)
-                .forEach(response ->
-                        response.getTransactionsList().forEach(each -> byId.put(each.getTransactionalId(), each)));
-        return List.copyOf(byId.values());
+                        ListTransactionsResponse::getErrorMessage);
     }
 
     /** A transactional id and its latest transaction. */

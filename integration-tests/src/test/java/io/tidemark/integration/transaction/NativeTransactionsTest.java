@@ -130,6 +130,24 @@ class NativeTransactionsTest {
     }
 
     @Test
+    void aListingFollowsItsPages() {
+        List<String> ids = List.of("paged-1", "paged-2", "paged-3", "paged-4");
+        for (String id : ids) {
+            try (TransactionalProducer producer = CLIENTS.producer(id)) {
+                producer.begin();
+            }
+        }
+        var pages = ListTransactionsRequest.newBuilder().setPageSize(1).build();
+
+        try (Admin admin = Admin.create(CLIENTS.config())) {
+            await().ignoreExceptions()
+                    .untilAsserted(() -> assertThat(admin.transactions().list(pages))
+                            .map(TransactionInfo::getTransactionalId)
+                            .containsSequence(ids));
+        }
+    }
+
+    @Test
     void aNewProducerFencesTheOldOneAndAbortsItsTransaction() {
         topic("fenced");
         try (TransactionalProducer old = CLIENTS.producer("fenced")) {

@@ -16,7 +16,6 @@ import io.tidemark.v1.AbortTransactionRequest;
 import io.tidemark.v1.DescribeTransactionRequest;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ListTransactionsRequest;
-import io.tidemark.v1.ListTransactionsResponse;
 import io.tidemark.v1.TransactionInfo;
 import io.tidemark.v1.TransactionState;
 import java.util.ArrayList;
@@ -77,21 +76,19 @@ final class TransactionAdminApis {
         boolean matchesNoState =
                 filters.getStatesCount() == 0 && !request.stateFilters().isEmpty();
         return transactions
-                .list(call.context(), filters.build())
+                .find(call.context(), filters.build())
                 .toCompletableFuture()
                 .thenCompose(found -> calls.run(
                         call,
                         () -> listing(
                                 request,
-                                matchesNoState
-                                        ? found.toBuilder().clearTransactions().build()
-                                        : found)));
+                                matchesNoState ? new TransactionRequests.Found(found.error(), List.of()) : found)));
     }
 
     private static ListTransactionsResponseData listing(
-            ListTransactionsRequestData request, ListTransactionsResponse found) {
+            ListTransactionsRequestData request, TransactionRequests.Found found) {
         ListTransactionsResponseData response = new ListTransactionsResponseData()
-                .setErrorCode(error(found.getError()).code())
+                .setErrorCode(error(found.error()).code())
                 .setUnknownStateFilters(request.stateFilters().stream()
                         .filter(name -> !STATES.containsValue(name) && !OTHER_STATES.contains(name))
                         .distinct()
@@ -99,7 +96,7 @@ final class TransactionAdminApis {
         String pattern = Objects.requireNonNullElse(request.transactionalIdPattern(), "");
         Predicate<String> matches = pattern.isEmpty() ? id -> true : TopicRegex.compile(pattern);
         try {
-            for (TransactionInfo each : found.getTransactionsList()) {
+            for (TransactionInfo each : found.transactions()) {
                 if (matches.test(each.getTransactionalId())) {
                     response.transactionStates()
                             .add(new ListTransactionsResponseData.TransactionState()

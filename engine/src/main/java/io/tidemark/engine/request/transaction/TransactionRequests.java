@@ -30,6 +30,7 @@ import io.tidemark.v1.DescribeTransactionRequest;
 import io.tidemark.v1.DescribeTransactionResponse;
 import io.tidemark.v1.EndTransactionRequest;
 import io.tidemark.v1.EndTransactionResponse;
+import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FindCoordinatorResponse;
 import io.tidemark.v1.FindTransactionCoordinatorRequest;
 import io.tidemark.v1.InitTransactionsRequest;
@@ -39,6 +40,7 @@ import io.tidemark.v1.ListTransactionsRequest;
 import io.tidemark.v1.ListTransactionsResponse;
 import io.tidemark.v1.ProducerEpoch;
 import io.tidemark.v1.TopicPartitions;
+import io.tidemark.v1.TransactionInfo;
 import io.tidemark.v1.TransactionParticipant;
 import io.tidemark.v1.TransactionResult;
 import java.util.ArrayList;
@@ -50,6 +52,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -213,16 +216,32 @@ public final class TransactionRequests {
                         .build());
     }
 
+    /**
+     * The result of {@link #find}.
+     *
+     * @param transactions in order of their ids; none with an error. The iteration does the work, and may visit every id.
+     */
+    public record Found(ErrorCode error, Iterable<TransactionInfo> transactions) {}
+
     /** Lists the ids that this broker coordinates and the caller may describe. */
     public CompletionStage<ListTransactionsResponse> list(RequestContext context, ListTransactionsRequest request) {
+        return readAll(request, read -> views.listing(context, request, read));
+    }
+
+    /** Like {@link #list} without pages, for an adapter that limits the size of its own response. */
+    public CompletionStage<Found> find(RequestContext context, ListTransactionsRequest request) {
+        return readAll(request, read -> new Found(read.result().getError(), views.matching(context, request, read)));
+    }
+
+    private <T> CompletionStage<T> readAll(ListTransactionsRequest request, Function<TransactionHost.Read, T> view) {
         ControlLimits.check(
                 (long) request.getProducerIdsCount() + request.getStatesCount(), ControlLimits.ENTRIES_MAX, "filters");
         if (!listingPermits.tryAcquire()) {
-            return CompletableFuture.completedFuture(views.listing(
-                    context, request, new TransactionHost.Read(TransactionHost.TOO_MANY_PENDING, List.of())));
+            return CompletableFuture.completedFuture(
+                    view.apply(new TransactionHost.Read(TransactionHost.TOO_MANY_PENDING, List.of())));
         }
         return host.readAll()
-                .thenApplyAsync(read -> views.listing(context, request, read), listings)
+                .thenApplyAsync(view, listings)
                 .whenComplete((response, failure) -> listingPermits.release());
     }
 
