@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication;
 
+import io.tidemark.security.FairShare;
 import java.nio.ByteBuffer;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +33,14 @@ public record ProduceInput(
      * What the coordinator needs to grant a write.
      *
      * @param addsPartition whether the write adds the partition to the transaction (version 2, KIP-890)
+     * @param user the user whose share the request for a grant counts towards
      */
-    public record Transaction(String transactionalId, boolean addsPartition) {}
+    public record Transaction(String transactionalId, boolean addsPartition, String user) {
+        /** For a caller that has no share. */
+        public Transaction(String transactionalId, boolean addsPartition) {
+            this(transactionalId, addsPartition, FairShare.EXEMPT);
+        }
+    }
 
     /** A write outside any transaction. */
     public ProduceInput(

@@ -298,11 +298,11 @@ public final class ProduceRequests {
         OptionalInt leaderEpoch =
                 request.hasLeaderEpoch() ? OptionalInt.of(request.getLeaderEpoch()) : OptionalInt.empty();
         PartitionShard shard = path.directory().shardFor(key);
+        String user = path.authorizer().shareOf(context);
         ProduceInput.Transaction transaction = request.getTransactionalId().isEmpty()
                 ? null
-                : new ProduceInput.Transaction(request.getTransactionalId(), !request.getPartitionAdded());
+                : new ProduceInput.Transaction(request.getTransactionalId(), !request.getPartitionAdded(), user);
         boolean stamps = settings.usesLogAppendTime(topic);
-        String user = path.authorizer().shareOf(context);
         HostInput input = (host, nowMs) -> {
             if (shard.producerQuota().admits(user, host, batch, path.memory().limits(), nowMs)) {
                 if (stamps) {

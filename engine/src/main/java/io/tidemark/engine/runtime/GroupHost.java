@@ -200,6 +200,16 @@ public final class GroupHost implements ImageListener {
                 () -> hosted.values().stream().map(HostedGroups::committed).toList(), parts.thread());
     }
 
+    /**
+     * Counts a request as pending while it waits for something else, such as a transaction's grant.
+     *
+     * @return to be run once, when that wait ends; null if the request exceeds the limit or its user's share
+     */
+    public @Nullable Runnable hold(String user, GroupRequest request) {
+        PendingRequests.Charge charge = pending.admit(user, request);
+        return charge == null ? null : charge::onAnswered;
+    }
+
     private void submit(
             String user, GroupRequest request, Consumer<GroupReply> reply, Consumer<Consumer<GroupReply>> work) {
         PendingRequests.Charge charge = pending.admit(user, request);

@@ -176,7 +176,8 @@ abstract sealed class HostEffects implements EffectHandler permits PartitionHost
                 effect.transaction().transactionalId(),
                 effect.producerId(),
                 effect.producerEpoch(),
-                effect.transaction().addsPartition());
+                effect.transaction().addsPartition(),
+                effect.transaction().user());
         shard.grants()
                 .request(
                         request,

@@ -121,6 +121,7 @@ public final class TransactionCaller implements TransactionGrants {
                         .setEpoch(request.producerEpoch()))
                 .setParticipant(Participants.of(request.partition()))
                 .setVerifyOnly(!request.addsPartition())
+                .setUser(request.user())
                 .build();
         // Producers retry NOT_ENOUGH_REPLICAS, and would take a coordinator's error for fatal.
         grant(

@@ -2,6 +2,7 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.security.FairShare;
 import io.tidemark.v1.ErrorCode;
 import java.util.function.Consumer;
 
@@ -26,13 +27,25 @@ public interface TransactionGrants {
      * A request for a grant.
      *
      * @param addsPartition whether to add the partition to the transaction (KIP-890), or only to verify that it was added
+     * @param user the user whose share the request counts towards
      */
     record Request(
             PartitionKey partition,
             String transactionalId,
             long producerId,
             short producerEpoch,
-            boolean addsPartition) {}
+            boolean addsPartition,
+            String user) {
+        /** For a caller that has no share. */
+        public Request(
+                PartitionKey partition,
+                String transactionalId,
+                long producerId,
+                short producerEpoch,
+                boolean addsPartition) {
+            this(partition, transactionalId, producerId, producerEpoch, addsPartition, FairShare.EXEMPT);
+        }
+    }
 
     /**
      * The coordinator's response. The producer gets a refusal's error and message unchanged.

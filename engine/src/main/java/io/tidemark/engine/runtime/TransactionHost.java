@@ -332,7 +332,7 @@ public final class TransactionHost implements ImageListener {
     /** Serves a call of another broker, or of this one. The result comes once, on any thread. */
     public void serve(TransactionCall call, Consumer<TransactionResult> done) {
         switch (call.getKindCase()) {
-            case GRANT -> request(FairShare.EXEMPT, toRequest(call.getGrant()), done);
+            case GRANT -> request(call.getGrant().getUser(), toRequest(call.getGrant()), done);
             case MARKER ->
                 participants.write(
                         call.getMarker(),

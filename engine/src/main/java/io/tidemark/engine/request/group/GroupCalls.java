@@ -24,6 +24,11 @@ record GroupCalls(GroupHost host, Authorizer authorizer) {
         return reply;
     }
 
+    /** The reply to a request for which {@link GroupHost#hold} had no room. */
+    GroupReply tooManyPending(String user) {
+        return naming(user, GroupHost.TOO_MANY_PENDING);
+    }
+
     private GroupReply naming(String user, GroupReply reply) {
         if (!user.equals(FairShare.EXEMPT) && reply.equals(GroupHost.TOO_MANY_PENDING)) {
             authorizer.refusals().add(PENDING, user);

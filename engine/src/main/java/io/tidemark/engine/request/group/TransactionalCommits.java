@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +68,20 @@ public final class TransactionalCommits {
             Identity member,
             SortedMap<PartitionKey, CommittedOffset> offsets) {
         admit(context, sender.transactionalId(), groupId);
+        LongFunction<GroupRequest> request = number -> new GroupRequest.CommitInTransaction(
+                groupId,
+                member,
+                new PendingOffsets.Transaction(
+                        sender.transactionalId(),
+                        sender.producer().getProducerId(),
+                        sender.producer().getEpoch(),
+                        number),
+                offsets);
+        String user = groups.authorizer().shareOf(context);
+        Runnable release = groups.host().hold(user, request.apply(0));
+        if (release == null) {
+            return CompletableFuture.completedFuture(new Outcome(null, groups.tooManyPending(user)));
+        }
         CompletableFuture<TransactionResult> granted = new CompletableFuture<>();
         grants.accept(
                 TransactionGrant.newBuilder()
@@ -74,18 +89,15 @@ public final class TransactionalCommits {
                         .setProducer(sender.producer())
                         .setParticipant(Participants.ofGroup(groupId))
                         .setVerifyOnly(sender.hasAddedGroup())
+                        .setUser(user)
                         .build(),
                 granted::complete);
         return granted.thenCompose(grant -> {
+            release.run();
             if (!Results.isOk(grant)) {
                 return CompletableFuture.completedFuture(refused(grant));
             }
-            PendingOffsets.Transaction transaction = new PendingOffsets.Transaction(
-                    sender.transactionalId(),
-                    sender.producer().getProducerId(),
-                    sender.producer().getEpoch(),
-                    grant.getNumber());
-            return groups.submit(context, new GroupRequest.CommitInTransaction(groupId, member, transaction, offsets))
+            return groups.submit(context, request.apply(grant.getNumber()))
                     .thenApply(reply -> new Outcome(null, reply));
         });
     }

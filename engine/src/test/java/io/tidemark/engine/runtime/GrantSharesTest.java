@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.engine.group.GroupReply;
+import io.tidemark.engine.group.GroupSettings;
+import io.tidemark.engine.group.KafkaGroupRequest.Identity;
+import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.Principal;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.group.GroupRequests;
+import io.tidemark.engine.request.group.TransactionalCommits;
+import io.tidemark.engine.transaction.Results;
+import io.tidemark.engine.transaction.TransactionSettings;
+import io.tidemark.v1.ProducerEpoch;
+import io.tidemark.v1.TransactionCall;
+import io.tidemark.v1.TransactionGrant;
+import io.tidemark.v1.TransactionResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+@SuppressWarnings("NullAway") // Hosts that are never started need no partitions or peers.
+class GrantSharesTest {
+    private final RecordingMetadata metadata = new RecordingMetadata();
+
+    private static void assertOneUserLeavesRoom(Predicate<String> isAdmitted) {
+        assertThat(IntStream.range(0, PendingRequests.REQUESTS_MAX)
+                        .takeWhile(number -> isAdmitted.test("greedy"))
+                        .count())
+                .isBetween(PendingRequests.REQUESTS_MAX / 2L, PendingRequests.REQUESTS_MAX - 1L);
+        assertThat(isAdmitted.test("tenant")).isTrue();
+    }
+
+    @Test
+    void offsetsThatWaitForAGrantCountTowardsTheirUsersShare() {
+        GroupSettings settings = new GroupSettings(3_000, 500, 1_000_000, 100, 1 << 20);
+        GroupHost host = new GroupHost(new GroupHost.Settings(settings, 1, 3), 1, metadata, null, null, null);
+        List<String> users = new ArrayList<>();
+        List<Consumer<TransactionResult>> waiting = new ArrayList<>();
+        TransactionalCommits commits = new GroupRequests(
+                        host, settings, metadata::image, Clock.system(), Authorizer.ALLOW_ALL, (grant, done) -> {
+                            users.add(grant.getUser());
+                            waiting.add(done);
+                        })
+                .transactional();
+
+        assertOneUserLeavesRoom(user -> !commit(commits, user).isDone());
+
+        assertThat(users).containsOnly("greedy", "tenant");
+        assertThat(commit(commits, "greedy").getNow(null).reply()).isInstanceOf(GroupReply.Failed.class);
+        waiting.forEach(done -> done.accept(Results.LOADING));
+        assertThat(commit(commits, "greedy")).isNotDone();
+    }
+
+    private static CompletableFuture<TransactionalCommits.Outcome> commit(TransactionalCommits commits, String user) {
+        return commits.commit(
+                        new RequestContext(Principal.user(user), "kafka", "peer", ""),
+                        new TransactionalCommits.Sender("id", ProducerEpoch.getDefaultInstance(), false),
+                        "group",
+                        new Identity("", "", -1),
+                        new TreeMap<>())
+                .toCompletableFuture();
+    }
+
+    @Test
+    void aGrantCountsTowardsItsUsersShareAtTheCoordinator() {
+        // It never starts a thread, so all requests stay pending.
+        ScheduledThreadPoolExecutor stalled = new ScheduledThreadPoolExecutor(1, task -> null);
+        TransactionHost host = new TransactionHost(
+                new TransactionHost.Settings(new TransactionSettings(1, 1, 1 << 20), 1, 1, 1, 1, 1 << 30),
+                new TransactionHost.Parts(1, metadata, null, null, null, null, null, stalled, Clock.system()));
+
+        assertOneUserLeavesRoom(user -> {
+            CompletableFuture<TransactionResult> result = new CompletableFuture<>();
+            TransactionGrant.Builder grant =
+                    TransactionGrant.newBuilder().setTransactionalId("id").setUser(user);
+            host.serve(TransactionCall.newBuilder().setGrant(grant).build(), result::complete);
+            return !result.isDone();
+        });
+    }
+}
