@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
 import java.util.stream.IntStream;
 
 /** Measures how fast a mirror copies a backlog, at what CPU cost, and how far it trails a steady load. */
@@ -24,6 +25,7 @@ public final class MirrorScenario {
     private static final int FAILOVER_PARTITIONS = 100;
     private static final long SAMPLE_MS = 25;
     private static final Duration ROUND_TRIP = Duration.ofMillis(100);
+    private static final Duration TRANSACTIONS_WARM_UP = Duration.ofSeconds(5);
     private static final Duration COPY_LIMIT = Duration.ofMinutes(5);
     private static final ProducerSettings PRODUCER = new ProducerSettings(128 << 10, 5);
 
@@ -45,6 +47,12 @@ public final class MirrorScenario {
 
     /** Returns the figures by name. After one round of warm-up, each backlog figure is that of the median round. */
     public Map<String, Double> run(int rounds, Duration steady) throws IOException, InterruptedException {
+        return run(rounds, steady, Duration.ZERO);
+    }
+
+    /** Then repeats the steady load in transactions, unless {@code transactional} is zero. */
+    public Map<String, Double> run(int rounds, Duration steady, Duration transactional)
+            throws IOException, InterruptedException {
         Map<String, Double> figures = new LinkedHashMap<>();
         try (LoadProducer producer = pair.producer(PRODUCER)) {
             round(producer, Duration.ZERO);
@@ -65,6 +73,9 @@ public final class MirrorScenario {
             double halfMbPerS = 0.5 / (1 / near.writeMbPerS() + 1 / near.copyMbPerS());
             figures.put("half load, MB/s", halfMbPerS);
             steady(producer, halfMbPerS, steady, figures);
+            if (!transactional.isZero()) {
+                inTransactions(halfMbPerS, transactional, figures);
+            }
         }
         pair.failOver(FAILOVER_PARTITIONS)
                 .ifPresent(time -> figures.put("failover of 100 partitions, ms", (double) time.toMillis()));
@@ -116,6 +127,30 @@ public final class MirrorScenario {
     private void steady(LoadProducer producer, double mbPerS, Duration duration, Map<String, Double> figures)
             throws InterruptedException {
         Deque<Sample> uncovered = new ArrayDeque<>();
+        long[] coveredNanos = {System.nanoTime()};
+        figures.putAll(sample(producer, mbPerS, duration, "", () -> {
+            uncovered.addLast(new Sample(System.nanoTime(), pair.sourceEnds()));
+            List<Long> copied = pair.targetEnds();
+            while (!uncovered.isEmpty() && covers(copied, uncovered.getFirst().ends())) {
+                coveredNanos[0] = uncovered.removeFirst().nanos();
+            }
+            return secondsSince(coveredNanos[0]) * 1_000;
+        }));
+    }
+
+    private void inTransactions(double mbPerS, Duration duration, Map<String, Double> figures)
+            throws InterruptedException {
+        try (MirrorPair.Transactions producer = pair.transactions(PRODUCER).orElse(null)) {
+            if (producer != null) {
+                sample(producer, mbPerS, TRANSACTIONS_WARM_UP, "", producer::recoveryPointMs);
+                figures.putAll(sample(producer, mbPerS, duration, "in transactions: ", producer::recoveryPointMs));
+            }
+        }
+    }
+
+    private Map<String, Double> sample(
+            LoadProducer producer, double mbPerS, Duration duration, String label, DoubleSupplier observedMs)
+            throws InterruptedException {
         List<Double> observed = new ArrayList<>();
         List<Double> reported = new ArrayList<>();
         OpenLoop load = new OpenLoop(producer, MirrorPair.TOPIC.name(), values);
@@ -124,22 +159,19 @@ public final class MirrorScenario {
                 new IntendedTimes(startNanos, mbPerS * 1e6 / VALUE_BYTES),
                 startNanos + duration.toNanos(),
                 (due, acknowledged) -> {}));
-        long coveredNanos = startNanos;
         while (!sent.isDone()) {
-            uncovered.addLast(new Sample(System.nanoTime(), pair.sourceEnds()));
-            List<Long> copied = pair.targetEnds();
-            while (!uncovered.isEmpty() && covers(copied, uncovered.getFirst().ends())) {
-                coveredNanos = uncovered.removeFirst().nanos();
-            }
-            observed.add(secondsSince(coveredNanos) * 1_000);
+            observed.add(observedMs.getAsDouble());
             pair.reportedRecoveryPointMs().ifPresent(ms -> reported.add((double) ms));
             TimeUnit.MILLISECONDS.sleep(SAMPLE_MS);
         }
-        sent.join();
+        long records = sent.join();
         producer.flush();
         requireNone(load.failedCount());
-        putP99(figures, "observed recovery point p99, ms", observed);
-        putP99(figures, "reported recovery point p99, ms", reported);
+        Map<String, Double> figures = new LinkedHashMap<>();
+        figures.put(label + "written at half load, MB/s", records * VALUE_BYTES / 1e6 / secondsSince(startNanos));
+        putP99(figures, label + "observed recovery point p99, ms", observed);
+        putP99(figures, label + "reported recovery point p99, ms", reported);
+        return figures;
     }
 
     private static void putP99(Map<String, Double> figures, String name, List<Double> samples) {
