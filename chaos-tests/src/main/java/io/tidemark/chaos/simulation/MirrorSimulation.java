@@ -149,12 +149,20 @@ final class MirrorSimulation {
             MirroredPartition partition = sync.partitions().get(status.partition());
             report("a mirror's status is truthful", partition == null ? null : partition.checkStatus(status));
         }
+        boolean isDue = source.world().nowMs() % PREFIX_CHECK_MS == 0;
+        long shownMs = isDue && source.config().transactions()
+                ? sync.partitions().values().stream()
+                        .mapToLong(MirroredPartition::shownMs)
+                        .max()
+                        .orElse(0)
+                : 0;
         sync.partitions().forEach((key, partition) -> {
             report("no group is ahead of its data", partition.checkGroup(sync.groupOffset(key)));
-            if (source.world().nowMs() % PREFIX_CHECK_MS == 0) {
+            if (isDue) {
                 report("a mirror is a prefix of its source", partition.checkPrefix());
                 if (source.config().transactions() && sync.isCut(key)) {
                     report("a cut holds whole transactions", partition.checkCut(sync.cutMs()));
+                    report("readers see whole transactions", partition.checkCut(shownMs));
                 }
             }
         });

@@ -108,10 +108,6 @@ public final class SimulationMain {
             System.err.println("--threads takes a number from 1 to 999, and cannot be combined with --mirror");
             System.exit(2);
         }
-        if (options.containsKey("transactions") && options.containsKey("mirror")) {
-            System.err.println("--transactions cannot be combined with --mirror");
-            System.exit(2);
-        }
         return options;
     }
 }

@@ -3,6 +3,12 @@ package io.tidemark.chaos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.chaos.mutation.Change;
+import io.tidemark.chaos.mutation.Mutant;
+import io.tidemark.chaos.mutation.MutantClassLoader;
+import io.tidemark.chaos.mutation.Site;
+import io.tidemark.metadata.image.MirrorCuts;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -10,6 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 class MirrorSimulationTest {
+    private static final String TORN = "readers see whole transactions";
+
     @Test
     @Timeout(600)
     void aMirrorKeepsItsInvariantsUnderFaultsOnBothClustersAndTheLink() {
@@ -42,6 +50,26 @@ class MirrorSimulationTest {
 
         assertThat(passed).as("%s", lines).isTrue();
         assertThat(String.join("\n", lines)).contains("cut holds a transaction");
+    }
+
+    @Test
+    @Tag("full")
+    @Timeout(600)
+    void withoutTheCutReadersSeePartOfATransaction() throws ReflectiveOperationException {
+        Site site = new Site(MirrorCuts.Visibility.class.getName(), "withholds", new Change.Returns(false));
+        Method run = Class.forName(
+                        MirrorSimulation.class.getName(),
+                        true,
+                        new MutantClassLoader(new Mutant("no-cut", "", List.of(site))))
+                .getDeclaredMethod("run", long.class, boolean.class, boolean.class);
+        run.setAccessible(true);
+        String outcome = "";
+
+        for (long seed = 1; seed <= 10 && !outcome.contains(TORN); seed++) {
+            outcome = String.valueOf(run.invoke(null, seed, false, true));
+        }
+
+        assertThat(outcome).contains(TORN);
     }
 
     @Test

@@ -107,6 +107,11 @@ public final class MirroredPartition {
         return lostAt < 0 || mayHaveLost(source, from) ? null : "the source never committed the batch at " + lostAt;
     }
 
+    /** The latest commit time that a reader of the mirror could see; 0 if none. */
+    public long shownMs() {
+        return transactions.shownMs();
+    }
+
     /** A cut holds whole transactions. */
     public @Nullable String checkCut(long cutMs) {
         return transactions.checkCut(cutMs);

@@ -6,6 +6,7 @@ import io.tidemark.chaos.simulation.cluster.SimBroker;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.replication.ReplicaState;
+import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.CommitTimes;
@@ -58,6 +59,31 @@ final class MirroredTransactions {
             }
         }
         return null;
+    }
+
+    /** The latest commit time that any replica would show a reader, by its own metadata; 0 if none. */
+    long shownMs() {
+        PartitionImage partition = target.quorum().image().partition(to);
+        long shownMs = 0;
+        for (Machine machine :
+                partition == null || partition.lastUncleanLeaderEpoch() >= 0 ? List.<Machine>of() : target.machines()) {
+            SimBroker broker = machine.broker();
+            ReplicaState state = broker == null ? null : broker.stateOf(to);
+            PartitionLog log = machine.disk().log(to);
+            if (broker == null || state == null || log == null || broker.image().partition(to) == null) {
+                continue;
+            }
+            MirrorCuts.Visibility visibility = state.role() == ReplicaState.Role.LEADER
+                    ? MirrorCuts.visibility(broker.image(), to)
+                    : MirrorCuts.followerVisibility(broker.image(), to);
+            for (ByteBuffer batch : MirroredPartition.batches(log)) {
+                long end = RecordBatch.endOffset(batch);
+                if (end <= state.highWatermark() && !visibility.withholds(end, CommitTimes.of(batch))) {
+                    shownMs = Math.max(shownMs, CommitTimes.of(batch));
+                }
+            }
+        }
+        return shownMs;
     }
 
     /** The mirror has committed every batch of the transactions up to a cut. */
