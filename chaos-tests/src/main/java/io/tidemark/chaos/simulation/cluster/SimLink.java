@@ -29,6 +29,7 @@ public final class SimLink implements BatchSource {
     private final SimBroker owner;
     private final Conditions conditions;
     private final Prng prng;
+    private final Set<String> wanted = new TreeSet<>();
     private SourceRoutes routes = SourceRoutes.NONE;
     private boolean closed;
 
@@ -56,6 +57,7 @@ public final class SimLink implements BatchSource {
                     .forEach(topic -> topics.put(topic.name(), route(topic)));
             Set<String> lookedUp = new TreeSet<>(routes.lookedUp());
             lookedUp.addAll(topics.keySet());
+            lookedUp.addAll(wanted);
             routes = new SourceRoutes(topics, lookedUp, "");
         }
         if (!closed) {
@@ -83,6 +85,8 @@ public final class SimLink implements BatchSource {
     public void fetch(SourceFetch fetch, Consumer<List<SourceRead>> done) {
         List<SourceRoutes.Leader> leaders = routes.leaders(fetch);
         if (leaders.isEmpty()) {
+            fetch.positions()
+                    .forEach(position -> wanted.add(position.partition().topic()));
             done.accept(routes.explain(fetch));
             return;
         }
