@@ -135,14 +135,17 @@ final class ClassicGroups {
                 || member.sessionTimeoutMs() > settings.classic().maxSessionTimeoutMs()) {
             return GroupError.INVALID_SESSION_TIMEOUT;
         }
+        boolean isOffered = !member.isStatic()
+                && nowMs < offered.get(new MemberKey(request.groupId(), request.memberId()), Long.MIN_VALUE);
+        boolean isNew = request.memberId().isEmpty() || isOffered;
+        // Kafka creates a classic group only for a new member, and compares protocols only in one that exists.
+        if (!isNew && group.memberCount() == 0 && (group.isNothing() || group.usesConsumerProtocol())) {
+            return GroupError.UNKNOWN_MEMBER;
+        }
         if (!group.members().isEmpty() || !group.classic().supports(request.protocolType(), member)) {
             return GroupError.INCONSISTENT_PROTOCOL;
         }
-        boolean isOffered = !member.isStatic()
-                && nowMs < offered.get(new MemberKey(request.groupId(), request.memberId()), Long.MIN_VALUE);
-        return request.memberId().isEmpty() || isOffered
-                ? GroupError.NONE
-                : group.classic().identify(request.memberId(), member.instanceId());
+        return isNew ? GroupError.NONE : group.classic().identify(request.memberId(), member.instanceId());
     }
 
     private GroupError commit(KafkaGroupRequest.CommitOffsets request) {

@@ -132,6 +132,13 @@ class ClassicProtocolTest {
     }
 
     @Test
+    void theProtocolsOfAnUnknownMemberAreCheckedOnlyIfTheGroupExists() {
+        assertThat(rig.error(rig.join("stranger", "", false))).isEqualTo(GroupError.UNKNOWN_MEMBER);
+        stable("pod");
+        assertThat(rig.error(rig.join("stranger", "", false))).isEqualTo(GroupError.INCONSISTENT_PROTOCOL);
+    }
+
+    @Test
     void onlyAnEmptyGroupChangesProtocolAndItKeepsItsOffsets() {
         rig.call(commit(identity(stable("pod")), 7));
         var consumer = CoordinatorRig.heartbeat(new Identity("c", "", 0), "a", new TreeSet<>());
