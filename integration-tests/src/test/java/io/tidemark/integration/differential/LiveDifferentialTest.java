@@ -33,7 +33,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Timeout(value = 12, unit = TimeUnit.HOURS)
 class LiveDifferentialTest {
     private static final int STEPS = 600;
-    private static final int CONCURRENT_SEQUENCES = 12;
+    private static final int CONCURRENT_SEQUENCES = Integer.getInteger("differential.sequences", 12);
     private static final int SAMPLE_REQUESTS = 1_500;
     private static final String KINDS = System.getProperty("differential.kinds", ".*");
 
