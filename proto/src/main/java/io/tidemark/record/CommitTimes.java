@@ -18,6 +18,12 @@ public final class CommitTimes {
      */
     public static final long CLOCK_ERROR_MS = 250;
 
+    /**
+     * The commit times of a transactional id do not fall, so that a copy keeps a prefix of its transactions. One that is further
+     * ahead of the clock than this is ignored, or every later transaction would be dated as wrongly.
+     */
+    public static final long AHEAD_MAX_MS = 86_400_000;
+
     private static final int SEQUENCE_BITS = Integer.SIZE - 1;
 
     /** In the year 4199. A later time would make the epoch -1, which means no producer. */

@@ -4,8 +4,10 @@ package io.tidemark.cli.mirror;
 import io.tidemark.cli.terminal.Json;
 import io.tidemark.diagnostics.MirrorProgress;
 import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorOffsetRange;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorTail;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -63,14 +65,22 @@ record LinkStatus(
 
     record Tail(String topic, int partition, long forkOffset, long endOffset, String keptAs) {
         static List<Tail> of(List<MirrorTail> tails) {
-            return tails.stream()
-                    .map(tail -> new Tail(
-                            tail.getTopic(),
-                            tail.getPartition(),
-                            tail.getForkOffset(),
-                            tail.getEndOffset(),
-                            tail.getKeptAs()))
+            List<Tail> ranges = new ArrayList<>();
+            for (MirrorTail tail : tails) {
+                long offset = tail.getForkOffset();
+                for (MirrorOffsetRange mirrored : tail.getMirroredList()) {
+                    ranges.add(of(tail, offset, mirrored.getStartOffset()));
+                    offset = mirrored.getEndOffset();
+                }
+                ranges.add(of(tail, offset, tail.getEndOffset()));
+            }
+            return ranges.stream()
+                    .filter(range -> range.forkOffset < range.endOffset)
                     .toList();
+        }
+
+        private static Tail of(MirrorTail tail, long startOffset, long endOffset) {
+            return new Tail(tail.getTopic(), tail.getPartition(), startOffset, endOffset, tail.getKeptAs());
         }
     }
 

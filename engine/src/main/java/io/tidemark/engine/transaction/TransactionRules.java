@@ -15,6 +15,7 @@ import static io.tidemark.v1.TransactionState.TRANSACTION_STATE_ONGOING;
 import static io.tidemark.v1.TransactionState.TRANSACTION_STATE_PREPARE_ABORT;
 import static io.tidemark.v1.TransactionState.TRANSACTION_STATE_PREPARE_COMMIT;
 
+import io.tidemark.record.CommitTimes;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ProducerEpoch;
 import io.tidemark.v1.TransactionParticipant;
@@ -268,6 +269,7 @@ final class TransactionRules {
         if (next == null) {
             return null;
         }
+        long lastMs = record.getCommitTimeMs();
         TransactionRecord.Builder decided = record.toBuilder()
                 .setProducer(next)
                 .setMarker(
@@ -277,7 +279,7 @@ final class TransactionRules {
                                         .build()
                                 : writer)
                 .setState(commit ? TRANSACTION_STATE_PREPARE_COMMIT : TRANSACTION_STATE_PREPARE_ABORT)
-                .setCommitTimeMs(Math.max(wallMs, record.getCommitTimeMs()))
+                .setCommitTimeMs(lastMs - wallMs > CommitTimes.AHEAD_MAX_MS ? wallMs : Math.max(wallMs, lastMs))
                 .setForced(false);
         return record.getParticipantsCount() == 0 ? completed(decided.build()).toBuilder() : decided;
     }

@@ -20,6 +20,7 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.engine.transaction.CoordinatorDriver.Reply;
+import io.tidemark.record.CommitTimes;
 import io.tidemark.v1.ProducerEpoch;
 import io.tidemark.v1.TransactionMarker;
 import java.util.List;
@@ -224,6 +225,23 @@ class TransactionCoordinatorTest {
 
         assertThat(driver.sent).extracting(TransactionMarker::getCommit).containsExactly(true, true, false);
         assertThat(driver.sent).extracting(TransactionMarker::getCommitTimeMs).isSorted();
+    }
+
+    @Test
+    void aCommitTimeThatIsDaysAheadDoesNotDateLaterTransactions() {
+        long wallMs = driver.wallMs;
+        driver.wallMs += 2 * CommitTimes.AHEAD_MAX_MS;
+        driver.call(grant(producer, partition(0)));
+        driver.call(end(producer, true));
+        driver.wallMs = wallMs;
+
+        driver.call(grant(pair(100, 1), partition(0)));
+        assertThat(driver.errorOf(end(pair(100, 1), true))).isEqualTo(ERROR_CODE_UNSPECIFIED);
+        driver.settle();
+
+        assertThat(driver.sent)
+                .extracting(TransactionMarker::getCommitTimeMs)
+                .containsExactly(wallMs + 2 * CommitTimes.AHEAD_MAX_MS, wallMs);
     }
 
     @Test

@@ -22,6 +22,8 @@ import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.client.producer.TransactionalProducer;
 import io.tidemark.record.CommitTimes;
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorOffsetRange;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -223,6 +225,39 @@ class TransactionFailoverTest {
         assertThat(read(west, CREDITS)).containsExactly("whole", "plain");
         assertThat(read(west, DEBITS)).containsOnly("whole", "filler");
         assertThat(west.committed(GROUP, INPUT.topic())).isOne();
+    }
+
+    @Test
+    @Tag("full")
+    void aFailbackTellsTheRecordsThatSurvivedFromThoseThatWereDropped() {
+        try (TransactionalProducer stuck = producer("stuck")) {
+            tear(stuck);
+            east.write(DEBITS.topic(), "kept");
+            eventually(() -> assertThat(west.mirrors.describe("bank").getPartitionsList())
+                    .anyMatch(copy -> copy.getTopic().equals(DEBITS.topic()) && copy.getEndOffset() == 5));
+            west.pause("bank");
+            east.write(DEBITS.topic(), "unmirrored");
+            stuck.abort();
+        }
+        west.mirrors.failover("bank");
+        assertThat(read(west, DEBITS)).containsExactly("whole", "kept");
+
+        MirrorLink link = west.mirrors.failback("bank").getLink();
+
+        // Each transfer takes two offsets, for its record and its marker.
+        assertThat(link.getTailsList())
+                .filteredOn(tail -> tail.getTopic().equals(DEBITS.topic()))
+                .singleElement()
+                .satisfies(tail -> {
+                    assertThat(List.of(tail.getForkOffset(), tail.getEndOffset()))
+                            .containsExactly(2L, 6L);
+                    assertThat(tail.getMirroredList())
+                            .containsExactly(MirrorOffsetRange.newBuilder()
+                                    .setStartOffset(4)
+                                    .setEndOffset(5)
+                                    .build());
+                });
+        assertThat(link.getFullCopiesList()).isEmpty();
     }
 
     private void tear(TransactionalProducer stuck) {

@@ -82,6 +82,7 @@ final class Failback implements AutoCloseable {
                             ? failback.reversal(preview)
                             : topics.reversal(target.image(), link, ends, failback::rename))
                     .toBuilder();
+            new Survivors(target, control, failback.pool, failback::isLate).mark(request, topics.copied());
             if (failback.late) {
                 request.getLinkBuilder()
                         .addFullCopies("This plan had no time to compare every partition. The failback compares them"

@@ -110,6 +110,7 @@ final class LinkDescriptions {
             for (CopyStatus status : statuses) {
                 TopicImage topic = image.topics().get(status.partition().topicId());
                 if (topic != null && status.link().equals(linkName)) {
+                    boolean misdated = status.transactions() == CopyStatus.Transactions.MISDATED;
                     result.add(stored(image, topic, status.partition().partition())
                             .setState(stateOf(status.state()))
                             .setMessage(status.message())
@@ -118,7 +119,8 @@ final class LinkDescriptions {
                             .setLagRecords(status.lagRecords())
                             .setCopiedUntilMs(Math.max(0, status.copiedUntilMs()))
                             .setHasTransactions(status.transactions() != CopyStatus.Transactions.NONE)
-                            .setBeyondCut(status.transactions() == CopyStatus.Transactions.BEYOND_CUT)
+                            .setBeyondCut(misdated || status.transactions() == CopyStatus.Transactions.BEYOND_CUT)
+                            .setCommitsMisdated(misdated)
                             .setRecoveryPointMs(status.recoveryPointMs(wallMs))
                             .build());
                 }

@@ -42,6 +42,11 @@ final class CommitsAhead {
         return Math.max(firstArrivalMs - 1, cutMs - aheadMs);
     }
 
+    /** Whether their producers' later transactions can have earlier commit times. */
+    boolean areMisdated() {
+        return aheadMs > CommitTimes.AHEAD_MAX_MS - CommitTimes.CLOCK_ERROR_MS;
+    }
+
     /** A message for the operator; empty if the error is small. */
     String describe() {
         return aheadMs < NOTICE_MS

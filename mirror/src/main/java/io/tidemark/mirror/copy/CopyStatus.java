@@ -33,7 +33,9 @@ public record CopyStatus(
         /** All that are copied are visible. */
         VISIBLE,
         /** Some that are copied may have committed after the link's cut. */
-        BEYOND_CUT
+        BEYOND_CUT,
+        /** Some of those are dated so far ahead that later transactions of their producers can be visible. */
+        MISDATED
     }
 
     /** Of a source without transactions. */

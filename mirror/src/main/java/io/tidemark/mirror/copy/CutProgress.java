@@ -98,7 +98,7 @@ final class CutProgress {
 
     /** The time up to which a failover would keep a copy that is complete until {@code copiedUntilMs}. */
     long keptUntilMs(long copiedUntilMs) {
-        return status() == CopyStatus.Transactions.BEYOND_CUT
+        return isBeyondCut()
                 ? Math.min(Math.min(copiedUntilMs, ahead.keptUntilMs()), Math.max(cutMs, firstCommitMs - 1))
                 : copiedUntilMs;
     }
@@ -109,9 +109,13 @@ final class CutProgress {
     }
 
     CopyStatus.Transactions status() {
-        if (fromOffset >= 0 && (lastCommitMs > cutMs || !isPositioned)) {
-            return CopyStatus.Transactions.BEYOND_CUT;
+        if (isBeyondCut()) {
+            return ahead.areMisdated() ? CopyStatus.Transactions.MISDATED : CopyStatus.Transactions.BEYOND_CUT;
         }
         return hasTransactions ? CopyStatus.Transactions.VISIBLE : CopyStatus.Transactions.NONE;
+    }
+
+    private boolean isBeyondCut() {
+        return fromOffset >= 0 && (lastCommitMs > cutMs || !isPositioned);
     }
 }

@@ -23,7 +23,6 @@ import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.MirrorVoid;
 import io.tidemark.v1.OffsetToCommit;
 import io.tidemark.v1.TopicStatus;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -202,6 +201,11 @@ public final class Cuts {
             plan.addWarnings(TORN + "the source compacted records of " + named(compacted)
                     + " before they were copied, and the mirror has not caught up since.");
         }
+        List<String> misdated = partitions(mirror, MirrorPartitionStatus::getCommitsMisdated);
+        if (!misdated.isEmpty()) {
+            plan.addWarnings("Applications can skip input: transactions in " + named(misdated)
+                    + " committed while a clock was more than a day ahead. They are dropped, and later ones are kept.");
+        }
         boolean chained = Links.topicsOf(image, mirror.getLink()).stream()
                 .anyMatch(topic -> topic.status().getOriginsCount() > 1);
         if (chained) {
@@ -210,23 +214,6 @@ public final class Cuts {
         }
         if (chained || !cut.getOffsetsProblem().isEmpty()) {
             plan.addWarnings(offsetsWarning(chained ? "the source is itself a mirror" : cut.getOffsetsProblem()));
-        }
-    }
-
-    /** Adds to the plan of a failback that the records which it lists after a void are not all lost. */
-    static void explainTails(ClusterImage image, MirrorLink link, MirrorPlan.Builder plan) {
-        List<String> voided = new ArrayList<>();
-        for (TopicImage topic : Links.topicsOf(image, link)) {
-            for (int partition = 0; partition < topic.partitions().size(); partition++) {
-                if (commonEnd(image, topic, partition) < topic.forkOffset(partition)) {
-                    voided.add(topic.name() + "-" + partition);
-                }
-            }
-        }
-        if (!voided.isEmpty()) {
-            plan.addWarnings("The unmirrored records of " + named(voided)
-                    + " begin with the first transaction that the failover dropped. This cluster may have some of the"
-                    + " later ones, at the same offsets. Compare them before you replay any, or you duplicate them.");
         }
     }
 

@@ -222,7 +222,6 @@ public final class SwitchDecision {
         plan.addSteps("Reverse the link, so that " + source() + " copies the topics from this cluster.");
         plan.addWarnings("Writes stay on this cluster. To move them back, then run `tidemark mirror switchover "
                 + link.getSpec().getName() + "` on " + source() + ".");
-        Cuts.explainTails(image, link, plan);
         warnOfOtherTopics(image);
         enter(MIRROR_PHASE_FAILING_BACK);
     }

@@ -181,6 +181,18 @@ class CopyLoopTest {
         assertThat(rig.status().message()).isEmpty();
     }
 
+    @Test
+    void aCommitTimeThatIsDaysAheadIsReportedAsMisdated() {
+        rig.cutMs = 0;
+        rig.keepsHistory = true;
+        source.append(1, 10);
+        RecordBatch.setProducer(source.batches.get(0), 7, (short) 0, 0);
+        CommitTimes.stamp(source.batches.get(0), rig.wallMs() + 2 * CommitTimes.AHEAD_MAX_MS);
+        rig.run(1_000);
+
+        assertThat(rig.status().transactions()).isEqualTo(CopyStatus.Transactions.MISDATED);
+    }
+
     private long cutFromOffset() {
         return Objects.requireNonNull(rig.stored(rig.status().partition())).getCutFromOffset();
     }

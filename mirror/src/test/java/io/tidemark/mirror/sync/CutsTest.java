@@ -5,9 +5,7 @@ import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_PAUSED;
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_RETRYING;
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_STOPPED;
-import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILED_OVER;
 import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_NAME_CLASH;
-import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILBACK;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -237,17 +235,13 @@ class CutsTest {
     }
 
     @Test
-    void thePlanOfAFailbackSaysThatTheUnmirroredRecordsIncludeSurvivors() {
+    void thePlanSaysThatAMisdatedTransactionIsDroppedAlone() {
         beginCut();
-        west.start(MIRROR_SWITCH_FAILOVER);
-        promote();
-        west.enter(MIRROR_PHASE_FAILED_OVER);
+        MirrorPartitionStatus misdated = status("t", MIRROR_PARTITION_STATE_COPYING, 2 * CUT_MS).toBuilder()
+                .setCommitsMisdated(true)
+                .build();
 
-        assertThat(warnings(
-                        MIRROR_SWITCH_FAILBACK, MirrorDescription.newBuilder().setLink(west.link())))
-                .singleElement()
-                .asString()
-                .contains("t-0", "duplicate");
+        assertThat(warnings(spec -> {}, misdated)).singleElement().asString().contains("skip", "t-0", "clock");
     }
 
     @Test
