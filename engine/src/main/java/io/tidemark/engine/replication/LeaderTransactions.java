@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderTransactions {
     private static final long RETRY_WITHIN_MS = 60_000;
+    /** A transaction's own records can seem this much older than its number, which comes from other clocks. */
+    private static final long SKEW_MAX_MS = 5_000;
 
     private final Leadership leadership;
     private final ReplicaLog log;
@@ -157,7 +159,7 @@ final class LeaderTransactions {
                         < leadership.assignment().lastUncleanLeaderEpoch()
                 && log.transactions().lastEndedNumber(producerId) < number - 1
                 && arrivalMs >= 0
-                && arrivalMs < number;
+                && arrivalMs < number - SKEW_MAX_MS;
     }
 
     private boolean isAboveLastMarker(long producerId, long number) {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 class LostMarkerTest {
     private static final long PRODUCER = 7;
     private static final long ARRIVAL_MS = 5_000;
+    private static final long LATER_MS = ARRIVAL_MS + 5_001;
     private static final int CLEAN = -1;
 
     private static ReplicaFixture leader(int lastUncleanEpoch) {
@@ -59,15 +60,15 @@ class LostMarkerTest {
         for (int uncleanEpoch : List.of(2, 3)) {
             ReplicaFixture leader = leader(uncleanEpoch);
 
-            assertThat(write(leader, ARRIVAL_MS + 1)).containsExactly("abort from 0", "data");
-            assertThat(commit(leader, 0, ARRIVAL_MS + 1)).containsExactly("commit from 2");
+            assertThat(write(leader, LATER_MS)).containsExactly("abort from 0", "data");
+            assertThat(commit(leader, 0, LATER_MS)).containsExactly("commit from 2");
         }
     }
 
     @Test
     void theCommitOfALaterTransactionWithoutRecordsHereAbortsThem() {
         for (int epoch : List.of(0, 1)) {
-            assertThat(commit(leader(3), epoch, ARRIVAL_MS + 1)).containsExactly("abort from 0", "commit from -1");
+            assertThat(commit(leader(3), epoch, LATER_MS)).containsExactly("abort from 0", "commit from -1");
         }
     }
 
@@ -87,10 +88,19 @@ class LostMarkerTest {
     }
 
     @Test
+    void aTransactionKeepsItsOwnRecordsIfTheLeadersClockWasBehind() {
+        for (long behindMs : List.of(1L, 1_000L, 5_000L)) {
+            assertThat(write(leader(3), ARRIVAL_MS + behindMs)).containsExactly("data");
+            assertThat(commit(leader(3), 0, ARRIVAL_MS + behindMs)).containsExactly("commit from 0");
+            assertThat(commit(leader(3), 1, ARRIVAL_MS + behindMs)).containsExactly("commit from 0");
+        }
+    }
+
+    @Test
     void clocksDecideNothingWithoutAnUncleanElectionSinceTheFirstRecord() {
         for (int uncleanEpoch : List.of(CLEAN, 1)) {
-            assertThat(write(leader(uncleanEpoch), ARRIVAL_MS + 1)).containsExactly("data");
-            assertThat(commit(leader(uncleanEpoch), 0, ARRIVAL_MS + 1)).containsExactly("commit from 0");
+            assertThat(write(leader(uncleanEpoch), LATER_MS)).containsExactly("data");
+            assertThat(commit(leader(uncleanEpoch), 0, LATER_MS)).containsExactly("commit from 0");
         }
     }
 }
