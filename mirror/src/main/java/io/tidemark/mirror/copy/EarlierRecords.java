@@ -9,9 +9,11 @@ package io.tidemark.mirror.copy;
 final class EarlierRecords {
     private long sourceStartOffset;
     private long copyStartOffset;
+    private long lastCompleteMs;
 
     /** Takes the log start of the latest response, and the highest one that the source has reported. */
-    void onSourceStart(long offset, long highestOffset, ImportQueue local, CopyTask task) {
+    void onSourceStart(long offset, long highestOffset, ImportQueue local, CopyTask task, long completeUntilMs) {
+        lastCompleteMs = limit(completeUntilMs);
         // Up to the fork, this cluster's own retention may have moved the local start.
         long imported = local.logStartOffset() > task.fork().offset() ? local.logStartOffset() : 0;
         sourceStartOffset = offset;
@@ -20,6 +22,11 @@ final class EarlierRecords {
 
     boolean exist() {
         return sourceStartOffset >= 0 && sourceStartOffset < copyStartOffset;
+    }
+
+    /** The source may have written the missing records at any time since the copy last lacked none. */
+    long limit(long completeUntilMs) {
+        return exist() ? Math.min(lastCompleteMs, completeUntilMs) : completeUntilMs;
     }
 
     String describe(CopyTask task) {

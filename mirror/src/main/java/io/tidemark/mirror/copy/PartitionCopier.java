@@ -291,7 +291,8 @@ final class PartitionCopier {
         alone = false;
         respondedMs = clock.monotonicMs();
         sourceStartOffset = Math.max(sourceStartOffset, records.logStartOffset());
-        earlier.onSourceStart(records.logStartOffset(), sourceStartOffset, queue, task);
+        earlier.onSourceStart(
+                records.logStartOffset(), sourceStartOffset, queue, task, recoveryPoint.completeUntilMs());
         sourceEndOffset = Math.max(queue.endOffset(), records.highWatermark());
         highestSourceEndOffset = Math.max(highestSourceEndOffset, sourceEndOffset);
         SourceRead.History history = records.history();
@@ -378,7 +379,6 @@ final class PartitionCopier {
 
     /** A copy that does not grow is complete at any time, so that backups of this cluster do not wait for it. */
     private boolean isFinal(long nowMs) {
-
         return queue.committedOffset() == queue.endOffset()
                 && (isStopped()
                         ? !checkpoint.isPending()
@@ -435,7 +435,7 @@ final class PartitionCopier {
     MirrorPartitionRecord pollCheckpoint(long nowMs) {
         if (queue.committedOffset() >= 0) {
             checkpoint.offerProgress(
-                    recoveryPoint.completeUntilMs(),
+                    earlier.limit(recoveryPoint.completeUntilMs()),
                     queue.committedOffset(),
                     sourceEndOffset,
                     nowMs - respondedMs,
@@ -471,9 +471,8 @@ final class PartitionCopier {
 
     private CopyStatus status(String link, CopyState state, String message) {
         // The saved time counts only once the log is known to have the records that it covers.
-        long copiedMs = recoveryPoint.completeUntilMs() > 0 && queue.committedOffset() >= 0
-                ? recoveryPoint.completeUntilMs()
-                : -1;
+        long completeMs = earlier.limit(recoveryPoint.completeUntilMs());
+        long copiedMs = completeMs > 0 && queue.committedOffset() >= 0 ? completeMs : -1;
         return new CopyStatus(
                 link,
                 task.key(),

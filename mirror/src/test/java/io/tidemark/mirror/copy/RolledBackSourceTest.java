@@ -74,6 +74,7 @@ class RolledBackSourceTest {
         source.start = start;
         rig.run(1_000);
         rig.configure(copier == Copier.PAUSED, 0);
+        long rollbackMs = rig.wallMs();
         source.rollBack(kept);
         source.start = 0;
         source.append(15 - kept, 10);
@@ -86,9 +87,12 @@ class RolledBackSourceTest {
         assertThat(rig.status().state().isStopped()).isTrue();
         assertThat(rig.status().message()).contains("offsets 0 to " + (start - 1));
         assertThat(target.end).isEqualTo(15);
+        assertThat(rig.status().completeUntilMs()).isLessThanOrEqualTo(rollbackMs);
+        assertThat(target.completeUntilMs).as("for backups of the copy").isGreaterThan(rollbackMs);
 
         source.start = start;
         rig.run(1_000);
+        assertThat(rig.status().completeUntilMs()).isGreaterThan(rollbackMs);
         assertThat(rig.status().state()).isEqualTo(CopyState.COPYING);
         rig.assertCopied();
     }
