@@ -114,14 +114,26 @@ final class ContentCheck {
         }
         Topic origin = world.model(side.other()).topics.get(topic.origin());
         // If the records that tell two logs apart were all removed, the first that fits is as good as any.
-        List<Entry> copied = Stream.concat(
-                        Stream.of((origin == null ? known : origin.log(partition)).entries(), known.entries()),
-                        family.versions(partition).stream())
+        List<Entry> current = (origin == null ? known : origin.log(partition)).entries();
+        List<Entry> copied = Stream.of(
+                        Stream.of(current, known.entries()),
+                        family.versions(partition).stream(),
+                        world.rolledBack
+                                ? Stream.of(spliced(known.entries(), reading.start(), current))
+                                : Stream.<List<Entry>>of())
+                .flatMap(logs -> logs)
                 .map(log -> before == null && topic.isDiverged() ? withoutRecordsBelow(reading.start(), log) : log)
                 .filter(log -> isCopy(reading, log, family))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(subject + ", a log that never existed"));
         return new Log(copied.subList(0, reading.end()), reading.committed(), sameCommit, mayBeCopy);
+    }
+
+    /** If a rollback replaces only records that the mirror has deleted, it continues. {@link MirrorCheck} requires its report. */
+    private static List<Entry> spliced(List<Entry> deleted, long start, List<Entry> log) {
+        return IntStream.range(0, log.size())
+                .mapToObj(offset -> (offset < Math.min(start, deleted.size()) ? deleted : log).get(offset))
+                .toList();
     }
 
     /** An incremental failback keeps only the tail of a log. */
