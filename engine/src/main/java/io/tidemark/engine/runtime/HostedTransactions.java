@@ -187,10 +187,7 @@ final class HostedTransactions extends HostedCoordinator<StateRecord, Transactio
         caller.deliver(
                 marker,
                 () -> generation == sentIn,
-                timeMs -> guarded(() -> {
-                    coordinator.onParticipantClock(timeMs, wallMs());
-                    coordinator.onMarkerWritten(id, marker, nowMs(), wallMs(), effects::add);
-                }),
+                () -> guarded(() -> coordinator.onMarkerWritten(id, marker, nowMs(), wallMs(), effects::add)),
                 () -> guarded(() -> coordinator.onMarkerDeferred(id, marker, nowMs(), wallMs(), effects::add)));
     }
 

@@ -34,7 +34,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -195,14 +194,13 @@ public final class TransactionCaller implements TransactionGrants {
     /**
      * Repeats a marker for as long as it is wanted. The callbacks run as tasks of their own.
      *
-     * @param written gets the participant's wall clock; 0 if unknown
      * @param deferred runs once if the topic is deleted and can still be restored
      */
-    void deliver(TransactionMarker marker, BooleanSupplier isWanted, LongConsumer written, Runnable deferred) {
+    void deliver(TransactionMarker marker, BooleanSupplier isWanted, Runnable written, Runnable deferred) {
         Pending call = new Pending(
                 TransactionCall.newBuilder().setMarker(marker).build(), Long.MAX_VALUE, isWanted, result -> {
                     if (Results.isOk(result) && isWanted.getAsBoolean()) {
-                        written.accept(result.getTimeMs());
+                        written.run();
                     }
                 });
         call.deferred = deferred;

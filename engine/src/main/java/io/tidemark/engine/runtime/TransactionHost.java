@@ -333,12 +333,7 @@ public final class TransactionHost implements ImageListener {
     public void serve(TransactionCall call, Consumer<TransactionResult> done) {
         switch (call.getKindCase()) {
             case GRANT -> request(call.getGrant().getUser(), toRequest(call.getGrant()), done);
-            case MARKER ->
-                participants.write(
-                        call.getMarker(),
-                        result -> done.accept(result.toBuilder()
-                                .setTimeMs(parts.clock().wallMs())
-                                .build()));
+            case MARKER -> participants.write(call.getMarker(), done);
             case ABORT -> {
                 AbortTransactionRequest abort = call.getAbort();
                 ProducerEpoch producer = abort.hasProducer() ? abort.getProducer() : null;

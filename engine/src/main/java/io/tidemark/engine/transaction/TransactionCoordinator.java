@@ -34,9 +34,6 @@ public final class TransactionCoordinator {
     public static final int WAIT_MS = 5_000;
 
     private static final long EXPIRY_CHECK_MS = 60_000;
-    /** How far a participant's clock can move the numbers ahead of this one. */
-    private static final long SKEW_MAX_MS = 1_000;
-
     private static final int EVICTED_FRACTION = 8;
     private static final TransactionResult READ_ONLY =
             Results.failed(ERROR_CODE_COORDINATOR_NOT_AVAILABLE, "the coordinator cannot replicate its state; retry");
@@ -216,14 +213,6 @@ public final class TransactionCoordinator {
                     id, marker.setParticipant(participant).build()));
         }
         return true;
-    }
-
-    /**
-     * A participant has acknowledged a marker at this time of its own clock. Later numbers are above it, so the participant can
-     * tell by arrival times that a record is older than a transaction.
-     */
-    public void onParticipantClock(long timeMs, long wallMs) {
-        rules.numberAbove(Math.min(timeMs, wallMs + SKEW_MAX_MS));
     }
 
     /** The participant has committed the marker, or no longer exists. */

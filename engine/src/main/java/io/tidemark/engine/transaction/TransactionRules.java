@@ -40,7 +40,6 @@ final class TransactionRules {
 
     private final TransactionSettings settings;
     private final LongSupplier producerIds;
-    private long lowestNumber;
 
     /**
      * What follows from a request.
@@ -64,11 +63,6 @@ final class TransactionRules {
     TransactionRules(TransactionSettings settings, LongSupplier producerIds) {
         this.settings = settings;
         this.producerIds = producerIds;
-    }
-
-    /** Transactions that begin from now on get higher numbers. */
-    void numberAbove(long number) {
-        lowestNumber = Math.max(lowestNumber, number + 1);
     }
 
     Step decide(@Nullable TransactionRecord record, TransactionRequest request, long wallMs) {
@@ -153,7 +147,7 @@ final class TransactionRules {
         if (!isOpen(record)) {
             // Participants refuse a number that has ended, so it must rise even if this record's successors were lost.
             next.setState(TRANSACTION_STATE_ONGOING)
-                    .setNumber(Math.max(record.getNumber() + 1, Math.max(wallMs, lowestNumber)))
+                    .setNumber(Math.max(record.getNumber() + 1, wallMs))
                     .setStartTimeMs(wallMs)
                     .clearPrevious()
                     .setForced(false);

@@ -33,7 +33,6 @@ final class CoordinatorDriver {
     final List<List<StateRecord>> batches = new ArrayList<>();
     long nextProducerId = 100;
     long wallMs = START_MS;
-    long participantMs;
 
     private final Map<Long, Reply> replies = new HashMap<>();
     private final Deque<TransactionEffect.SendMarker> undelivered = new ArrayDeque<>();
@@ -171,7 +170,6 @@ final class CoordinatorDriver {
 
     void deliverMarker() {
         TransactionEffect.SendMarker send = undelivered.remove();
-        coordinator.onParticipantClock(participantMs, wallMs);
         coordinator.onMarkerWritten(send.transactionalId(), send.marker(), nowMs, wallMs, this::take);
     }
 

@@ -107,20 +107,6 @@ class TransactionCoordinatorTest {
     }
 
     @Test
-    void theNextNumberIsAboveAParticipantsClockThatIsUpToASecondAhead() {
-        ProducerEpoch producer = driver.start();
-        driver.call(grant(producer, partition(0)));
-        driver.participantMs = driver.wallMs + 300;
-        producer = driver.call(end(producer, false)).getProducer();
-
-        assertThat(driver.call(grant(producer, partition(0))).getNumber()).isEqualTo(driver.wallMs + 301);
-
-        driver.participantMs = driver.wallMs + 86_400_000;
-        producer = driver.call(end(producer, false)).getProducer();
-        assertThat(driver.call(grant(producer, partition(0))).getNumber()).isEqualTo(driver.wallMs + 1_001);
-    }
-
-    @Test
     void reportsConcurrentTransactionsWhileAMarkerIsStuck() {
         driver.call(grant(producer, partition(0)));
         driver.send(end(producer, true));
