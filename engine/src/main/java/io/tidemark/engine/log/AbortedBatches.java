@@ -5,7 +5,7 @@ import io.tidemark.record.CommitTimes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Tells compaction which transactional batches were aborted. Used by one thread. */
+/** Reports to compaction which transactional batches were aborted. Used by one thread. */
 @FunctionalInterface
 public interface AbortedBatches {
     /**

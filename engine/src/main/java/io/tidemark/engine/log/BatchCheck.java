@@ -4,7 +4,10 @@ package io.tidemark.engine.log;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 
-/** What a log asks of every batch before it takes it; content was validated where the batch came in. */
+/**
+ * The checks that a log applies to every batch before appending it. The content was validated when the batch was
+ * received.
+ */
 public final class BatchCheck {
     private BatchCheck() {}
 

@@ -4,14 +4,14 @@ package io.tidemark.engine.log;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a log is compacted: of records with the same key the last stays.
+ * How a log is compacted: only the last record of each key is kept.
  *
- * @param deleteRetentionMs how long a deletion, a record without value, stays once everything it deletes is gone,
- *     milliseconds
- * @param minDirtyShare share of the bytes that must be new before it is worth the work, 0 to 1
- * @param memoryBytes bound on the memory for keys; what does not fit is left for the next time
+ * @param deleteRetentionMs how long a tombstone stays after the records that it deletes were removed, milliseconds
+ * @param minDirtyShare share of the bytes that must be new before a pass runs, 0 to 1
+ * @param memoryBytes bound on the memory for keys; keys that do not fit are left for the next pass
  * @param bytesPerSecond bound on reading and writing
- * @param keepTombstonesFrom tombstones at or above this offset stay whatever their age: a follower has not copied them yet
+ * @param keepTombstonesFrom tombstones at or above this offset stay whatever their age: a follower has not copied them
+ *     yet
  * @param minLagMs a segment is not compacted until this long after its last record arrived
  * @param maxLagMs a segment of this age is compacted whatever share of the bytes is new
  * @param retentionMs the age at which retention deletes a segment; -1 if it does not

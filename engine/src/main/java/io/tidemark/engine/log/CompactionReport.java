@@ -2,11 +2,11 @@
 package io.tidemark.engine.log;
 
 /**
- * What a compaction did.
+ * The result of a compaction pass.
  *
- * @param cleanedEndOffset below it no key has two records, but for what is not committed
- * @param bytesBefore bytes of batches that were looked at; 0 when it was not worth the work
- * @param bytesAfter bytes of what is left of them
+ * @param cleanedEndOffset below it no key has two records, except for uncommitted ones
+ * @param bytesBefore bytes of batches that were scanned; 0 if the pass was skipped
+ * @param bytesAfter their bytes after the pass
  */
 public record CompactionReport(long cleanedEndOffset, long bytesBefore, long bytesAfter) {
     /** Nothing was done. */

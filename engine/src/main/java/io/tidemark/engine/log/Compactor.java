@@ -19,19 +19,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what compaction keeps. First it is shown the batches that are new, in order of offset, until memory is used up;
- * then it filters all batches below where that ended.
+ * Decides which records compaction keeps. It first maps the keys of new batches, in offset order, until its memory is
+ * full. It then filters all batches below that point.
  *
- * <p>Offsets stay covered without a gap, by batches without records where need be: whoever copies the log sees every offset
- * go by, and the leader epochs begin where they began. The batches in the producer state keep their headers, so that a copy of the log recognizes their retries.
+ * <p>Empty batches fill any gaps, so a reader that copies the log sees every offset, and leader epochs keep their start
+ * offsets. The batches in the producer state keep their headers, so that a copy of the log recognizes their retries.
  * Records without a key are never removed. Offsets at which tombstones have expired stay marked for followers (see
  * {@link CompactedBatches}). One thread.
  *
- * <p>A pass removes aborted records and clears the transactional flag of the others. No batch below its end depends on a marker
- * afterwards, so markers expire like tombstones.
+ * <p>A pass removes aborted records and clears the transactional flag of the others. No batch below its end depends on
+ * a marker afterwards, so markers expire like tombstones.
  */
 public final class Compactor {
-    /** What is kept of a producer takes the memory of so many keys. */
+    /** One producer's state takes as much memory as this many keys. */
     private static final int KEYS_PER_PRODUCER = 4;
 
     private final KeyOffsets keys;
@@ -51,7 +51,7 @@ public final class Compactor {
     /**
      * For one compaction.
      *
-     * @param dirtyOffset where what is new begins
+     * @param dirtyOffset the first offset that has not been compacted
      * @param nowMs wall clock, milliseconds since 1970-01-01 UTC
      */
     public Compactor(CompactionPolicy policy, long dirtyOffset, long nowMs) {
@@ -81,7 +81,7 @@ public final class Compactor {
         this.mappedEndOffset = dirtyOffset;
     }
 
-    /** Looks at a batch that is new; false when there is no memory for it, and so for none after it. */
+    /** Maps the keys of a new batch. Returns false if there is no memory for it; no later batch is mapped either. */
     public boolean map(ByteBuffer batch) throws IOException {
         int producerKeys = KEYS_PER_PRODUCER * (lastBatches.size() + 1);
         if (!keys.hasRoomFor(RecordBatch.count(batch) + producerKeys)) {
@@ -91,7 +91,7 @@ public final class Compactor {
             return false;
         }
         try {
-            // A flipped key would push out the record of another.
+            // A corrupt key could cause the removal of another key's record.
             Crc.requireMatch(batch);
             for (RecordView record : dataOf(batch)) {
                 ByteBuffer key = record.key();
@@ -120,25 +120,25 @@ public final class Compactor {
                 && (RecordBatch.isTransactionalData(batch) ? aborted.contains(batch) : aborted.isVoid(batch));
     }
 
-    /** End of what was looked at; batches above it are not filtered. */
+    /** The end of the mapped batches. Batches above it are not filtered. */
     public long mappedEndOffset() {
         return mappedEndOffset;
     }
 
     /**
-     * When the first of the deletions that were kept may go, milliseconds since 1970-01-01 UTC; {@link Long#MAX_VALUE} when
-     * none was kept.
+     * When the first retained tombstone expires, milliseconds since 1970-01-01 UTC; {@link Long#MAX_VALUE} when none
+     * was kept.
      */
     public long nextHorizonMs() {
         return nextHorizonMs;
     }
 
-    /** Whether deletions in a batch have had their time, so that it is worth compacting again. */
+    /** Whether the tombstones in a batch have expired, so that another pass is worthwhile. */
     public static boolean isDue(ByteBuffer batch, long nowMs) {
         return CompactedBatches.tombstonesDueMs(batch) <= nowMs;
     }
 
-    /** What stays of a batch: itself, a smaller one, or a header; null when nothing needs to. */
+    /** Returns the batch itself, a smaller batch, or only its header; null if nothing must be kept. */
     public @Nullable ByteBuffer filter(ByteBuffer batch) throws IOException {
         if (RecordBatch.endOffset(batch) > mappedEndOffset) {
             return batch;
@@ -200,7 +200,7 @@ public final class Compactor {
         boolean expired = CompactedBatches.hasExpiredTombstones(batch);
         boolean deletes = false;
         try {
-            // What is left of a batch gets a checksum of its own.
+            // The filtered batch gets a new checksum, which would hide corruption.
             Crc.requireMatch(batch);
             for (RecordView record : dataOf(batch)) {
                 if (isSuperseded(record)) {

@@ -4,8 +4,8 @@ package io.tidemark.engine.log;
 import java.io.IOException;
 
 /**
- * A read met what cannot have been written: the log holds less than it should. It stays open, and what is whole can be read
- * still; its next open finds the damage, keeps what lies below it, and says so.
+ * A read has found corrupt or missing data. The log stays open, and intact batches can still be read. The next recovery
+ * finds the damage, keeps the data below it, and reports it.
  */
 public final class DamagedLogException extends IOException {
     private static final long serialVersionUID = 1;

@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Hands on what compaction kept so that no offset is missing: stretches without records become one batch without records for
- * each leader epoch. One thread.
+ * Passes on the batches that compaction kept, without gaps in the offsets: a range without records becomes one empty
+ * batch for each leader epoch. One thread.
  */
 public final class DenseBatches {
     private final StampedSink sink;
@@ -24,7 +24,7 @@ public final class DenseBatches {
     private long seenStamp = ArrivalStamp.NONE;
     private long expiredStamp = ArrivalStamp.NONE;
 
-    /** @param startOffset where the first stretch or batch begins */
+    /** @param startOffset the first offset of the output */
     public DenseBatches(long startOffset, Sink sink) {
         this((batch, stamp) -> sink.add(batch), startOffset);
     }
@@ -129,7 +129,7 @@ public final class DenseBatches {
         }
     }
 
-    /** What was handed over so far ends at {@code endOffset}. */
+    /** Ends the output so far at {@code endOffset}. */
     public void finish(long endOffset) throws IOException {
         if (stretchEpoch >= 0) {
             seenEndOffset = Math.max(seenEndOffset, endOffset);

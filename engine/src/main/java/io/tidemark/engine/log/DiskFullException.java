@@ -7,7 +7,7 @@ import java.io.IOException;
 public final class DiskFullException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    /** With what found no space. */
+    /** The message names the operation that found no space. */
     public DiskFullException(String message) {
         super(message);
     }

@@ -23,8 +23,8 @@ public final class EpochList {
     }
 
     /**
-     * Notes that {@code leaderEpoch} begins at {@code startOffset}; entries that begin at or above it held no record
-     * and go.
+     * Records that {@code leaderEpoch} begins at {@code startOffset}. Entries that begin at or above it have no
+     * records, and are removed.
      *
      * @return whether it was new; an epoch not above the last one changes nothing
      */

@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
 
-/** Batches on the heap, which nobody writes to any more; the garbage collector keeps them. */
+/** Immutable batches on the heap, which need no explicit release. */
 public final class HeapSlice implements LogSlice {
     private final List<StampedBatch> batches;
     private final int sizeBytes;
@@ -17,10 +17,10 @@ public final class HeapSlice implements LogSlice {
     private volatile boolean closed;
 
     /**
-     * Over batches in order, each between position and limit of its buffer.
+     * Wraps ordered batches, each between the position and limit of its buffer.
      *
      * @param sizeBytes the sum of their bytes
-     * @param endOffset offset after the last record; the asked offset when there is none
+     * @param endOffset offset after the last record; the requested offset when there is none
      */
     public HeapSlice(List<ByteBuffer> buffers, int sizeBytes, long endOffset) {
         this(

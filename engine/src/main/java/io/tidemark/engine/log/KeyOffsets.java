@@ -37,7 +37,7 @@ public final class KeyOffsets {
         return ((long) (keys / FULL) + 1) * ENTRY_BYTES;
     }
 
-    /** Whether so many more keys fit. */
+    /** Whether {@code keys} more keys fit. */
     public boolean hasRoomFor(int keys) {
         return size + keys <= slotCount * FULL;
     }

@@ -7,7 +7,7 @@ import java.io.IOException;
 public final class LogFailedException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    /** With what failed and its cause. */
+    /** The message names the operation that failed. */
     public LogFailedException(String message, Throwable cause) {
         super(message, cause);
     }

@@ -6,15 +6,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value that is a function of the log's batches in order of offset, such as what is known of its producers. The log saves
- * it where a segment ends, so that it need not be built from all batches again, and before it deletes a segment: deletion
- * changes no value. Used by one thread at a time.
+ * State that is derived from the log's batches in offset order, such as the producer state. The log saves a snapshot at
+ * the end of a segment, so that the state need not be rebuilt from all batches, and before it deletes a segment, so
+ * that deletion does not change the state. Used by one thread at a time.
  */
 public interface LogFold {
     /** Forgets everything: the value of an empty log. */
     void clear();
 
-    /** Becomes what {@link #save} was called on. */
+    /** Restores the state from the output of {@link #save}. */
     void restore(ByteBuffer saved);
 
     /** As {@link #restore(ByteBuffer)}, for a value whose batches all arrived by a time, in epoch milliseconds. */

@@ -28,8 +28,8 @@ public interface LogStore extends AutoCloseable {
     List<StoredLog> list() throws IOException;
 
     /**
-     * Tells from now on which log is to let go of its files because too many hold some: the least recently used. Its owner
-     * then calls {@link PartitionLog#rest}, soon.
+     * Registers a listener for the least recently used log when too many logs have open files. That log's owner must
+     * then call {@link PartitionLog#rest} soon.
      *
      * @param listener called on the thread that uses a log; does not block
      */
@@ -57,7 +57,7 @@ public interface LogStore extends AutoCloseable {
      *
      * @param log the log
      * @param clean whether it was closed cleanly
-     * @param damaged whether recovery found less than was promised: the replica must leave ISR and ELR
+     * @param damaged whether recovery found corruption or lost fsynced records: the replica must leave ISR and ELR
      * @param detail one line about the damage; empty when there is none
      */
     record OpenedLog(PartitionLog log, boolean clean, boolean damaged, String detail) {}

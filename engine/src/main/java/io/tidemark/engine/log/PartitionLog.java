@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The log of one partition: record batches in format v2, stored as given, found by offset.
  *
- * <p>One owner thread calls the methods that change the log ({@link #append}, {@link #appendEpoch}, {@link #truncateTo},
- * {@link #trimTo}, {@link #close}). {@link #read}, {@link #offsetForTime}, {@link #fold} and {@link #flush} may be called
- * from other threads at the same time.
+ * <p>One owner thread calls the methods that change the log ({@link #append}, {@link #appendEpoch},
+ * {@link #truncateTo}, {@link #trimTo}, {@link #close}). {@link #read}, {@link #offsetForTime}, {@link #fold} and
+ * {@link #flush} may be called from other threads at the same time.
  *
- * <p>After the first failed change that may have left bytes behind, the log is failed: every later change throws {@link
- * LogFailedException}, reads of what was stored before go on. A change that is refused before its first byte (no space)
- * throws {@link DiskFullException} and leaves the log usable.
+ * <p>After the first failed change that may have left bytes behind, the log is failed: every later change throws
+ * {@link LogFailedException}, but stored batches can still be read. A change that is refused before its first byte (no
+ * space) throws {@link DiskFullException} and leaves the log usable.
  */
 public interface PartitionLog extends Closeable {
     /** First offset of the log. */
@@ -26,7 +26,7 @@ public interface PartitionLog extends Closeable {
     /** Offset after the last record. */
     long logEndOffset();
 
-    /** End of what is on disk for certain; at most the log end offset. */
+    /** The end of the fsynced records; at most the log end offset. */
     long flushedEndOffset();
 
     /** Bytes of live batches, for retention. */
@@ -74,8 +74,8 @@ public interface PartitionLog extends Closeable {
     LogSlice read(long offset, int maxBytes, long upperOffset) throws IOException;
 
     /**
-     * As {@link #read}, of what may have been on a disk for long: brings it into memory, for which it may wait, and verifies
-     * each batch's checksums. It ends before the first batch that is damaged.
+     * Like {@link #read}, for cold data: loads it into memory, which may block, and verifies each batch's checksums.
+     * The slice ends before the first damaged batch.
      *
      * @throws OffsetOutOfRangeException if the offset is below the log start or above the log end
      * @throws DamagedLogException if the first batch is damaged, or the batch boundaries are corrupt
@@ -83,11 +83,11 @@ public interface PartitionLog extends Closeable {
     LogSlice readVerified(long offset, int maxBytes, long upperOffset) throws IOException;
 
     /**
-     * Cuts the log: {@code endOffset}, which must be a batch boundary or lie below the log end, becomes its end. A
-     * batch that spans it is cut away whole, so that the end may become lower than asked. Cut to its start, the log still
-     * knows what was below it; below that, it may not.
+     * Truncates the log at {@code endOffset}, which must be a batch boundary or below the log end. A batch that spans
+     * it is removed entirely, so the new end may be lower than requested. Truncation to the log start keeps the state
+     * derived from deleted batches; truncation below it may not.
      *
-     * @param leaderEpoch epoch of the leader that asked for the cut, for the record
+     * @param leaderEpoch epoch of the leader that caused the truncation, for information
      * @return the new log end offset
      */
     long truncateTo(long endOffset, int leaderEpoch) throws IOException;
@@ -96,8 +96,7 @@ public interface PartitionLog extends Closeable {
      * Drops everything and starts empty at {@code offset}, which may be above the log end: the leader's log begins
      * later than this one ends.
      *
-     * @param folded what all below {@code offset} folds to, in the leader's log, as {@link LogFold#save} gives it; null when
-     *     nothing is known of it
+     * @param folded the leader's {@link LogFold#save} snapshot of all batches below {@code offset}; null if unknown
      */
     void restartAt(long offset, @Nullable ByteBuffer folded) throws IOException;
 
@@ -112,7 +111,7 @@ public interface PartitionLog extends Closeable {
     long retainedStart(RetentionPolicy policy, long nowMs, long upperOffset);
 
     /**
-     * Forces what was appended before the call to disk. Blocks; runs on a flusher thread.
+     * Fsyncs everything that was appended before the call. Blocks; runs on a flusher thread.
      *
      * @return the flushed end offset
      */
@@ -140,17 +139,18 @@ public interface PartitionLog extends Closeable {
     }
 
     /**
-     * As {@link #fold(LogFold)}, of the batches that end at or below an offset only.
+     * Like {@link #fold(LogFold)}, but only for the batches that end at or below an offset.
      *
      * @throws OffsetOutOfRangeException if batches above the offset are deleted, since a snapshot cannot be split
      */
     boolean fold(LogFold fold, long upperOffset) throws IOException;
 
     /**
-     * Of records with the same key keeps only the last, in sealed segments below {@code upperOffset}. Blocks for long; runs on
-     * a thread of its own, one at a time for one log. A change of the log meanwhile is never undone.
+     * Keeps only the last record of each key, in sealed segments below {@code upperOffset}. Blocks for a long time;
+     * runs on its own thread, one pass at a time for each log. It never undoes a concurrent change of the log.
      *
-     * @param upperOffset nothing at or above it is looked at: what is not committed must not push out what is
+     * @param upperOffset records at or above it are ignored, because uncommitted records must not replace committed
+     *     ones
      */
     default CompactionReport compact(CompactionPolicy policy, long nowMs, long upperOffset) throws IOException {
         return CompactionReport.nothing(logStartOffset());
@@ -176,18 +176,18 @@ public interface PartitionLog extends Closeable {
 
     /** Changes settings from the next append on. Owner thread. */
     default void configure(LogConfig config) {
-        // Settings are those of the open.
+        // The settings stay as they were when the log was opened.
     }
 
     /**
-     * Lets go of files and memory if nothing used the log since the last call; the next use takes them again. Called now and
-     * then, by the owner thread.
+     * Releases files and memory if the log was not used since the last call; the next use reacquires them. The owner
+     * thread calls it periodically.
      */
     default void restWhenIdle() throws IOException {
         // Nothing is held.
     }
 
-    /** Lets go of files and memory now; the next use takes them again. Owner thread. */
+    /** Releases files and memory now; the next use reacquires them. Owner thread. */
     default void rest() throws IOException {
         // Nothing is held.
     }
@@ -196,7 +196,7 @@ public interface PartitionLog extends Closeable {
     @Override
     void close() throws IOException;
 
-    /** Closes a log that is deleted next: nothing more is put on disk for it. */
+    /** Closes a log that is about to be deleted, without writing anything more to disk. */
     default void discard() throws IOException {
         close();
     }

@@ -2,7 +2,7 @@
 package io.tidemark.engine.log;
 
 /**
- * What retention looks at in one segment.
+ * The properties of a segment that retention needs.
  *
  * @param endOffset offset after its last record
  * @param sizeBytes bytes of its live batches

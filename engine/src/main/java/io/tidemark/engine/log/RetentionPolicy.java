@@ -4,14 +4,15 @@ package io.tidemark.engine.log;
 import java.util.List;
 
 /**
- * What a log keeps.
+ * How much data a log retains.
  *
  * @param retentionBytes bytes to keep at least; -1 for no bound
- * @param retentionMs age of the newest record of a segment at which it may go, milliseconds; -1 for no bound
+ * @param retentionMs age of the newest record of a segment at which it may be deleted, milliseconds; -1 for no bound
  */
 public record RetentionPolicy(long retentionBytes, long retentionMs) {
     /**
-     * Where the log may start. Only whole segments go, oldest first; by size never the last one, which takes appends.
+     * Where the log may start. Only entire segments are deleted, oldest first. The size limit never deletes the active
+     * segment.
      *
      * @param segments all segments, oldest first
      * @param logStartOffset the current start

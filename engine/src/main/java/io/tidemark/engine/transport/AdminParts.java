@@ -15,16 +15,16 @@ import java.util.function.Supplier;
 /**
  * An {@link AdminBackend} that allows every caller.
  *
- * @param metadata way to the controller, and the latest image
- * @param progress tells when the image has reached an index
- * @param starting tells when brokers that have just registered may lead
+ * @param metadata access to the controller, and the latest image
+ * @param progress signals when the image has reached an index
+ * @param starting signals when brokers that have just registered may lead
  * @param identity this incarnation of the broker
  * @param clusterId cluster id
  * @param partitionCount partitions of a topic that asks for none
- * @param replicationFactor replicas of a topic that asks for none, when there are brokers enough
+ * @param replicationFactor replicas of a topic that asks for none, if there are enough brokers
  * @param minInsyncReplicas min.insync.replicas of a topic that asks for none
- * @param maxMessageBytes largest batch unless a topic says otherwise, bytes
- * @param snapshot takes a picture of this broker; may block a little
+ * @param maxMessageBytes largest batch unless a topic overrides it, bytes
+ * @param snapshot takes a snapshot of this broker's state; may block briefly
  */
 public record AdminParts(
         MetadataClient metadata,

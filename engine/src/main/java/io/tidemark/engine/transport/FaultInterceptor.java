@@ -12,7 +12,7 @@ import io.grpc.StatusRuntimeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes a status of what a handler throws: its own fault as it is, anything else as INTERNAL, said in the node's log. */
+/** Turns a handler's exception into a status. A status exception is passed on; any other is logged and becomes INTERNAL. */
 final class FaultInterceptor implements ServerInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(FaultInterceptor.class);
 
@@ -33,7 +33,7 @@ final class FaultInterceptor implements ServerInterceptor {
         };
     }
 
-    /** A call that handles nothing more once it was answered for good: what a client still sends then is on its way already. */
+    /** A call that ignores further messages once it is closed. The client may have sent them before it saw the status. */
     private static final class Guarded<Q, R> extends SimpleForwardingServerCall<Q, R> {
         private volatile boolean closed;
 

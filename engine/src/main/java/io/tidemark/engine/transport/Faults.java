@@ -17,7 +17,7 @@ final class Faults {
 
     private Faults() {}
 
-    /** The request is malformed; asking again is of no use. */
+    /** The request is malformed; a retry would not help. */
     static StatusRuntimeException invalidArgument(String reason, String message) {
         return of(Code.INVALID_ARGUMENT, reason, message);
     }
@@ -32,12 +32,12 @@ final class Faults {
         };
     }
 
-    /** The sender is not who it says. */
+    /** The sender's identity could not be verified. */
     static StatusRuntimeException unauthenticated(String reason, String message) {
         return of(Code.UNAUTHENTICATED, reason, message);
     }
 
-    /** The node met a fault of its own, which is said in its log. */
+    /** An internal error, whose details are in the node's log. */
     static StatusRuntimeException unexpected(String what, Throwable fault) {
         LOG.error("{} failed", what, fault);
         return internal("internal error; see the node's log");

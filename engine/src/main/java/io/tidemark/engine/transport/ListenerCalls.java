@@ -27,8 +27,9 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.QuorumVoter;
 
 /**
- * Confines the calls of named listeners, with or without TLS: it refuses those of nodes, and tells the request layer whose
- * addresses to return. The quorum's service is outside that layer, so its addresses are replaced here.
+ * Confines the calls of named listeners, with or without TLS: it refuses those of nodes, and passes the listener to the
+ * request layer, which returns that listener's addresses. The quorum's service is outside that layer, so its addresses
+ * are replaced here.
  */
 final class ListenerCalls implements ServerInterceptor {
     private final ClientListeners listeners;

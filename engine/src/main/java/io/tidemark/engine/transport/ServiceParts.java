@@ -14,10 +14,10 @@ import java.util.function.Supplier;
 /**
  * What the services of a node share.
  *
- * @param directory where requests go
+ * @param directory routes requests to partitions
  * @param image the latest image
- * @param metrics counts what happens
- * @param decoding runs what takes time, such as decompressing records
+ * @param metrics the node's metrics
+ * @param decoding runs slow work, such as decompressing records
  * @param inboundBudgetBytes bytes of unanswered writes that the node may hold
  */
 public record ServiceParts(

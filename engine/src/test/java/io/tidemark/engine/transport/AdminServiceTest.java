@@ -76,7 +76,7 @@ class AdminServiceTest {
 
         @Override
         public void addListener(ImageListener listener) {
-            // Never tells anything.
+            // Never calls back.
         }
 
         @Override

@@ -32,7 +32,7 @@ final class BlockSize {
         return power == least ? power : power << 1;
     }
 
-    /** Where the block that a position lies in ends. */
+    /** The end of the block that contains a position. */
     static long endOf(long position, long blockBytes) {
         return (position / blockBytes + 1) * blockBytes;
     }

@@ -49,7 +49,7 @@ public final class ChronicleLogStore implements LogStore {
     /** The directory of each known log, which saves searching thousands of directories for a renamed or deleted one. */
     private final ConcurrentHashMap<LogIdentity, Path> places = new ConcurrentHashMap<>();
 
-    /** Holds the place of a log while it is being opened. */
+    /** A placeholder for a log that is being opened. */
     private static final class Opening {
         private volatile @Nullable ChronicleLog log;
     }

@@ -32,7 +32,7 @@ final class DocumentHeader {
         return header & LENGTH_MASK;
     }
 
-    /** Where the next header stands. */
+    /** The position of the next header. */
     static long next(long headerPosition, int header) {
         return align(headerPosition + BYTES + lengthBytes(header));
     }

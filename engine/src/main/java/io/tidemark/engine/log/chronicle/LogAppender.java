@@ -332,7 +332,7 @@ final class LogAppender implements Closeable {
             housekeeping.catchUp();
             throw full;
         } catch (IOException | RuntimeException | Error e) {
-            // The queue throws checked exceptions, too, that it does not declare.
+            // The queue also throws undeclared checked exceptions.
             if (!mayHide) {
                 throw state.fail("failed to open the Chronicle queue", e);
             }

@@ -271,7 +271,7 @@ final class LogCleaner {
             try {
                 state.mark(false);
             } catch (IOException e) {
-                // Closed or deleted meanwhile, which is no fault: then nothing is replaced either.
+                // A concurrent close or deletion is not an error; nothing is replaced then.
                 if (!state.isClosed()) {
                     throw state.fail("failed to write the mark file", e);
                 }

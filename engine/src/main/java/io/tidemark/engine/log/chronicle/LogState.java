@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the parts of one log share. The owner thread replaces the view; any thread reads it. View, flushed end and mark
- * change together under one lock, which is never held over anything slower than a small write.
+ * The shared state of one log. The owner thread replaces the view; any thread reads it. The view, the flushed end and
+ * the mark change together under one lock, which is never held during anything slower than a small write.
  */
 final class LogState {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogState.class);
@@ -124,7 +124,7 @@ final class LogState {
         return structure;
     }
 
-    /** End of what was compacted. */
+    /** The end of the compacted range. */
     long cleanedEndOffset() {
         return cleanedEndOffset;
     }
@@ -204,7 +204,7 @@ final class LogState {
         return closed;
     }
 
-    /** Called before any file is closed, so that other threads can tell why their work fails. */
+    /** Called before any file is closed, so that other threads can attribute their failures to the close. */
     void beginClose() {
         closed = true;
     }

@@ -39,7 +39,7 @@ final class LongRecords implements Closeable {
         this.context = context;
     }
 
-    /** Whether the next record of a segment, of so many bytes, is to be written here. */
+    /** Whether this class writes a segment's next record, given its size. */
     boolean takes(Segment segment, int recordBytes) {
         long record = segment.recordCount();
         return recordBytes >= LEAST_BYTES && record > 0 && isBetweenIndexed(storeOf(segment.number()), record);

@@ -10,13 +10,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** What the operating system allows this process. */
+/** The operating system's limits for this process. */
 final class ProcessLimits {
     /** An open log holds four files and four mappings, more if read widely. This leaves half for other uses. */
     private static final int LOG_SHARE = 8;
 
     private static final Path MAPPINGS_MAX = Path.of("/proc/sys/vm/max_map_count");
-    /** Linux's default, below those of others. */
+    /** Linux's default, which is lower than those of other systems. */
     private static final long USUAL_MAPPINGS = 65_530;
 
     private static final int NUMBER_BYTES = 32;

@@ -20,7 +20,7 @@ final class QueueHeader {
             ByteBuffer.wrap("writePosition".getBytes(StandardCharsets.US_ASCII)).asReadOnlyBuffer();
     private static final int NAME_AT = 28;
     private static final int POSITION_AT = 64;
-    /** The low half of the position once more, and the record's number. */
+    /** A copy of the position's low half, and the record's number. */
     private static final int CHECK_AT = 72;
 
     private QueueHeader() {}

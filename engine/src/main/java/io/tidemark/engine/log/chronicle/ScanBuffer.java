@@ -82,7 +82,7 @@ final class ScanBuffer {
         return next;
     }
 
-    /** What was loaded; big endian. */
+    /** The loaded bytes, big endian. */
     ByteBuffer bytes() {
         return bytes;
     }

@@ -45,7 +45,7 @@ final class Scrubber implements AutoCloseable {
         } catch (InterruptedIOException told) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            // Without this it would never run again.
+            // An uncaught exception would cancel the periodic task.
             LOGGER.error("Log scrubbing failed", e);
         }
     }

@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves what is known of a segment, index included, so that recovery need not read it again. Written only once the part
- * that it covers is on disk.
+ * Saves a segment's summary and index, so that recovery need not scan it again. Written only after the part that it
+ * covers was fsynced.
  */
 final class SegmentCheckpoint {
     private static final int MAGIC = 0x544d4331;

@@ -104,7 +104,8 @@ final class SegmentCursor {
             throw damaged("offset " + nextOffset + " is missing before position " + position);
         }
         if (baseOffset >= endOffset) {
-            // Else a flipped bit of a live batch's base offset would pass for a gap, and the batch would go unseen.
+            // Otherwise a flipped bit in a live batch's base offset would look like a gap, and the batch would be
+            // skipped.
             if (!new Envelope(segment().identity()).verifies(bytes, at, Envelope.BYTES + bodyBytes)) {
                 throw damaged("bad checksum at position " + position);
             }
@@ -133,7 +134,7 @@ final class SegmentCursor {
         return Objects.requireNonNull(window);
     }
 
-    /** Whether the checksum of the batch's envelope is right, which covers what the batch's own leaves out. */
+    /** Whether the checksum of the batch's envelope matches. It covers the fields that the batch's own checksum omits. */
     boolean isSealedBy(Envelope envelope) {
         MappedWindow now = window();
         return envelope.verifies(now.bytes(), now.indexOf(batchPosition - Envelope.BYTES), Envelope.BYTES + batchBytes);

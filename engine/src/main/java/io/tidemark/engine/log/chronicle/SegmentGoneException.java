@@ -4,7 +4,7 @@ package io.tidemark.engine.log.chronicle;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A reader came to a segment after it was dropped; it looks at the log's current view instead. */
+/** A reader has reached a segment that was dropped. It retries with the log's current view. */
 final class SegmentGoneException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -12,7 +12,7 @@ import java.util.Arrays;
 final class SegmentIndex {
     /** Nothing is gained by entries closer than this. */
     static final int INTERVAL_BYTES = 8 << 10;
-    /** A header of a large batch lies on a page of its own, which may have to come from the disk. */
+    /** The header of a large batch is on a page of its own, which may have to be read from disk. */
     private static final int INTERVAL_MAX_BYTES = 512 << 10;
 
     private static final int INTERVAL_BATCHES = 16;
@@ -71,7 +71,7 @@ final class SegmentIndex {
         return entries.get(entry, Entries.NEWEST_MS);
     }
 
-    /** The last entry at or below an offset; 0 when all lie above; -1 when there is none. */
+    /** The last entry at or below an offset; 0 when all are above it; -1 when there is none. */
     int floor(long offset) {
         int count = size;
         return count == 0 ? -1 : Math.max(0, entries.firstAbove(count, Entries.OFFSET, offset) - 1);

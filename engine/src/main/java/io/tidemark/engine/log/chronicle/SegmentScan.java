@@ -25,7 +25,7 @@ final class SegmentScan {
     private String fault = "";
     private long position;
 
-    /** @param known what a checkpoint saved of the segment */
+    /** @param known the segment's checkpoint */
     SegmentScan(int number, SegmentFile file, LogIdentity identity, @Nullable Segment known) throws IOException {
         this(number, file, identity, known, Pace.UNBOUNDED);
     }
@@ -81,7 +81,7 @@ final class SegmentScan {
         return position;
     }
 
-    /** Why the scan ended before the end of what was written; empty when it did not. */
+    /** Why the scan ended before the end of the written data; empty when it did not. */
     String fault() {
         return fault;
     }

@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of a segment up to a position: what a checkpoint saves and recovery goes on from.
+ * A segment's state up to a position. A checkpoint saves it, and recovery continues from it.
  *
- * @param baseOffset log end when the segment was begun
+ * @param baseOffset log end when the segment was created
  * @param marker the truncation it begins with, if any
  * @param createdMs wall clock of its first record
  * @param endOffset offset after the last batch covered

@@ -57,7 +57,7 @@ record SegmentSpan(Segment segment, long boundOffset, long deadBytes) {
                 .toList();
     }
 
-    /** The span as it is now, for when the log goes on in another segment. */
+    /** Fixes the span's current end, for when the log rolls to another segment. */
     SegmentSpan frozen() {
         return new SegmentSpan(segment, endOffset(), deadBytes);
     }

@@ -141,7 +141,7 @@ final class SegmentWriter implements Closeable {
         }
     }
 
-    /** Before anything of the record is written. */
+    /** Called before any byte of the record is written. */
     private void preparePages(BytesStore<?, ?> mapping, Segment segment, long start, long end, long allocatedTo)
             throws IOException {
         pages.enter(mapping);

@@ -24,7 +24,7 @@ final class SpaceGuard {
     /** Index pages that the queue may add beside any record, and its end-of-file mark. */
     private static final long SLACK_BYTES = 64 + 2 * (8L * SegmentCycle.INDEX_COUNT + 256);
 
-    /** All that a file gets until its records need more: the header, the slack and a few KiB of records. */
+    /** A file's initial allocation: the header, the slack and a few KiB of records. */
     private static final long SMALL_FILE_BYTES = 40 << 10;
 
     private static final Path NO_FILE = Path.of("");
@@ -51,7 +51,7 @@ final class SpaceGuard {
         blockBytes = bytes;
     }
 
-    /** The queue is about to open a file that holds something. */
+    /** The queue is about to open a file that is not empty. */
     void opens(Path target, long endPosition) throws IOException {
         begin(target, endPosition);
         lengthen(endPosition);
@@ -60,7 +60,7 @@ final class SpaceGuard {
     /**
      * Makes sure that a record can be written.
      *
-     * @param endPosition end of what is in the file; 0 for a new file
+     * @param endPosition end of the file's data; 0 for a new file
      * @throws DiskFullException if there is no space; nothing was written
      */
     void reserve(Path target, long endPosition, int recordBytes) throws IOException {

@@ -48,7 +48,7 @@ final class SpaceReserve {
         this.source = source;
     }
 
-    /** Takes the blocks again if they are there to take and nobody uses them. */
+    /** Reallocates the reserve if there is space and it is not in use. */
     void restore() {
         // Check that the file exists: someone may have deleted it to free space.
         if (state == State.HELD && Files.exists(file)) {
@@ -84,7 +84,7 @@ final class SpaceReserve {
         }
     }
 
-    /** Gives a file a few blocks that lead to a deletion, from the reserve if there are no others. */
+    /** Allocates a few blocks for a write that leads to a deletion, from the reserve if the disk is full. */
     boolean allocateToReclaim(Path target, long position, long lengthBytes) throws IOException {
         if (source.allocateToReclaim(target, position, lengthBytes)) {
             return true;
@@ -157,7 +157,7 @@ final class SpaceReserve {
         }
     }
 
-    /** Ends what {@link #giveUp} began. */
+    /** Ends the release that {@link #giveUp} began. */
     void takeBack() {
         blocks.writeLock().lock();
         try {
@@ -169,9 +169,9 @@ final class SpaceReserve {
     }
 
     /**
-     * Gives a file blocks beside those of the reserve.
+     * Allocates blocks for a file outside the reserve.
      *
-     * @return false when there are none, or the reserve is out and there are not enough for it
+     * @return false if the disk is full, or the reserve is released and there is not enough space to restore it
      */
     boolean allocate(Path target, long position, long lengthBytes) throws IOException {
         if (state == State.OUT) {

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 /** Allocates disk blocks before a mapped write needs them: a write to a page without a block crashes the JVM. */
 interface SpaceSource {
     /**
-     * Gives a file blocks for a range, creating the file when it is not there.
+     * Allocates blocks for a range of a file, and creates the file if necessary.
      *
      * @return false when there is no space
      */
@@ -30,8 +30,8 @@ interface SpaceSource {
     void release(Path file, long position) throws IOException;
 
     /**
-     * Brings in the pages of a mapping for writing, as a touch of each would, without changing what is in them. Does
-     * nothing where that cannot be done.
+     * Prefaults the pages of a mapping for writing, without changing their content. Does nothing where that is not
+     * supported.
      *
      * @param address where the pages begin
      */

@@ -82,7 +82,7 @@ public record StoredRecord(
         TRUNCATE,
         /** A leader epoch begins. */
         EPOCH,
-        /** Offsets that are not there. */
+        /** A range of offsets without records. */
         GAP,
         /** Unreadable data. */
         FAULT

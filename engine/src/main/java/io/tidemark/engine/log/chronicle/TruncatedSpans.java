@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * The result of truncating a log's spans at an offset.
  *
- * @param kept what is left
+ * @param kept the remaining spans
  * @param gone segments with nothing left
  * @param endOffset the end: the base of the batch that spans the offset, or the offset itself
  */

@@ -19,14 +19,14 @@ import org.slf4j.LoggerFactory;
  */
 final class Volume {
     private static final Logger LOGGER = LoggerFactory.getLogger(Volume.class);
-    /** One preallocation takes no more than this fraction of what there is. */
+    /** One preallocation takes no more than this fraction of the available space. */
     private static final int SHARES = 64;
     /** A reclaim takes about 50 KiB until its deletion is done, so these fit in the {@link SpaceReserve}. */
     private static final int RECLAIMS_MAX = 8;
 
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** What space is taken for. Each purpose must leave its part of the headroom free. */
+    /** The purpose of an allocation. Each purpose must leave its part of the headroom free. */
     enum Purpose {
         /** Records from producers and imports. */
         RECORDS(8),

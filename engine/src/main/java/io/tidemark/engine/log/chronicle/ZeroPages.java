@@ -24,7 +24,7 @@ final class ZeroPages {
 
     private ZeroPages() {}
 
-    /** Nobody may write through the mapping. Where it cannot be done the mapping stays until it is collected. */
+    /** The mapping must not be written to. Where replacing is not supported, it stays until it is garbage collected. */
     static void replace(MappedByteBuffer mapping) {
         if (!Platform.usesLinuxFacilities() || mapping.capacity() == 0) {
             return;

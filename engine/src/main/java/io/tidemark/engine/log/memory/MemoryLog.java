@@ -28,7 +28,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The log on the heap: what every other implementation must behave like. All methods may be called by any thread. */
+/** The reference implementation of the log, on the heap. Thread-safe. */
 public final class MemoryLog implements PartitionLog {
     private LogConfig config;
     private final LongSupplier clockMs;
@@ -38,23 +38,23 @@ public final class MemoryLog implements PartitionLog {
     private long logStartOffset;
     private long flushedEndOffset;
     private long cleanedEndOffset;
-    /** Of the batches below it only what they fold to is left; nothing lies between it and the first segment. */
+    /** Only a snapshot remains of the batches below this offset. There are no batches between it and the first segment. */
     private long baseOffset;
 
-    /** What they fold to; null when that is not known. */
+    /** The snapshot of those batches; null if unknown. */
     private @Nullable ByteBuffer base;
 
-    /** Whether it is known of all that was below. */
+    /** Whether the snapshot covers all batches below the base offset. */
     private boolean baseIsWhole = true;
 
-    /** The log before restarts that were not flushed: what a power cut brings back. */
+    /** The log before any unflushed restarts, which a power failure restores. */
     private @Nullable Former former;
 
     private long generation;
     private boolean rollNext;
     private boolean closed;
 
-    /** @param folds makes the value that is kept of what is deleted; null for none */
+    /** @param folds creates the state that is kept for deleted batches; null for none */
     MemoryLog(LogConfig config, LongSupplier clockMs, @Nullable Supplier<LogFold> folds) {
         this.config = config;
         this.clockMs = clockMs;
@@ -214,7 +214,7 @@ public final class MemoryLog implements PartitionLog {
         return newEnd;
     }
 
-    /** Where a batch was cut the end becomes its base; otherwise the end is the one asked for. */
+    /** If a batch spans the offset, the new end is its base offset; otherwise it is the requested offset. */
     private long cutBatches(long endOffset) throws IOException {
         long newEnd = endOffset;
         if (endOffset <= logStartOffset) {
@@ -431,18 +431,18 @@ public final class MemoryLog implements PartitionLog {
         rollNext |= !clean;
     }
 
-    /** Loses what was not flushed, as a power cut does. */
+    /** Discards unflushed data, as a power failure does. */
     synchronized void loseUnflushed() throws IOException {
         closed = false;
         truncateTo(flushedEndOffset, -1);
     }
 
-    /** Whether it started over and that was not flushed. */
+    /** Whether the log has a restart that was not flushed. */
     public synchronized boolean hasUnflushedRestart() {
         return former != null;
     }
 
-    /** Is what it was before it started over, as a power cut makes it when that was not flushed. */
+    /** Undoes an unflushed restart of the log, as a power failure does. */
     public synchronized void undoRestart() {
         Former back = former;
         if (back == null) {

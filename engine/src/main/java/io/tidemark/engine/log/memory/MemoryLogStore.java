@@ -83,7 +83,7 @@ public final class MemoryLogStore implements LogStore {
         return found;
     }
 
-    /** Lets go of an open log as it is, as a log does that fails to close. */
+    /** Releases an open log without closing it cleanly, as when its close fails. */
     public synchronized void letGo(UUID topicId, int partition) {
         Entry entry = entries.get(key(topicId, partition));
         if (entry != null && !entry.log.isClosed()) {
@@ -94,7 +94,7 @@ public final class MemoryLogStore implements LogStore {
     /**
      * Simulates the end of the process: open logs are left as they are and may be opened again.
      *
-     * @param powerLoss whether what was not flushed is lost as well
+     * @param powerLoss whether unflushed data is lost as well
      */
     public synchronized void crash(boolean powerLoss) throws IOException {
         for (Entry entry : entries.values()) {

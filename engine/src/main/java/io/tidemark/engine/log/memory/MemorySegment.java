@@ -102,7 +102,7 @@ final class MemorySegment {
         updateEndOffset();
     }
 
-    /** Puts other batches in the place of all there are. */
+    /** Replaces all batches. */
     void replaceAll(List<StampedBatch> others) {
         batches.clear();
         stamps.clear();

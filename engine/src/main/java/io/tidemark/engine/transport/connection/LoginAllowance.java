@@ -21,7 +21,7 @@ public final class LoginAllowance {
     /** Above the health calls of a connection, which wait for later frames. Every other call ends or waits for the login. */
     static final int STREAMS_MAX = 32;
 
-    /** For the headers of open calls, for their requests, and for unsent responses, each. */
+    /** The limit for each of these: the headers of open calls, their requests, and unsent responses. */
     static final int BYTES_MAX = 16 << 10;
 
     /** Bounds the work for calls that end at once. A login needs five frames, and a health check two. */

@@ -93,8 +93,8 @@ final class StreamMeter {
     }
 
     /**
-     * gRPC keeps a unary request until the client half-closes. The server sends the response headers of a streaming call at
-     * once, which is how this tells the two apart.
+     * gRPC keeps a unary request until the client half-closes. The server sends the response headers of a streaming
+     * call immediately, which distinguishes the two.
      */
     private long unaryBytes() {
         return stream.isHeadersSent() ? 0 : lastMessageBytes;
@@ -114,7 +114,7 @@ final class StreamMeter {
         return connection.local().flowController().unconsumedBytes(stream);
     }
 
-    /** What gRPC buffers now. */
+    /** The bytes that gRPC buffers now. */
     long bufferedBytes() {
         if (stream.state() == Http2Stream.State.CLOSED || stream.isResetSent()) {
             return 0;
@@ -128,7 +128,7 @@ final class StreamMeter {
         return unaryBytes() + Math.max(queuedBytes(), prefixRead + messageBytes - missingBytes);
     }
 
-    /** What gRPC will buffer when the current message is complete. */
+    /** The bytes that gRPC will buffer when the current message is complete. */
     long neededBytes(int maxMessageBytes) {
         long buffered = bufferedBytes();
         // gRPC refuses a larger message itself, with a status that names the limit.

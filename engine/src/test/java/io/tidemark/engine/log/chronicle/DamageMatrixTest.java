@@ -28,9 +28,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One flipped bit at every kind of place, in a log that crashed, in one that was closed and in one that was compacted and
- * trimmed: the log is as it was, or tells, or its scrubber tells; and it goes on. {@code -Dlog.flips=50} for more bits at each
- * place.
+ * One flipped bit at every kind of place, in a log that crashed, in one that was closed and in one that was compacted
+ * and trimmed: the log is unchanged, or it or its scrubber reports the damage; and it stays usable.
+ * {@code -Dlog.flips=50} for more bits at each place.
  */
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 class DamageMatrixTest {
@@ -292,7 +292,7 @@ class DamageMatrixTest {
         }
     }
 
-    /** What is told of all batches is right, also of those that are gone; or it is told that nothing is known of these. */
+    /** The folded state is correct for all batches, including deleted ones, or is reported as unknown for those. */
     private void assertFolds(LogFiles files, String which, String file) throws IOException {
         BatchCount count = new BatchCount();
         boolean known = files.log().fold(count);

@@ -182,7 +182,7 @@ class DiskErrorTest {
         LOG_FAILED
     }
 
-    /** Fails one kind of use of one kind of file while it is told to; notes all there are. */
+    /** Fails one kind of operation on one kind of file on demand, and records all kinds that occur. */
     private static final class Disk implements FaultyFiles.Faults {
         private final SortedSet<String> seen = new ConcurrentSkipListSet<>();
         private volatile String failing = "";

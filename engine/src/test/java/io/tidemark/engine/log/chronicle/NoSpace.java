@@ -4,7 +4,7 @@ package io.tidemark.engine.log.chronicle;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** For tests of what is told to the kernel about mappings: no file here has blocks. */
+/** For tests of the advice that the kernel gets about mappings: no file here has blocks. */
 class NoSpace implements SpaceSource {
     @Override
     public boolean allocate(Path file, long position, long lengthBytes) throws IOException {

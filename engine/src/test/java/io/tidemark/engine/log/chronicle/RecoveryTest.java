@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Damage of every kind: repaired with nothing lost, or told; never silently shorter. */
+/** Every kind of damage is repaired without loss, or reported. A log is never silently shortened. */
 class RecoveryTest {
     private Path directory;
     private LogFiles files;

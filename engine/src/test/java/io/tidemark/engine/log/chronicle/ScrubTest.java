@@ -74,7 +74,7 @@ class ScrubTest {
         files.flip(files.files().segment(segment), files.records(segment).get(record) + Envelope.BYTES + 15, 1);
     }
 
-    /** Of the batch behind the envelope, so that batches cannot be told apart. */
+    /** Damages the base offset of the batch inside an envelope, so that batch boundaries cannot be determined. */
     private void damageBaseOffset(int segment, int record) throws IOException {
         files.flip(files.files().segment(segment), files.records(segment).get(record) + Envelope.BYTES, 1);
     }

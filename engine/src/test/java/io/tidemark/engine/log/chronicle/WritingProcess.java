@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 
-/** Writes to a log as fast as it can until it is killed; tells through a mapped file what it was promised. */
+/**
+ * Writes to a log as fast as it can until it is killed; reports through a mapped file which writes the log has
+ * confirmed.
+ */
 final class WritingProcess {
     static final UUID TOPIC_ID = new UUID(5, 6);
     static final LogConfig CONFIG = new LogConfig(8 << 20, Long.MAX_VALUE, 1 << 20);

@@ -12,8 +12,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record of a writing process; its number, which is its timestamp as well, tells all that is in it. There are few keys, some
- * records have none, and some delete.
+ * A record of a writing process; its number, which is its timestamp as well, determines its content. There are few
+ * keys, some records have none, and some delete.
  */
 record WrittenRecord(long number) {
     static final int RECORDS_MAX = 4;
