@@ -5,11 +5,11 @@ import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.v1.ErrorCode;
 
-/** Errors in answers, with words for those that came without any. */
+/** Turns error codes in responses into exceptions, with a default message if the response has none. */
 final class AdminErrors {
     private AdminErrors() {}
 
-    /** Throws what a final answer says, if it is an error: it was refused, so nothing was done. */
+    /** Throws if a final response is an error. The request was refused, so nothing was done. */
     static void check(String what, ErrorCode error, String message) {
         if (error != ErrorCode.ERROR_CODE_UNSPECIFIED) {
             String reason = message.isEmpty() ? describe(error) : message;

@@ -212,7 +212,7 @@ final class GrpcGroupAdmin implements GroupAdmin {
         }
     }
 
-    /** How the answers of a method are read. */
+    /** How to interpret a method's responses. */
     private record Reading<R>(Function<R, ErrorCode> errorOf, Function<R, LeaderHint> hintOf) {}
 
     private <Q, R> Answer<R> ask(

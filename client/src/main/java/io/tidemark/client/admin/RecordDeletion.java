@@ -70,7 +70,7 @@ final class RecordDeletion {
         }
     }
 
-    /** An answer of the leader; null when it could not be asked. */
+    /** The leader's response; null if the request could not be made. */
     private @Nullable DeletedRecords ask(TopicPartition partition, long beforeOffset, long leftMs) {
         LeaderView leader = metadata.view().leader(partition);
         NodeAddress node = leader == null ? null : leader.address();

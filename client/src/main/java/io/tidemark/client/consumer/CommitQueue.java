@@ -54,7 +54,7 @@ final class CommitQueue implements AutoCloseable {
         this.timeoutMs = timeoutMs;
     }
 
-    /** Commits later; the callback is run by {@link #runCallbacks}. The member who commits is the one of now. */
+    /** Queues a commit for the current member. {@link #runCallbacks} runs its callback. */
     void add(
             Map<TopicPartition, OffsetAndMetadata> positions,
             BiConsumer<Map<TopicPartition, OffsetAndMetadata>, @Nullable RuntimeException> callback) {
@@ -93,7 +93,7 @@ final class CommitQueue implements AutoCloseable {
         };
     }
 
-    /** A member that was thrown out must not commit as the one that it became: others may have read on. */
+    /** An evicted member must not commit under its new membership, because other members may have read further. */
     private GroupOffsets.Committer sameMember(String memberId) {
         GroupOffsets.Committer now = committer.get();
         return now.memberId().equals(memberId) ? now : new GroupOffsets.Committer(memberId, Integer.MAX_VALUE);
@@ -131,7 +131,7 @@ final class CommitQueue implements AutoCloseable {
         }
     }
 
-    /** Runs the callbacks of what is done. */
+    /** Runs the callbacks of completed commits. */
     void runCallbacks() {
         for (Runnable callback = callbacks.poll(); callback != null; callback = callbacks.poll()) {
             callback.run();

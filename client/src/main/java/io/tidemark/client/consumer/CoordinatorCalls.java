@@ -102,7 +102,7 @@ public final class CoordinatorCalls {
         }
     }
 
-    /** One attempt at the coordinator that is known, or at one that is looked for. */
+    /** One attempt at the known coordinator, which is looked up first if necessary. */
     <Q, R> CompletableFuture<R> start(MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
         return attempt(method, leaderEpoch -> request, timeoutMs);
     }
@@ -125,7 +125,7 @@ public final class CoordinatorCalls {
         return answer;
     }
 
-    /** Takes in that a node is not the coordinator, or cannot answer now; true when asking again may help. */
+    /** Handles a response from a node that is not the coordinator or is unavailable. Returns true if a retry may help. */
     boolean isPassing(ErrorCode error, LeaderHint hint) {
         switch (error) {
             case ERROR_CODE_NOT_COORDINATOR, ERROR_CODE_UNKNOWN_SERVER_ERROR -> {

@@ -17,12 +17,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decides whom to ask for a partition and what an answer means for it. No calls, no clock. Consumer thread only. */
+/**
+ * Decides which broker to fetch a partition from, and how to handle the response. No I/O or clock. Consumer thread
+ * only.
+ */
 final class FetchDecisions {
     /** How long the leader serves after a near replica could not. */
     static final int SHUN_NEAR_MS = 5_000;
 
-    /** How long a near replica is read before the leader is asked whether it is still the one. */
+    /** How long to read from a nearby replica before asking the leader again which replica to use. */
     private static final int READ_NEAR_MS = 10_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(FetchDecisions.class);
@@ -34,7 +37,7 @@ final class FetchDecisions {
     private final OffsetReset reset;
     private final boolean readsCommitted;
 
-    /** What is known of topics and who leads. */
+    /** The cached topics and partition leaders. */
     interface Leaders {
         /** A topic; null when it is not known. */
         @Nullable
@@ -47,7 +50,7 @@ final class FetchDecisions {
         /** Whether brokers agree that there is no such topic. */
         boolean isGone(String topic);
 
-        /** What is known may be old. */
+        /** Requests a refresh, because the topic's metadata may be stale. */
         void requestUpdate(String topic);
 
         /** A broker named the leader. */
@@ -60,7 +63,7 @@ final class FetchDecisions {
         this.reset = reset;
     }
 
-    /** Whom to ask; null when nobody can be asked now. */
+    /** The broker to fetch from; null if none is available now. */
     @Nullable
     LeaderView leaderOf(FetchState state, long nowMs) {
         TopicPartition partition = state.partition;
@@ -107,7 +110,7 @@ final class FetchDecisions {
         }
     }
 
-    /** An answer that came; ignored when the position was changed since it was asked for. */
+    /** Handles a response, unless the position has changed since its request. */
     void onAnswer(FetchPlan.Asked asked, FetchedPartition answer, long nowMs) {
         FetchState state = asked.state();
         if (answer.hasCurrentLeader()) {
@@ -118,7 +121,7 @@ final class FetchDecisions {
         }
         FetchVerdict verdict = FetchVerdict.of(answer.getError());
         if (asked.isNear() && verdict != FetchVerdict.GOOD) {
-            // Only the leader's word counts against a position.
+            // Only the leader can declare a position out of range.
             state.shunNear(nowMs + SHUN_NEAR_MS);
             return;
         }
@@ -190,7 +193,7 @@ final class FetchDecisions {
         }
     }
 
-    /** Only the leader of the newest epoch known may say so; any other may simply be behind. */
+    /** Only the leader of the newest known epoch is trusted with this error; any other replica may be lagging. */
     private void onOutOfRange(FetchPlan.Asked asked, FetchedPartition answer, long nowMs) {
         FetchState state = asked.state();
         LeaderView leader = leaders.leader(state.partition);

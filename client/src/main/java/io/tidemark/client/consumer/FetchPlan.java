@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
-/** What one leader, or one replica near the consumer, is asked for in one fetch. */
+/** The partitions of one fetch from a leader or from a replica near the consumer. */
 final class FetchPlan {
     /** While a partition of this leader is left out, the fetch must not keep it waiting long. */
     private static final int INCOMPLETE_WAIT_MS = 20;
@@ -32,9 +32,9 @@ final class FetchPlan {
     }
 
     /**
-     * Who is asked.
+     * The broker to fetch from.
      *
-     * @param isNear whether as a replica near the consumer, which does not lead what it is asked for
+     * @param isNear whether it serves as a nearby follower of these partitions
      */
     record Target(NodeAddress node, boolean isNear) {}
 
@@ -103,7 +103,7 @@ final class FetchPlan {
         return topics;
     }
 
-    /** Whether a partition has had another leader since. */
+    /** Whether the leader of any partition has changed since. */
     boolean isOutdated(ClusterView view) {
         for (Asked each : asked) {
             LeaderView leader = view.leader(each.state().partition);
@@ -142,7 +142,7 @@ final class FetchPlan {
         return request.build();
     }
 
-    /** Pairs what was asked with its answer; answers come in the order asked. */
+    /** Pairs each requested partition with its result. Results are in request order. */
     void forEachAnswer(FetchResponse response, BiConsumer<Asked, FetchedPartition> use) {
         List<FetchedPartition> answers = response.getPartitionsList();
         for (int i = 0; i < Math.min(asked.size(), answers.size()); i++) {

@@ -14,11 +14,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where reading of one partition stands: the application's position, the fetch position ahead of it, and what lies between
- * them. Consumer thread only.
+ * The read state of one partition: the application's position, the fetch position ahead of it, and the records buffered
+ * between them. Consumer thread only.
  */
 final class FetchState {
-    /** One chunk is being handed out while the next is on its way or here. */
+    /** The application consumes one chunk while the next is in flight or buffered. */
     private static final int CHUNKS_MAX = 2;
 
     private static final long NO_POSITION = -1;
@@ -88,7 +88,7 @@ final class FetchState {
         fetchOffset = offset;
     }
 
-    /** Reads on from where {@code to} says, once that is looked up. */
+    /** Continues at the offset that {@code to} selects, once that is looked up. */
     void seekTo(OffsetReset to) {
         restart(to);
     }
@@ -106,7 +106,7 @@ final class FetchState {
         near = null;
     }
 
-    /** The application holds the partition back, or not any more. What is here already is handed out then. */
+    /** Pauses or resumes the partition. Buffered records are returned after it is resumed. */
     void hold(boolean held) {
         isHeld = held;
         if (held) {
@@ -120,7 +120,10 @@ final class FetchState {
         return isHeld;
     }
 
-    /** The leader of this epoch says where to read until then; after that it is asked again, since that replica may trail. */
+    /**
+     * Reads from the replica that this epoch's leader has named, until {@code untilMs}. The leader is then asked again,
+     * because that replica may lag.
+     */
     void readNear(NodeAddress address, int leaderEpoch, long untilMs) {
         near = new NearReplica(address, leaderEpoch);
         nearUntilMs = untilMs;
@@ -137,7 +140,7 @@ final class FetchState {
         return replica == null ? null : replica.address;
     }
 
-    /** That replica is of no use: the leader serves until then. */
+    /** Stops using the nearby replica, and reads from the leader until {@code untilMs}. */
     void shunNear(long untilMs) {
         near = null;
         nearShunnedUntilMs = untilMs;
@@ -169,7 +172,7 @@ final class FetchState {
         return lastFetchedEpoch;
     }
 
-    /** Tells fetches of before a seek from those after. */
+    /** Distinguishes fetches sent before a seek from those sent after it. */
     long seekCount() {
         return seekCount;
     }
@@ -184,13 +187,19 @@ final class FetchState {
         topicId = id;
     }
 
-    /** A broker says that the topic has another id now. Metadata that was asked for before may still hold this one. */
+    /**
+     * A broker has reported that the topic's id has changed. Metadata that was requested earlier may still have the old
+     * id.
+     */
     void onTopicIdRefused(long untilMs) {
         refusedTopicId = topicId;
         refusedUntilMs = untilMs;
     }
 
-    /** Whether a broker has just said that the topic has another id than this; for a while, since it may be behind itself. */
+    /**
+     * Whether a broker has recently rejected this topic id. The rejection expires, because that broker's metadata may
+     * be stale.
+     */
     boolean isRefused(ByteString id, long nowMs) {
         return nowMs < refusedUntilMs && id.equals(refusedTopicId);
     }
@@ -243,7 +252,7 @@ final class FetchState {
         }
     }
 
-    /** The next poll tells the application, once what came before is handed out. */
+    /** A poll throws the failure once the records before it have been returned. */
     void fail(TidemarkException cause) {
         failure = cause;
     }
@@ -254,7 +263,7 @@ final class FetchState {
         lastFetchedEpoch = chunk.lastEpoch();
     }
 
-    /** Moves up to so many records to {@code target}. */
+    /** Moves up to {@code recordsMax} records to {@code target}. */
     void take(int recordsMax, List<ConsumerRecord> target) {
         int left = recordsMax;
         while (left > 0 && !chunks.isEmpty()) {
@@ -278,7 +287,7 @@ final class FetchState {
         }
     }
 
-    /** What to tell the application now; once only, the fetch is tried again after. */
+    /** The failure to throw now. It is returned once, and the fetch is then retried. */
     @Nullable
     TidemarkException takeFailure() {
         TidemarkException cause = chunks.isEmpty() ? failure : null;

@@ -3,19 +3,19 @@ package io.tidemark.client.consumer;
 
 import io.tidemark.v1.ErrorCode;
 
-/** What the answer to a fetch or a look-up of offsets means for its partition. */
+/** Classifies a partition's result in a fetch or an offset lookup. */
 enum FetchVerdict {
-    /** It holds what was asked for. */
+    /** The result has the requested data. */
     GOOD,
-    /** The leader is likely another: ask for it, then again. */
+    /** The leader has probably changed: refresh the metadata, then retry. */
     WRONG_NODE,
-    /** Ask again a little later. */
+    /** Retry after a short pause. */
     LATER,
-    /** The position is outside the log, if the leader says so. */
+    /** The position is outside the log, provided that the result is from the leader. */
     OUT_OF_RANGE,
     /** The topic was deleted and created again. */
     OTHER_TOPIC,
-    /** Asking again would not help. */
+    /** A retry would not help. */
     FINAL;
 
     static FetchVerdict of(ErrorCode error) {

@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps one fetch open per leader, and per near replica, and takes the answers in. Consumer thread only. */
+/** Keeps one fetch in flight for each leader and nearby replica, and handles the responses. Consumer thread only. */
 final class Fetcher {
     private static final Logger LOG = LoggerFactory.getLogger(Fetcher.class);
 
-    /** Grace beyond the asked wait before the leader is doubted. */
+    /** How long a response may exceed the requested wait before the leader is suspected. */
     private static final int SLOW_ANSWER_MS = 250;
 
     private static final MethodDescriptor<FetchRequest, FetchResponse> FETCH = FetchResponseParser.fetchMethod();
@@ -68,7 +68,7 @@ final class Fetcher {
     private record OpenFetch(
             FetchPlan plan, ManagedChannel channel, CompletableFuture<FetchResponse> answer, long overdueMs) {}
 
-    /** Asks every leader that has something to be asked for and is not being asked. */
+    /** Sends a fetch to every leader that has partitions to read and no fetch in flight. */
     void sendFetches(Collection<FetchState> states, long nowMs) {
         checkOpenFetches(nowMs);
         Map<FetchPlan.Target, FetchPlan> plans = plan(states, nowMs);
@@ -115,7 +115,7 @@ final class Fetcher {
         return isAnyGivenUp;
     }
 
-    /** Gives open fetches up: what is wanted has changed. */
+    /** Cancels the fetches in flight, because the partitions or positions to read have changed. */
     void cancelAll() {
         for (OpenFetch fetch : List.copyOf(open.values())) {
             giveUp(fetch);
@@ -135,7 +135,7 @@ final class Fetcher {
         UnaryCall.whenDone(answer, (response, failure) -> inbox.add(() -> onDone(fetch, response, failure)));
     }
 
-    /** A leader that hangs must not hold up what a new leader can serve. */
+    /** A hung leader must not delay partitions that a new leader can serve. */
     private void checkOpenFetches(long nowMs) {
         for (OpenFetch fetch : List.copyOf(open.values())) {
             if (fetch.plan().isOutdated(metadata.view())) {
@@ -143,7 +143,7 @@ final class Fetcher {
             } else if (nowMs >= fetch.overdueMs()) {
                 fetch.plan().topics().forEach(metadata::requestUpdate);
                 if (fetch.plan().target().isNear()) {
-                    // No new leader will make it known that this replica hangs.
+                    // No leader change will reveal that this replica is hung.
                     fetch.plan().shunNearAll(nowMs + FetchDecisions.SHUN_NEAR_MS);
                     giveUp(fetch);
                 }

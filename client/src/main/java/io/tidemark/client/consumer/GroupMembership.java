@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One member's place in its group: a thread heartbeats, waits at the coordinator for news, and tells what is to be read.
- * The consumer puts it into force and says so; only then does the coordinator give what was given up to others. A member
- * that could not reach the coordinator for a whole session gives everything up by itself.
+ * One member's state in its group. A thread sends heartbeats, waits at the coordinator for changes, and publishes the
+ * assignment. The consumer applies and acknowledges it; only then does the coordinator reassign the revoked partitions.
+ * A member that cannot reach the coordinator for a session timeout drops all its partitions.
  */
 final class GroupMembership implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupMembership.class);
@@ -61,13 +61,13 @@ final class GroupMembership implements AutoCloseable {
     private @Nullable TidemarkException failure;
 
     /**
-     * What the member shall read.
+     * The member's assignment.
      *
      * @param life the incarnation of the member that it applies to
      * @param version version of the assignment
-     * @param partitions what it may read
+     * @param partitions the assigned partitions
      * @param topicIds the ids of those partitions' topics, by name
-     * @param isLost whether all that it had is gone without having been given up
+     * @param isLost whether its previous partitions were lost instead of revoked
      */
     record Assigned(
             int life,
@@ -109,7 +109,7 @@ final class GroupMembership implements AutoCloseable {
         return UUID.randomUUID().toString();
     }
 
-    /** Reads these topics from now on; asked again at each heartbeat. */
+    /** Subscribes to these topics. The supplier is called again at each heartbeat. */
     synchronized void subscribe(Supplier<SortedSet<String>> topics) {
         subscription = topics;
         isSubscribed = true;
@@ -133,7 +133,7 @@ final class GroupMembership implements AutoCloseable {
         return new GroupOffsets.Committer(memberId, memberEpoch);
     }
 
-    /** Who commits, in Kafka's terms. */
+    /** The committer's identity as Kafka's group metadata. */
     ConsumerGroupMetadata metadata(GroupOffsets.Committer committer) {
         return new ConsumerGroupMetadata(
                 settings.groupId(),
@@ -239,7 +239,7 @@ final class GroupMembership implements AutoCloseable {
         }
     }
 
-    /** A member that was silent for too long, or that polls no more, is none: what it had is lost. */
+    /** Ends the membership if the session or the poll interval has expired. The member's partitions are then lost. */
     private boolean endLifeIfDue(long nowMs) {
         String reason;
         synchronized (this) {

@@ -34,7 +34,7 @@ public final class GroupOffsets {
     private final String groupId;
     private final CoordinatorCalls calls;
     private final AtomicLong attempts = new AtomicLong();
-    /** Orders attempts of one who is no member; a member's are ordered by its member id. */
+    /** Orders the commit attempts of a non-member. A member's are ordered by its member id. */
     private final String committerId = UUID.randomUUID().toString();
 
     /** Offsets of a group. */
@@ -152,7 +152,8 @@ public final class GroupOffsets {
                 .value();
         check(what, answer.getError(), answer.getErrorMessage(), Outcome.NOT_WRITTEN);
         for (CommittedOffset offset : answer.getOffsetsList()) {
-            // A partition that the coordinator cannot name may have an offset: going on without it would skip records.
+            // A partition that the coordinator cannot resolve may have an offset, so continuing without it would skip
+            // records.
             check(what + " for " + offset.getTopic(), offset.getError(), "", Outcome.NOT_WRITTEN);
             if (offset.getOffset() >= 0) {
                 OptionalInt leaderEpoch =

@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /** {@link Consumer} over the wire. Everything but the calls under way belongs to the thread that polls. */
 final class GrpcConsumer implements Consumer {
-    /** How long a poll waits for positions before it looks after the other partitions again. */
+    /** How long a poll waits for positions before it serves the other partitions again. */
     private static final int RESET_WAIT_MS = 200;
-    /** How soon to look again when nothing happens. */
+    /** The polling interval while nothing happens. */
     private static final int POLL_STEP_MS = 25;
 
     private final ClusterMetadata metadata;
@@ -79,7 +79,7 @@ final class GrpcConsumer implements Consumer {
         return connections;
     }
 
-    /** Positions of those assigned partitions that have one: what polls have returned lies before them. */
+    /** The positions of the assigned partitions that have one. Each is above the records that polls have returned. */
     Map<TopicPartition, Long> positions() {
         Map<TopicPartition, Long> positions = new LinkedHashMap<>();
         states.forEach((partition, state) -> {

@@ -4,7 +4,7 @@ package io.tidemark.client.consumer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 
-/** What a member tells of itself, and its patience. */
+/** The settings that a member sends to the coordinator, and its timeouts. */
 record MemberSettings(
         String groupId,
         String instanceId,

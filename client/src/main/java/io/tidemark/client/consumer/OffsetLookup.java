@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** Looks up offsets at the leaders, again until each partition has its answer or the time is up. One thread. */
+/** Looks up offsets at the leaders, and retries until each partition has a result or the time is up. One thread. */
 final class OffsetLookup {
     private static final int ATTEMPT_TIMEOUT_MS = 1_000;
     private static final int PAUSE_MS = 25;
@@ -62,7 +62,7 @@ final class OffsetLookup {
             CompletableFuture<ListOffsetsResponse> answer) {}
 
     /**
-     * The offsets of all; -1 where no record is at or after the time.
+     * The offsets of all partitions; -1 where no record is at or after the time.
      *
      * @throws TidemarkException when one cannot be had in time
      */
@@ -83,7 +83,7 @@ final class OffsetLookup {
     }
 
     /**
-     * The offsets that can be had until the deadline.
+     * The offsets that can be looked up before the deadline.
      *
      * @throws TidemarkException when a partition does not exist
      */

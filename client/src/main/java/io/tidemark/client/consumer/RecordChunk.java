@@ -20,7 +20,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The batches of one fetch of one partition, decoded as they are handed out. */
+/** The batches of one fetch of one partition, decoded as they are consumed. */
 final class RecordChunk {
     private final TopicPartition partition;
     private final List<ByteBuffer> batches;
@@ -52,8 +52,8 @@ final class RecordChunk {
     }
 
     /**
-     * What is left, in memory of its own. The batches lie in the answer that they came with, and would keep all of it, other
-     * partitions' records among them, for as long as this partition is held back.
+     * Copies the remaining batches. They otherwise share the response's memory, and would retain all of it, including
+     * other partitions' records, while this partition is paused.
      */
     RecordChunk apart() {
         if (isApart) {

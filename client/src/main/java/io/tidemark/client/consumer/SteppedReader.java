@@ -34,13 +34,13 @@ public final class SteppedReader {
      */
     public record Ask(ByteString topicId, int leader, int leaderEpoch, long fetchOffset, long seekCount) {}
 
-    /** No position yet; {@code refresh} is run when what is known of the topic may be old. */
+    /** Starts without a position. {@code refresh} runs when the topic's metadata may be stale. */
     public SteppedReader(TopicPartition partition, Runnable refresh) {
         state = new FetchState(partition, OffsetReset.EARLIEST);
         decisions = new FetchDecisions(new KnownLeaders(refresh), OffsetReset.EARLIEST, true);
     }
 
-    /** What is known of the topic from now on: its id, 16 bytes, and its leaders by partition. */
+    /** Updates the topic's metadata: its 16-byte id and its leaders by partition. */
     public void onTopic(ByteString topicId, List<PartitionLeader> leaders) {
         topic = new TopicView(state.partition.topic(), topicId, leaders, 0);
     }
@@ -55,7 +55,7 @@ public final class SteppedReader {
         return !state.hasPosition();
     }
 
-    /** The offset to read on from. */
+    /** Sets the offset to read from. */
     public void onPosition(long offset) {
         state.seek(offset);
     }
@@ -97,7 +97,7 @@ public final class SteppedReader {
     /**
      * The next records, in order.
      *
-     * @throws TidemarkException when reading cannot go on from here
+     * @throws TidemarkException if reading cannot continue from this position
      */
     public List<ConsumerRecord> poll(int recordsMax) {
         List<ConsumerRecord> records = new ArrayList<>();
@@ -116,7 +116,7 @@ public final class SteppedReader {
 
     /** The latest known leaders. */
     private final class KnownLeaders implements FetchDecisions.Leaders {
-        /** Brokers are numbers here: where one listens is not asked. */
+        /** A placeholder: brokers are identified by id here, and their addresses are not used. */
         private static final int PORT = 1;
 
         private final Runnable refresh;

@@ -218,7 +218,7 @@ final class SubscribedConsumer implements GroupConsumer {
         }
     }
 
-    /** False, with nothing added, when the committed offsets cannot be had now: then it is tried again. */
+    /** Returns false and adds nothing if the committed offsets are unavailable; the caller retries. */
     private boolean take(SortedSet<TopicPartition> added) {
         if (added.isEmpty()) {
             return true;

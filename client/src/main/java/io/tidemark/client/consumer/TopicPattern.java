@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/** The topics whose names match, looked up now and then. One thread. */
+/** The topics whose names match, refreshed periodically. One thread. */
 final class TopicPattern implements Supplier<SortedSet<String>> {
     private static final int MAX_AGE_MS = 5_000;
     private static final int TIMEOUT_MS = 5_000;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Blocking calls that any node can serve. Tries nodes in turn until a final response or a timeout. Thread-safe. */
 public final class AnyNodeCalls {
-    /** A node that says nothing for so long is left for the next. */
+    /** After this long without a response, the next node is tried. */
     private static final int ATTEMPT_TIMEOUT_MS = 5_000;
 
     private static final int PAUSE_MS = 50;

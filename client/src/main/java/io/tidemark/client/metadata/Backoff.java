@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.metadata;
 
-/** Pauses before retries: each twice as long as the one before. Not thread-safe. */
+/** Exponential backoff: each pause is twice as long as the previous one. Not thread-safe. */
 public final class Backoff {
     private final int firstMs;
     private final int maxMs;

@@ -17,7 +17,7 @@ import java.util.concurrent.ExecutionException;
  * @param isConnectionFault whether the connection may be broken
  */
 public record CallFault(ErrorCode code, String message, boolean isRetriable, boolean isConnectionFault) {
-    /** Reads what a call failed with. */
+    /** Classifies a call's failure. */
     public static CallFault of(Throwable failure) {
         Throwable cause = failure;
         while ((cause instanceof CompletionException || cause instanceof ExecutionException)

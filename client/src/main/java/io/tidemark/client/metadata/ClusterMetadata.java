@@ -163,7 +163,7 @@ public final class ClusterMetadata implements AutoCloseable {
         return new ArrayList<>(nodes);
     }
 
-    /** Why the last query failed, for messages; says so when none has. */
+    /** Why the last query failed, for error messages; a placeholder if none has failed. */
     public String lastFault() {
         return queries.lastFault();
     }

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client knows of topics, leaders and brokers. Immutable. Answers of different nodes are merged in any order: a
- * partition never goes back to an older leader epoch, a broker never to an older registration.
+ * A client's cached topics, leaders and brokers. Immutable. Responses of different nodes are merged in any order: a
+ * partition never returns to an older leader epoch, nor a broker to an older registration.
  */
 public final class ClusterView {
     private static final String MAX_MESSAGE_BYTES = "max.message.bytes";
@@ -91,7 +91,7 @@ public final class ClusterView {
         return withTopic(topic);
     }
 
-    /** With the leader that a broker named in an answer; unchanged when the hint is no news. */
+    /** Applies a leader hint from a response; unchanged if the hint is not newer. */
     ClusterView with(TopicPartition partition, LeaderHint hint) {
         TopicView topic = topics.get(partition.topic());
         if (topic == null || partition.partition() >= topic.partitionCount()) {

@@ -55,8 +55,8 @@ public final class Connections implements AutoCloseable {
     private static final int INBOUND_MAX_BYTES = 128 << 20;
 
     /**
-     * The pool gives a chunk of memory back when it is empty again after a quarter of it was in use. gRPC's own chunks of 2 MiB
-     * come and go with each large answer, and each new one is cleared; these of 16 MiB stay.
+     * The pool frees a chunk that becomes empty after a quarter of it was in use. gRPC's own 2 MiB chunks would be
+     * allocated, zeroed and freed for each large response; these 16 MiB chunks stay.
      */
     private static final ByteBufAllocator BUFFERS = new PooledByteBufAllocator(
             true,
@@ -147,11 +147,11 @@ public final class Connections implements AutoCloseable {
     }
 
     /**
-     * Makes one attempt of a call at one node, and waits for it. A connection that is at fault is dropped.
+     * Makes one attempt of a call at one node, and waits for it. A connection that has failed is dropped.
      *
-     * @param waiting what the call is, and what can be said of it when the thread is interrupted
+     * @param waiting the call's description, and its outcome if the thread is interrupted
      * @throws ExecutionException when there was no answer; see {@link CallFault}
-     * @throws io.tidemark.client.TidemarkException when the thread is interrupted; it stays so
+     * @throws io.tidemark.client.TidemarkException if the thread is interrupted; the interrupt flag stays set
      */
     public <Q, R> R ask(NodeAddress node, MethodDescriptor<Q, R> method, Q request, long timeoutMs, Pause waiting)
             throws ExecutionException {
@@ -183,7 +183,7 @@ public final class Connections implements AutoCloseable {
     private Backoff redialOf(Destination destination) {
         Backoff redial = redials.computeIfAbsent(destination, unused -> new Backoff(REDIAL_FIRST_MS, REDIAL_MAX_MS));
         if (redial.isOver(nowMs.getAsLong() - REDIAL_MAX_MS)) {
-            // The last connection has lasted.
+            // The last connection stayed up long enough.
             redial.reset();
         }
         return redial;

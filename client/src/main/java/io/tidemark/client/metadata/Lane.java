@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.metadata;
 
-/** What a connection carries. Each lane has its own, so that bulk reads never delay acknowledgements. */
+/** The kind of traffic on a connection. Each lane has its own, so that bulk reads never delay acknowledgements. */
 public enum Lane {
     /** Writes and their acknowledgements. */
     PRODUCE,

@@ -4,7 +4,7 @@ package io.tidemark.client.metadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who leads a partition, as far as this client knows.
+ * A partition's leader, as far as this client knows.
  *
  * @param brokerId broker id; -1 when there is no leader
  * @param leaderEpoch leader epoch

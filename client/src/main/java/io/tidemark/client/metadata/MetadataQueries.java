@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks several nodes side by side for topics and brokers, so that one that is dead, slow or behind does not hold up the
- * others. An answer counts whenever it comes. At most one query per node is open.
+ * Queries several nodes in parallel for topics and brokers, so that a dead, slow or lagging node does not delay the
+ * others. Late responses are still used. At most one query per node is in flight.
  */
 final class MetadataQueries {
     private static final int NODES_PER_QUERY = 3;
@@ -52,7 +52,7 @@ final class MetadataQueries {
         return lastFault;
     }
 
-    /** Asks, and waits for the first good answer, the failure of all, or a short while. */
+    /** Sends the queries, and waits until one succeeds, all fail, or a short time has passed. */
     void ask(List<NodeAddress> nodes, Set<String> topics) {
         List<NodeAddress> targets = nextTargets(nodes);
         if (targets.isEmpty()) {
@@ -75,7 +75,7 @@ final class MetadataQueries {
         } catch (ExecutionException e) {
             throw new IllegalStateException("failures are handled before", e);
         } catch (TimeoutException e) {
-            // Answers still count when they come; meanwhile other nodes are asked.
+            // Late responses are still used; meanwhile other nodes are queried.
         }
     }
 

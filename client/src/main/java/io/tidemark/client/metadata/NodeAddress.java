@@ -18,7 +18,7 @@ public record NodeAddress(String host, int port) {
         }
     }
 
-    /** Where a node says that it listens. */
+    /** A node's advertised address. */
     public static NodeAddress of(Endpoint endpoint) {
         return new NodeAddress(endpoint.getHost(), endpoint.getPort());
     }

@@ -8,11 +8,11 @@ import io.tidemark.v1.ErrorCode;
 /**
  * The wait between two attempts of a blocking call.
  *
- * @param what the call in words, for messages
- * @param ifInterrupted what can be said of the call when its thread is interrupted
+ * @param what the call's description, for messages
+ * @param ifInterrupted the call's outcome if its thread is interrupted
  */
 public record Pause(String what, Outcome ifInterrupted) {
-    /** Of a call that may have been carried out. */
+    /** For a call that may have been applied. */
     public Pause(String what) {
         this(what, Outcome.UNKNOWN);
     }

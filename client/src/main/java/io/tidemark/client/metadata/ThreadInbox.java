@@ -37,14 +37,17 @@ public final class ThreadInbox {
         }
     }
 
-    /** Runs the events that came so far. Owner only. */
+    /** Runs the queued events. Owner thread only. */
     public void runEvents() {
         for (Runnable event = events.poll(); event != null; event = events.poll()) {
             event.run();
         }
     }
 
-    /** Waits for a wake-up, at most so long; wake-ups since the last wait count. Owner only. */
+    /**
+     * Waits up to {@code durationMs} for a wake-up; returns immediately if there was one since the last wait. Owner
+     * only.
+     */
     public void await(long durationMs) {
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(durationMs);
         long leftNanos = endNanos - System.nanoTime();

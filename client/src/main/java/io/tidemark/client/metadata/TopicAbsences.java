@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Since when nodes say that a topic does not exist. One such answer proves little, the node may lag behind; a second and
- * a half of nothing else does.
+ * Tracks how long nodes have reported a topic as missing. One such response proves little, because the node may lag;
+ * 1.5 s without any other response does.
  */
 final class TopicAbsences {
     private static final int GONE_AFTER_MS = 1_500;

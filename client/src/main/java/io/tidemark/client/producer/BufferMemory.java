@@ -8,14 +8,14 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Bounds the bytes of records that are not done. Those who wait are served in order. Thread-safe. */
+/** Limits the bytes of incomplete records. Waiting threads are served in order. Thread-safe. */
 final class BufferMemory {
     private final int totalBytes;
     private final Semaphore free;
     private final AtomicInteger waiting = new AtomicInteger();
     private final Runnable onShort;
 
-    /** So many bytes; {@code onShort} runs before somebody waits. */
+    /** {@code onShort} runs before a thread starts to wait for memory. */
     BufferMemory(int totalBytes, Runnable onShort) {
         this.totalBytes = totalBytes;
         this.onShort = onShort;
@@ -59,7 +59,7 @@ final class BufferMemory {
         free.release(bytes);
     }
 
-    /** Whether somebody waits: then no batch should wait for more records. */
+    /** Whether a thread is waiting for memory. No batch should then linger for more records. */
     boolean isShort() {
         return waiting.get() > 0;
     }

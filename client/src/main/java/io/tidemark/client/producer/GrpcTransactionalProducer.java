@@ -52,7 +52,7 @@ final class GrpcTransactionalProducer implements TransactionalProducer {
     private volatile State state = State.READY;
     private volatile boolean hasRecords;
     private ProducerEpoch epoch;
-    /** Of the last transaction, once the producer is fenced. */
+    /** The outcome of the last transaction, once the producer is fenced. */
     private volatile Outcome lastOutcome = Outcome.NOT_WRITTEN;
 
     GrpcTransactionalProducer(ClientConfig config) {

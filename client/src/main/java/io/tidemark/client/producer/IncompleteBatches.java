@@ -14,17 +14,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Batches that are not done, for those who wait for them. Thread-safe. */
+/** The incomplete batches, for threads that wait for them. Thread-safe. */
 final class IncompleteBatches {
     /**
-     * Without nodes: an entry that was taken out of a chain still leads to the younger one behind it, and one that grew old
-     * before it died keeps all that follow, until the collector comes to the old ones.
+     * Not a linked structure: a removed node still points to its successor, so a dead node in the old generation would
+     * retain all later ones until that generation is collected.
      */
     private final Set<ProducerBatch> batches = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private @Nullable TidemarkException firstFailure;
 
-    /** Takes in a new batch, before anything can happen to it. */
+    /** Registers a new batch, before it can complete. */
     synchronized void add(ProducerBatch batch) {
         batches.add(batch);
     }

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out what {@link ProducerPartition} decides for one partition: moves batches from the queue to the stream and
+ * Executes the effects of {@link ProducerPartition} for one partition: moves batches from the queue to the stream and
  * outcomes to their futures. Sender thread only.
  */
 final class PartitionLane implements ProducerEffect.Handler {
@@ -30,7 +30,7 @@ final class PartitionLane implements ProducerEffect.Handler {
     private final PartitionQueue queue;
     private final ProducerPartition core;
     private final LaneContext context;
-    /** A tree, whose entries lead nowhere once they are taken out: see {@link IncompleteBatches}. */
+    /** A tree, whose removed entries retain no others: see {@link IncompleteBatches}. */
     private final Map<Long, ProducerBatch> batches = new TreeMap<>();
 
     private int leaderId = -1;
@@ -69,7 +69,7 @@ final class PartitionLane implements ProducerEffect.Handler {
         return core.isIdle() && queue.isEmpty();
     }
 
-    /** Takes batches whose time has come; all that there are when {@code isHurried}. */
+    /** Takes the batches that are due, or all of them if {@code isHurried}. */
     void takeBatches(long nowMs, boolean isHurried) {
         ProducerBatch batch = queue.poll(openedUntilMs(nowMs, isHurried));
         while (batch != null) {
@@ -82,7 +82,7 @@ final class PartitionLane implements ProducerEffect.Handler {
         }
     }
 
-    /** A batch that could not be sent yet may go on growing, but not for ever. */
+    /** A batch that could not be sent yet may keep growing for a limited time. */
     private long openedUntilMs(long nowMs, boolean isHurried) {
         if (!core.hasRoom()) {
             return nowMs - context.deliveryTimeoutMs();
@@ -90,7 +90,7 @@ final class PartitionLane implements ProducerEffect.Handler {
         return isHurried ? Long.MAX_VALUE : nowMs - context.lingerMs();
     }
 
-    /** Looks up the leader and sends what may be sent. */
+    /** Looks up the leader and sends the batches that are ready. */
     void advance(ProduceStreams streams, long nowMs) {
         route(streams, nowMs);
         core.onTick(nowMs, this::carryOut);

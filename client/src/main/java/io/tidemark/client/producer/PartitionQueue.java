@@ -32,7 +32,7 @@ final class PartitionQueue {
     private int lastBatchBytes;
     private boolean isShut;
 
-    /** An empty queue; {@code onOpened} hears of each new batch before it can be done. */
+    /** An empty queue. {@code onOpened} is called for each new batch before it can complete. */
     PartitionQueue(
             TopicPartition partition,
             Compression compression,
@@ -52,7 +52,7 @@ final class PartitionQueue {
      * @param record the record
      * @param headers its headers
      * @param timestampMs its time
-     * @param reservedBytes what it took from the buffer memory: an upper bound of its size
+     * @param reservedBytes the buffer memory reserved for it: an upper bound of its size
      */
     record Entry(ProducerRecord record, List<RecordHeader> headers, long timestampMs, int reservedBytes) {}
 
@@ -119,7 +119,7 @@ final class PartitionQueue {
         return growing == null && closed.isEmpty();
     }
 
-    /** Takes no more records and gives back what is left. */
+    /** Stops accepting records and returns the remaining batches. */
     synchronized List<ProducerBatch> shut() {
         isShut = true;
         List<ProducerBatch> left = new ArrayList<>(closed);

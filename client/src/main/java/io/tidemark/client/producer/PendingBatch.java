@@ -3,7 +3,7 @@ package io.tidemark.client.producer;
 
 import io.tidemark.client.Outcome;
 
-/** A batch that is not done, as {@link ProducerPartition} sees it. */
+/** An incomplete batch, as {@link ProducerPartition} sees it. */
 final class PendingBatch {
     private static final long NONE = -1;
 
@@ -20,10 +20,10 @@ final class PendingBatch {
     long streamId = NONE;
 
     int attemptLeaderEpoch = -1;
-    /** Whether all before it were settled when the last attempt was sent: only then does it prove a gap. */
+    /** Whether all earlier batches were settled when the last attempt was sent. Only then can its response prove a gap. */
     boolean isSentAsOldest;
 
-    /** Whether an attempt that is over may have written it. */
+    /** Whether an earlier attempt may have written it. */
     private boolean isDoubtful;
 
     PendingBatch(long batchId, int recordCount, long deadlineMs) {
@@ -48,13 +48,13 @@ final class PendingBatch {
         attemptId = NONE;
     }
 
-    /** The open attempt may have written the batch, and never more will be heard of it. */
+    /** The open attempt may have written the batch, and its outcome will stay unknown. */
     void onDoubt() {
         attemptId = NONE;
         isDoubtful = true;
     }
 
-    /** What may truly be said if it is given up now. */
+    /** The outcome to report if the batch is abandoned now. */
     Outcome outcome() {
         return isInFlight() || isDoubtful ? Outcome.UNKNOWN : Outcome.NOT_WRITTEN;
     }

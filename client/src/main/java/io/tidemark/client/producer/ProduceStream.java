@@ -19,13 +19,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream of writes to one broker. The sender thread sends and keeps the open attempts; the listener hears of the rest
- * on transport threads.
+ * One stream of writes to one broker. The sender thread sends and keeps the open attempts; the listener receives its
+ * events on transport threads.
  */
 final class ProduceStream implements ClientResponseObserver<ProduceStreamRequest, ProduceStreamResponse> {
     /**
-     * What may wait in the transport. Less would make each batch of usual size wait for a round through the network thread
-     * and back; how much there can be in all is bounded by the unanswered batches of the partitions.
+     * The bytes that may be queued in the transport. With less, each typical batch would wait for a round trip to the
+     * network thread. The partitions' unacknowledged batches bound the total.
      */
     private static final int READY_THRESHOLD_BYTES = 1 << 20;
 
@@ -69,7 +69,7 @@ final class ProduceStream implements ClientResponseObserver<ProduceStreamRequest
                 .produceStream(this);
     }
 
-    /** The connection stands: what is sent from now on may have been received. */
+    /** The connection is established, so anything sent from now on may have been received. */
     void markOpen() {
         isOpen = true;
     }

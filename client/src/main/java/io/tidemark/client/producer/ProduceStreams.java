@@ -35,14 +35,14 @@ final class ProduceStreams {
         this.listener = listener;
     }
 
-    /** The open stream to a broker; null while there is none, then one is on its way. */
+    /** The open stream to a broker; null until one has been established. */
     @Nullable
     ProduceStream open(int brokerId, NodeAddress address, long nowMs) {
         Link link = links.computeIfAbsent(brokerId, id -> new Link());
         ProduceStream stream = link.stream;
         if (stream != null && !stream.address.equals(address)) {
             stream.cancel("the broker moved to " + address);
-            return null; // Gone for good only once the transport says so.
+            return null; // The link keeps the stream until the transport reports it closed.
         }
         if (stream == null && link.redial.isOver(nowMs)) {
             stream = dial(brokerId, address);

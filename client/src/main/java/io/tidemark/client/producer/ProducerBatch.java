@@ -141,7 +141,7 @@ final class ProducerBatch {
         return reservedBytes;
     }
 
-    /** Completes when every record's future is. */
+    /** Completes when every record's future has completed. */
     CompletableFuture<Void> done() {
         return done;
     }

@@ -27,7 +27,7 @@ sealed interface ProducerEffect {
         }
     }
 
-    /** The batch is given up. */
+    /** The batch has failed. */
     record FailBatch(long batchId, ErrorCode error, String message, Outcome outcome) implements ProducerEffect {
         @Override
         public void dispatch(Handler handler) {
@@ -35,7 +35,7 @@ sealed interface ProducerEffect {
         }
     }
 
-    /** The leader that is known may not lead any more. */
+    /** The cached leader may be stale. */
     record RefreshLeader() implements ProducerEffect {
         @Override
         public void dispatch(Handler handler) {
@@ -43,7 +43,7 @@ sealed interface ProducerEffect {
         }
     }
 
-    /** From now on batches are written under this epoch, for a reason. */
+    /** Reports the epoch of subsequent batches, and why it changed. */
     record ReportIdentity(long producerId, short producerEpoch, String reason) implements ProducerEffect {
         @Override
         public void dispatch(Handler handler) {

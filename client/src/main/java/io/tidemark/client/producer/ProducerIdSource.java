@@ -20,7 +20,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Asks one node after the other for a producer id until one hands it out. Sender thread only. */
+/** Requests a producer id from one node after another until one succeeds. Sender thread only. */
 final class ProducerIdSource {
     private static final int ATTEMPT_TIMEOUT_MS = 3_000;
     private static final int PAUSE_MS = 25;
@@ -39,14 +39,14 @@ final class ProducerIdSource {
         this.inbox = inbox;
     }
 
-    /** Hears on the sender thread what came of a question. */
+    /** Receives the result of a request on the sender thread. */
     interface Listener {
         void onProducerId(long producerId, short producerEpoch);
 
         void onNoProducerId(ErrorCode error, String problem);
     }
 
-    /** Asks unless it asks already or pauses. */
+    /** Sends a request, unless one is in flight or a backoff is pending. */
     void ask(long nowMs, Listener listener) {
         if (isAsking || !backoff.isOver(nowMs)) {
             return;

@@ -5,7 +5,7 @@ import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 
 /**
- * Bounds of a partition's writing.
+ * The limits on one partition's writes.
  *
  * @param maxInFlight batches that are open at once; brokers recognise the last five
  * @param isIdempotent whether batches carry sequences

@@ -16,14 +16,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how the batches of one partition are written: in order, up to a few at once, each once. Pure: inputs are method
- * calls with the time, outputs are effects and {@link #nextSend}. One thread.
+ * Decides how the batches of one partition are written: in order, up to a few at once, each once. Pure: inputs are
+ * method calls with the time, outputs are effects and {@link #nextSend}. One thread.
  *
  * <p>A batch is <em>unsent</em> until it gets a sequence; then it is <em>open</em>, in flight or waiting for its next
- * attempt with the same identity, until its outcome is known or given up. Giving up an open batch, or the proof that the
- * log misses one, makes the identity stale: no batch gets a sequence until every open one is settled, then all go on
- * under the next epoch from sequence 0. A broker thus never sees a sequence whose predecessor it may lack, and late
- * attempts of the old epoch are fenced. In a transaction the coordinator owns the epoch, so the remaining batches fail instead.
+ * attempt with the same identity, until its outcome is known or given up. Giving up an open batch, or the proof that
+ * the log misses one, makes the identity stale: no batch gets a sequence until every open one is settled, then all
+ * continue under the next epoch from sequence 0. A broker thus never sees a sequence whose predecessor it may lack, and
+ * late attempts of the old epoch are fenced. In a transaction the coordinator owns the epoch, so the remaining batches
+ * fail instead.
  */
 final class ProducerPartition {
     private final ProducerLimits limits;
@@ -44,7 +45,7 @@ final class ProducerPartition {
         this.backoff = new Backoff(limits.retryBackoffMs(), limits.retryBackoffMaxMs());
     }
 
-    /** A batch is ready to be written after all that came before. */
+    /** Queues a batch behind all earlier ones. */
     void onBatch(long batchId, int recordCount, long deadlineMs) {
         unsent.addLast(new PendingBatch(batchId, recordCount, deadlineMs));
     }
@@ -64,7 +65,7 @@ final class ProducerPartition {
         }
     }
 
-    /** Something stands in the way of writing; named when a batch expires. */
+    /** Records what prevents writing, for the error message if a batch expires. */
     void onProblem(String problem) {
         lastProblem = problem;
     }
@@ -75,7 +76,7 @@ final class ProducerPartition {
             onOtherTopic(out);
         }
         if (limits.isIdempotent() && next.leaderEpoch() > route.leaderEpoch()) {
-            // The old leader may hang for long; the new one recognises what the old one had written.
+            // The old leader may hang for a long time. The new one deduplicates batches that the old one has written.
             open.forEach(ProducerPartition::doubtIfInFlight);
             backoff.reset();
         }
@@ -93,7 +94,7 @@ final class ProducerPartition {
         route = ProducerRoute.NONE;
     }
 
-    /** A stream broke: nothing more will be heard of what was in flight on it. */
+    /** A stream has broken, so its batches in flight will get no response. */
     void onStreamLost(long streamId, String problem, long nowMs, Consumer<ProducerEffect> out) {
         boolean isAffected = route.streamId() == streamId;
         for (PendingBatch batch : open) {
@@ -112,7 +113,7 @@ final class ProducerPartition {
         }
     }
 
-    /** An attempt was answered. Answers to attempts that are given up for lost are ignored. */
+    /** Handles the response to an attempt. Responses to abandoned attempts are ignored. */
     void onReply(long attemptId, WriteReply reply, long nowMs, Consumer<ProducerEffect> out) {
         PendingBatch batch = inFlight(attemptId);
         if (batch == null) {
@@ -128,7 +129,7 @@ final class ProducerPartition {
         }
     }
 
-    /** Time passed: gives up what is overdue. */
+    /** Fails the batches whose deadline has passed. */
     void onTick(long nowMs, Consumer<ProducerEffect> out) {
         while (!open.isEmpty() && open.get(0).deadlineMs <= nowMs) {
             PendingBatch batch = open.remove(0);
@@ -141,7 +142,7 @@ final class ProducerPartition {
         }
     }
 
-    /** Gives up everything, for a reason that concerns the whole partition. */
+    /** Fails all batches, for a reason that concerns the whole partition. */
     void failAll(ErrorCode error, String message, Consumer<ProducerEffect> out) {
         failOpen(error, message, out);
         unsent.forEach(batch -> out.accept(new FailBatch(batch.batchId, error, message, batch.outcome())));
@@ -165,7 +166,7 @@ final class ProducerPartition {
         return mayOpenAnother(out) ? openNext() : null;
     }
 
-    /** Whether a batch that is made now could be sent now: until then it may as well grow. */
+    /** Whether a new batch could be sent immediately. Until then it can keep growing. */
     boolean hasRoom() {
         boolean isSettling = sequences.isStale() && !open.isEmpty();
         return unsent.isEmpty() && !isWindowFull() && !isSettling;
@@ -284,8 +285,9 @@ final class ProducerPartition {
         open.remove(batch);
         sequences.markStale();
         staleReason = reply.reason();
-        // That this log does not hold it settles no earlier attempt in doubt: one may still arrive, and a replica that
-        // holds the batch of an older leader epoch may be elected while this leader has committed nothing.
+        // That this log lacks the batch does not resolve an earlier attempt with an unknown outcome. That attempt may
+        // still arrive, and a replica that has the batch from an older leader epoch may be elected while this leader
+        // has committed nothing.
         if (batch.outcome() == Outcome.NOT_WRITTEN) {
             returnToUnsent(batch);
             backoff.onFailure(nowMs);
@@ -294,7 +296,7 @@ final class ProducerPartition {
         }
     }
 
-    /** Open batches come back oldest first, so each goes behind those that came back before it. */
+    /** Open batches are returned oldest first, so each is queued behind those returned before it. */
     private void returnToUnsent(PendingBatch batch) {
         Deque<PendingBatch> older = new ArrayDeque<>();
         while (!unsent.isEmpty() && unsent.getFirst().batchId < batch.batchId) {

@@ -28,13 +28,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The producer's one thread: owns every lane and stream, and runs what happened elsewhere as events. Partitions with
- * nothing to do cost nothing.
+ * The producer's one thread: owns every lane and stream, and runs the events that other threads post. Idle partitions
+ * cost nothing.
  */
 final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Sender.class);
 
-    /** An answer that takes longer makes the client ask whether the leader is still the leader. */
+    /** A slower response makes the client check whether the leader has changed. */
     private static final int SLOW_ANSWER_MS = 250;
     /** Grace beyond the broker's own time limit. */
     private static final int ANSWER_GRACE_MS = 500;
@@ -92,7 +92,7 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
         }
     }
 
-    /** Ends the thread soon; what is not done fails. Any thread. */
+    /** Asks the thread to stop; incomplete batches fail. Any thread. */
     void stop() {
         isStopping = true;
         inbox.wake();

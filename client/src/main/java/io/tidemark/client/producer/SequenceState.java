@@ -23,24 +23,24 @@ final class SequenceState {
         return isStale;
     }
 
-    /** Takes a producer id that nobody has used. */
+    /** Adopts an unused producer id. */
     void assign(long freshProducerId, short freshProducerEpoch) {
         producerId = freshProducerId;
         producerEpoch = freshProducerEpoch;
         restart();
     }
 
-    /** A sequence is missing or doubtful: the log expects another one than {@link #next} would give. */
+    /** A sequence is missing or its outcome unknown, so the log may not expect the one that {@link #next} would return. */
     void markStale() {
         isStale = isUsed;
     }
 
-    /** Somebody else writes under this producer id: it is of no more use. */
+    /** Another producer writes with this producer id, so it can no longer be used. */
     void markFenced() {
         isFenced = true;
     }
 
-    /** Goes on under the next epoch; without a producer id, until one is assigned, when there is no next. */
+    /** Continues with the next epoch. If the epochs are exhausted, there is no producer id until a new one is assigned. */
     void renew() {
         if (isFenced || producerEpoch == Short.MAX_VALUE) {
             producerId = RecordBatch.NO_PRODUCER_ID;

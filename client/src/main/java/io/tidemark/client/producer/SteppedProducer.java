@@ -17,13 +17,13 @@ public final class SteppedProducer {
 
     /** Receives the outcomes of batches. */
     public interface Listener {
-        /** The batch is in the log, at {@code baseOffset} or, when that is -1, somewhere. */
+        /** The batch is in the log, at {@code baseOffset}; -1 if the offset is unknown. */
         void onWritten(long batchId, long baseOffset);
 
         /** The batch failed permanently. */
         void onFailed(long batchId, ErrorCode error, Outcome outcome);
 
-        /** The leader that is known may not lead any more. */
+        /** The cached leader may be stale. */
         void onRefreshLeader();
     }
 
@@ -49,7 +49,7 @@ public final class SteppedProducer {
         effects = effect -> effect.dispatch(handler);
     }
 
-    /** A batch is ready to be written after all that came before. */
+    /** Queues a batch behind all earlier ones. */
     public void onBatch(long batchId, int recordCount, long deadlineMs) {
         core.onBatch(batchId, recordCount, deadlineMs);
     }
@@ -59,7 +59,7 @@ public final class SteppedProducer {
         return core.wantsProducerId();
     }
 
-    /** A producer id that nobody has used. */
+    /** Supplies an unused producer id. */
     public void onProducerId(long producerId) {
         core.onProducerId(producerId, (short) 0);
     }
@@ -129,7 +129,7 @@ public final class SteppedProducer {
 
         @Override
         public void reportIdentity(ProducerEffect.ReportIdentity effect) {
-            // For people only.
+            // Only for diagnostics.
         }
     }
 }

@@ -25,7 +25,7 @@ record WriteReply(ErrorCode error, String message, boolean isAppended, WrittenAt
                         response.hasLogAppendTimeMs() ? response.getLogAppendTimeMs() : -1));
     }
 
-    /** The error in words. */
+    /** A description of the error. */
     String reason() {
         return message.isEmpty() ? error.name() : message;
     }

@@ -3,7 +3,7 @@ package io.tidemark.client.producer;
 
 import io.tidemark.v1.ErrorCode;
 
-/** What an answer to a write means for its batch. Every code is classed, those of a later version as unknown. */
+/** Classifies the response to a write. Every error code has a verdict; the codes of later versions count as unknown. */
 enum WriteVerdict {
     /** It is in the log. */
     WRITTEN,
@@ -11,7 +11,7 @@ enum WriteVerdict {
     WRITTEN_BEFORE,
     /** This attempt wrote nothing; another may. */
     REFUSED_FOR_NOW,
-    /** As {@link #REFUSED_FOR_NOW}; the leader is likely another. */
+    /** As {@link #REFUSED_FOR_NOW}; the leader has probably changed. */
     REFUSED_BY_WRONG_NODE,
     /** This attempt may have written it: the same producer id, epoch and sequence must be tried again. */
     UNKNOWN,

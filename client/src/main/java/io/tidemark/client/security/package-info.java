@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Sends credentials with calls, and tells a rejected client from a broken connection. Internal to the client. */
+/**
+ * Sends credentials with calls, and distinguishes rejected credentials from a broken connection. Internal to the
+ * client.
+ */
 @NullMarked
 package io.tidemark.client.security;
 

@@ -17,7 +17,7 @@ public final class HistoryCheck {
     public enum Verdict {
         /** Probe again. */
         PENDING,
-        /** The source cannot serve the batch yet. Pause, then go on reading. */
+        /** The source cannot serve the batch yet. Pause, then continue reading. */
         WAITING,
         /** The source has the copied history. */
         SAME,

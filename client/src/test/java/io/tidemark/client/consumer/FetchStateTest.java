@@ -43,7 +43,7 @@ class FetchStateTest {
 
         state.hold(true);
         state.onChunk(Objects.requireNonNull(RecordChunk.of(partition, List.of(onItsWay))));
-        // If anything still lay there, the checksum would tell.
+        // The checksum would fail if any record still referred to this memory.
         zero(answer);
         zero(onItsWay);
         state.hold(false);

@@ -73,7 +73,7 @@ class ProducerPartitionPropertyTest {
             }
         }
 
-        /** Every broken connection comes with a new leader, so that no doubt is left for good. */
+        /** Every broken connection comes with a new leader, so that no outcome stays unknown permanently. */
         void faultsBetweenLeaders() {
             for (int step = 0; step < STEPS; step++) {
                 if (random.nextInt(16) == 0) {
