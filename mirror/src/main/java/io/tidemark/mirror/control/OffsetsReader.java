@@ -60,9 +60,10 @@ final class OffsetsReader {
     }
 
     /**
-     * Reads until the offsets are complete up to a commit time, or for about {@code budgetMs}. Returns how far they are.
+     * Reads until the offsets are complete up to a commit time, or for about {@code budgetMs}. Returns how far they
+     * are.
      *
-     * @throws LinkException if reading cannot go on; with the error NOT_AUTHORIZED if the link's user lacks access
+     * @throws LinkException if reading cannot continue; with the error NOT_AUTHORIZED if the link's user lacks access
      */
     long readUntil(long timeMs, long budgetMs) {
         if (partitions.isEmpty()) {

@@ -30,7 +30,7 @@ public record CopyStatus(
     public enum Transactions {
         /** The source has none. */
         NONE,
-        /** All that are copied are visible. */
+        /** All copied transactions are visible. */
         VISIBLE,
         /** Some that are copied may have committed after the link's cut. */
         BEYOND_CUT,
@@ -38,7 +38,7 @@ public record CopyStatus(
         MISDATED
     }
 
-    /** Of a source without transactions. */
+    /** For a source without transactions. */
     public CopyStatus(
             String link,
             PartitionKey partition,

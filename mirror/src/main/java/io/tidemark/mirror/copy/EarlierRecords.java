@@ -3,8 +3,8 @@ package io.tidemark.mirror.copy;
 
 /**
  * The offsets that a source has below the start of its copy, as when a start from older data has undone a trim. A
- * switchover would delete them on both clusters. They are not a reason to stop for good: a new source leader can briefly
- * have records that its predecessor's retention had deleted.
+ * switchover would delete them on both clusters. They are not a reason to stop permanently: a new source leader can
+ * briefly have records that its predecessor's retention had deleted.
  */
 final class EarlierRecords {
     private long sourceStartOffset;

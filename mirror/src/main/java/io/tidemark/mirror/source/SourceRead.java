@@ -72,7 +72,7 @@ public sealed interface SourceRead {
             long compactedEndOffset,
             boolean hasTransactions,
             boolean lacksRecords) {
-        /** Of complete batches. */
+        /** For complete batches. */
         public History(
                 List<Long> arrivalTimesMs,
                 long approximateEndOffset,
@@ -82,7 +82,7 @@ public sealed interface SourceRead {
             this(arrivalTimesMs, approximateEndOffset, completeUntilMs, compactedEndOffset, hasTransactions, false);
         }
 
-        /** Of a cluster without transactions. */
+        /** For a cluster without transactions. */
         public History(
                 List<Long> arrivalTimesMs, long approximateEndOffset, long completeUntilMs, long compactedEndOffset) {
             this(arrivalTimesMs, approximateEndOffset, completeUntilMs, compactedEndOffset, false);

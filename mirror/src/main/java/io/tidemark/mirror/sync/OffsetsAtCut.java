@@ -65,7 +65,7 @@ public final class OffsetsAtCut {
         waitingCount = waiting.size();
     }
 
-    /** Whether there are too many offsets to go on. */
+    /** Whether there are too many offsets to continue. */
     public boolean isFull() {
         return offsetCount > OFFSETS_MAX || waiting.size() > OFFSETS_MAX;
     }

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The offsets that were last read of each group, and the digests that tell whether they still hold. Thread-safe. */
+/** The offsets that were last read of each group, and the digests that show whether they are still current. Thread-safe. */
 final class KnownOffsets {
     /** Further groups are read every time. */
     private static final int OFFSETS_MAX = 100_000;
