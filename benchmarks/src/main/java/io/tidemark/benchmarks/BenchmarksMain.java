@@ -41,7 +41,7 @@ public final class BenchmarksMain {
 
     /** Runs a command and ends the process with its exit code. */
     public static void main(String[] arguments) {
-        // As the launcher of a node does.
+        // The same settings as a node's launcher.
         for (String part : List.of("analytics", "announcer", "disk.monitor")) {
             System.setProperty("chronicle." + part + ".disable", "true");
         }

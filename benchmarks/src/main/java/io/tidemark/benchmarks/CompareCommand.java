@@ -222,7 +222,7 @@ final class CompareCommand implements Callable<Integer> {
         return scenarios.stream().map(Scenario::name).toList();
     }
 
-    /** The last pair says how long the next one takes. */
+    /** Estimates the duration of the next pair from the last one. */
     private boolean hasTimeForAnother(long startNanos, long lastPairNanos) {
         long nowNanos = System.nanoTime();
         Duration nextEnds = Duration.ofNanos(nowNanos - startNanos + (nowNanos - lastPairNanos));

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** What of the disk and the memory below a directory bears on the costs of an append, as far as it can be read. */
+/** The readable properties of a directory's disk and of the memory that affect the cost of an append. */
 final class DiskFacts {
     private static final String UNKNOWN = "unknown";
     private static final Path REPORTING = Path.of("/sys/module/page_reporting/parameters/page_reporting_order");
@@ -30,7 +30,7 @@ final class DiskFacts {
         return facts;
     }
 
-    /** As {@code major:minor}; empty where the platform does not tell. */
+    /** The device as {@code major:minor}; empty if the platform does not report it. */
     private static String device(Path directory) throws IOException {
         if (!directory.getFileSystem().supportedFileAttributeViews().contains("unix")) {
             return "";
@@ -41,7 +41,7 @@ final class DiskFacts {
         return major + ":" + minor;
     }
 
-    /** Of the device, in the kernel's own list of mounts. */
+    /** The device's mount options, from the kernel's mount table. */
     static String mountOptions(Path mounts, String device) throws IOException {
         if (!Files.isReadable(mounts)) {
             return UNKNOWN;
@@ -56,7 +56,7 @@ final class DiskFacts {
     }
 
     private static String readAhead(Path device) throws IOException {
-        // A partition has none of its own.
+        // A disk partition has no queue of its own.
         for (String queue : List.of("queue", "../queue")) {
             Path file = device.resolve(queue).resolve("read_ahead_kb");
             if (Files.isReadable(file)) {

@@ -10,17 +10,17 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Fills free memory with pages of a file that is nothing but a hole, so that whoever writes next takes over such pages, as on a
- * server that has run for a while. Free memory of a virtual machine may lie with its host, which hands it out page by page: that
- * costs several times what a write costs, and was most of what a comparison of large records measured.
+ * Fills free memory with the pages of a sparse file, so that later writes reuse cached pages, as on a server that has
+ * run for a while. A virtual machine's free memory may have been returned to its host. Faulting it back in costs
+ * several times as much as a write, and would dominate a comparison of large records.
  */
 record FullPageCache(Path file, long sizeBytes) {
     private static final Path MEMORY = Path.of("/proc/meminfo");
     private static final int BLOCK_BYTES = 1 << 20;
-    /** Of what is available, since the nodes and their load want memory of their own. */
+    /** The share of available memory to fill. The nodes and the load generator need the rest. */
     private static final double SHARE = 0.9;
 
-    /** Nothing on systems that do not say how much memory there is; the file stays in the directory for the next time. */
+    /** Empty on systems that do not report their memory size. The file stays in the directory for the next run. */
     static FullPageCache of(Path directory) throws IOException {
         Path file = Files.createDirectories(directory).resolve("page-cache.hole");
         return new FullPageCache(file, Files.exists(MEMORY) ? (long) (availableBytes() * SHARE) : 0);
@@ -35,7 +35,7 @@ record FullPageCache(Path file, long sizeBytes) {
         return 0;
     }
 
-    /** Reads the file from begin to end, whatever of it is in memory. */
+    /** Reads the entire file, including the parts that are cached. */
     void fill() throws IOException {
         try (RandomAccessFile hole = new RandomAccessFile(file.toFile(), "rw")) {
             hole.setLength(sizeBytes);
@@ -43,7 +43,7 @@ record FullPageCache(Path file, long sizeBytes) {
         ByteBuffer block = ByteBuffer.allocateDirect(BLOCK_BYTES);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             while (channel.read(block.clear()) > 0) {
-                // What is read does not matter.
+                // The content is irrelevant.
             }
         }
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code benchmarks limits}: what the machine itself can do. */
+/** {@code benchmarks limits}: measures the hardware limits. */
 @Command(name = "limits", description = "Measure memory copy, loopback, file write, fsync and bare replication.")
 final class LimitsCommand implements Callable<Integer> {
     @Option(names = "--work", paramLabel = "DIR", description = "Files go here.")

@@ -77,7 +77,7 @@ final class LogCommand implements Callable<Integer> {
         return head.append('\n').append(HOW_TO_READ).append("\n\n").toString();
     }
 
-    /** This program again, to write logs and be killed. */
+    /** The command that runs this program as a child process, which writes logs until it is killed. */
     private static List<String> launch() {
         List<String> words = new ArrayList<>();
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

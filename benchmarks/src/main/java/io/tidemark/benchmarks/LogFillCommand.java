@@ -9,7 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code benchmarks log-fill}: writes logs, says so, and waits to be killed. */
+/** {@code benchmarks log-fill}: writes logs, reports completion, and waits to be killed. */
 @Command(name = "log-fill", hidden = true, description = "Write logs and wait to be killed.")
 final class LogFillCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "SYSTEM")

@@ -52,7 +52,7 @@ final class ReportCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** @param profile where flame graphs lie; null for none */
+    /** @param profile the directory of the flame graphs; null for none */
     static void write(Comparison comparison, String command, Path markdown, Path html, @Nullable Path profile)
             throws IOException {
         Map<String, String> setup = MachineFacts.collect();

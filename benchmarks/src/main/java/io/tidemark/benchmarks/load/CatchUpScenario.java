@@ -20,7 +20,7 @@ final class CatchUpScenario implements Scenario {
     private static final int PARTITION_COUNT = 6;
     private static final int VALUE_BYTES = 1024;
     private static final ProducerSettings PRELOAD = ProducerSettings.tuned(256 << 10, "none");
-    /** Times that warm data is read, so that a small topic tells as much as a large one. */
+    /** The number of passes over warm data, so that a small topic gives as good a sample as a large one. */
     private static final int WARM_PASSES = 3;
 
     private static final String WARM_UP_TOPIC = "restarted";
@@ -126,8 +126,8 @@ final class CatchUpScenario implements Scenario {
     }
 
     /**
-     * Files that a process has mapped stay in memory, so the processes leave first. Then another topic warms them: it is the
-     * data that is to be cold.
+     * Mapped files stay in the page cache, so the processes stop first. Another topic then warms them up, because only
+     * the data should be cold.
      */
     private static void dropCaches(LogSystem system, long count, Duration warmUp)
             throws IOException, InterruptedException {
@@ -140,7 +140,7 @@ final class CatchUpScenario implements Scenario {
         Files.writeString(DROP_CACHES, "1");
     }
 
-    /** Once at least, and until the time is over: one pass is too short for the compilers. */
+    /** Runs at least once and until the time is over, because one pass is too short for JIT compilation. */
     private static void warmUp(LogSystem system, TopicSpec topic, long count, Duration time) throws IOException {
         long startNanos = System.nanoTime();
         do {

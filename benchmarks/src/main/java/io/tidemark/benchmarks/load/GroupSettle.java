@@ -23,9 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * How long a group of real consumers in several processes takes to settle: after they all have come, after one process was
- * killed and its sessions have ended, and after it has come again. Arguments: bootstrap servers, then optionally the number
- * of processes, consumers in all, and partitions. The cluster must run.
+ * How long a group of real consumers in several processes takes to settle: after all have joined, after one process was
+ * killed and its sessions have expired, and after it has rejoined. Arguments: bootstrap servers, then optionally the
+ * number of processes, consumers in all, and partitions. The cluster must be running.
  */
 public final class GroupSettle {
     private static final String TOPIC = "group-settle";
@@ -121,7 +121,7 @@ public final class GroupSettle {
                 .start();
     }
 
-    /** The clock starts when the number of members first changes, and stops when every one reads what it shall. */
+    /** The clock starts when the number of members first changes, and stops when every member has its target assignment. */
     private void awaitSettled(GroupAdmin groups, int memberCount, String what) {
         long endNs = System.nanoTime() + PATIENCE.toNanos();
         int membersBefore = describe(groups).getMembersCount();

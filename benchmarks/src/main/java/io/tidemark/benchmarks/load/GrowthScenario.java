@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Writes into one topic in steps of tenfold size; what a record costs must not depend on what is there already. */
+/** Grows one topic in tenfold steps. The cost of a record must not depend on the size of the log. */
 final class GrowthScenario implements Scenario {
     private static final int PARTITION_COUNT = 6;
     private static final int VALUE_BYTES = 1024;

@@ -10,8 +10,8 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramIterationValue;
 
 /**
- * Latencies of operations that were due within a window, in microseconds with three digits. Thread-safe. An operation that
- * never ended is counted as having taken until {@link #giveUp}.
+ * Latencies of operations that were due within a window, in microseconds with three digits. Thread-safe. An operation
+ * that never completes counts as lasting until {@link #giveUp}.
  */
 final class LatencyRecord {
     private static final long MAX_MICROS = 600_000_000;
@@ -22,7 +22,7 @@ final class LatencyRecord {
     private final long toNanos;
     private final Histogram micros = new ConcurrentHistogram(MAX_MICROS, DIGITS);
 
-    /** Of operations due from {@code fromNanos} on and before {@code toNanos}. */
+    /** Records the operations that are due from {@code fromNanos} until before {@code toNanos}. */
     LatencyRecord(long fromNanos, long toNanos) {
         this.fromNanos = fromNanos;
         this.toNanos = toNanos;
@@ -36,7 +36,7 @@ final class LatencyRecord {
         }
     }
 
-    /** Counts operations due in the window that have not ended: at least so long did each of them take. */
+    /** Records the window's incomplete operations with their latency so far, which is a lower bound. */
     void giveUp(IntendedTimes times, long nowNanos) {
         long first = times.dueBy(fromNanos - 1);
         long end = times.dueBy(toNanos - 1);

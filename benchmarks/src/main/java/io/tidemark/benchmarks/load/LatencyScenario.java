@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
-/** Records at a fixed rate, until acknowledged and, when asked, until a consumer has them. */
+/** Sends records at a fixed rate, and measures the time to their acknowledgement and, optionally, to their consumption. */
 final class LatencyScenario implements Scenario {
     private static final int PARTITION_COUNT = 6;
     private static final int VALUE_BYTES = 1024;

@@ -6,7 +6,10 @@ import java.util.function.Consumer;
 
 /** A consumer under load. One thread. */
 public interface LoadConsumer extends AutoCloseable {
-    /** Hands the values of new records over, in order within each partition; returns when there were none for so long. */
+    /**
+     * Passes on the values of new records, in order within each partition. Returns if none arrives within
+     * {@code limit}.
+     */
     void poll(Duration limit, Consumer<byte[]> values);
 
     @Override

@@ -24,7 +24,7 @@ public interface LoadProducer extends AutoCloseable {
     @Override
     void close();
 
-    /** Hears once how a record fared, on a thread of the client; must not block. */
+    /** Receives a record's outcome once, on a thread of the client; must not block. */
     @FunctionalInterface
     interface Completion {
         /** The record is acknowledged, or failed with {@code failure}. */

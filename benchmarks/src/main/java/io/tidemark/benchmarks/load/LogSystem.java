@@ -19,10 +19,10 @@ public interface LogSystem extends AutoCloseable {
     void start() throws IOException, InterruptedException;
 
     /**
-     * Creates a topic, trying until the cluster takes it, and returns when every partition has a leader and all replicas
-     * are in sync.
+     * Creates a topic, retrying until the cluster accepts it, and returns when every partition has a leader and all
+     * replicas are in sync.
      *
-     * @throws IllegalStateException when that does not come about in {@code limit}
+     * @throws IllegalStateException if that does not happen within {@code limit}
      */
     void createTopic(TopicSpec topic, Duration limit) throws InterruptedException;
 
@@ -36,9 +36,9 @@ public interface LogSystem extends AutoCloseable {
     LoadConsumer consumer(TopicSpec topic, StartAt startAt);
 
     /**
-     * Has the load tool that comes with the system write to a topic.
+     * Writes to a topic with the system's own load tool.
      *
-     * @return records a second at its best; empty where the system has no such tool
+     * @return the best rate in records per second; empty if the system has no such tool
      */
     default OptionalDouble runOwnTool(TopicSpec topic, ProducerSettings settings, int valueBytes, long recordCount)
             throws IOException, InterruptedException {
@@ -85,7 +85,7 @@ public interface LogSystem extends AutoCloseable {
     enum StartAt {
         /** The first record. */
         BEGINNING,
-        /** What is written from now on. */
+        /** Only records that are written from now on. */
         END
     }
 }

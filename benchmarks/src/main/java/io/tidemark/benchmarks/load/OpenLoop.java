@@ -4,7 +4,7 @@ package io.tidemark.benchmarks.load;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 
-/** Sends records when they are due, late ones at once, none left out. */
+/** Sends each record when it is due. Late records are sent immediately, and none is skipped. */
 final class OpenLoop {
     private static final long POLL_NANOS = 5_000_000;
 
@@ -21,7 +21,7 @@ final class OpenLoop {
         this.values = values;
     }
 
-    /** Hears of every acknowledged record. */
+    /** Called for every acknowledged record. */
     @FunctionalInterface
     interface Acknowledged {
         void at(long dueNanos, long ackNanos);
@@ -61,7 +61,7 @@ final class OpenLoop {
         });
     }
 
-    /** Waits until so many records are done; false when that takes longer than the limit. */
+    /** Waits until {@code sent} records are complete; false on timeout. */
     boolean awaitDone(long sent, long limitNanos) {
         long deadlineNanos = System.nanoTime() + limitNanos;
         while (acknowledged.sum() + failed.sum() < sent) {

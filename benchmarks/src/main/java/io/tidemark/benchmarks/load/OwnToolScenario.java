@@ -3,11 +3,11 @@ package io.tidemark.benchmarks.load;
 
 import java.io.IOException;
 
-/** What the system's own load tool reaches where {@code throughput-1k} has ours: whether ours holds the system back. */
+/** Repeats {@code throughput-1k} with the system's own load tool, to show whether our load generator limits the system. */
 final class OwnToolScenario implements Scenario {
     private static final int PARTITION_COUNT = 6;
     private static final int VALUE_BYTES = 1024;
-    /** Enough for its report of every few seconds to have one of a warm client. */
+    /** Enough records for one of the tool's periodic reports to cover a warmed-up client. */
     private static final long RECORDS_PER_MEASURED_SECOND = 40_000;
 
     @Override

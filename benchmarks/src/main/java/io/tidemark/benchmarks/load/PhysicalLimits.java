@@ -16,7 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
 
-/** What the machine itself can do, each with one thread a side: nothing that a log does can be faster. */
+/** Measures the hardware limits, with one thread on each side. No log can be faster. */
 public final class PhysicalLimits {
     private static final int BLOCK_BYTES = 1 << 20;
     private static final int FILE_BLOCK_BYTES = 16 << 10;
@@ -26,7 +26,7 @@ public final class PhysicalLimits {
 
     private final Path directory;
 
-    /** Of the machine, with files in a directory. */
+    /** Keeps its files in {@code directory}. */
     public PhysicalLimits(Path directory) {
         this.directory = directory;
     }

@@ -9,11 +9,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What processes have used, from the system's own accounts.
+ * The resource use of processes, as the operating system reports it.
  *
  * @param cpuSeconds processor seconds since each started
  * @param residentMb resident memory in 10^6 bytes, mapped files included
- * @param anonymousMb the part that is no file's, in 10^6 bytes
+ * @param anonymousMb the part that is not backed by a file, in 10^6 bytes
  */
 record ResourceUse(double cpuSeconds, double residentMb, double anonymousMb) {
     private static final double KIB_PER_MB = 1_000_000.0 / 1024;

@@ -6,10 +6,10 @@ import java.time.Duration;
 /**
  * How long runs take.
  *
- * @param idle how long a fresh cluster is watched doing nothing
- * @param visitWarmUp load on a fresh cluster before the first scenario, for the compilers of its nodes to be done
- * @param warmUp before anything counts, in each scenario
- * @param measured what counts
+ * @param idle how long a fresh cluster is observed while idle
+ * @param visitWarmUp load on a fresh cluster before the first scenario, so that JIT compilation finishes on its nodes
+ * @param warmUp unmeasured time at the start of each scenario
+ * @param measured measured time of each scenario
  * @param growthMb how much the growth scenario writes, in 10^6 bytes of values
  * @param catchUpMb how much the catch-up scenarios read, in 10^6 bytes of values
  */

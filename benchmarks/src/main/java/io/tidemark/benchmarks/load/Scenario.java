@@ -49,10 +49,10 @@ public interface Scenario {
     }
 
     /**
-     * What it measured.
+     * The result of a scenario.
      *
      * @param metrics values by metric name
-     * @param settings what it did
+     * @param settings the parameters of the run
      * @param curves latency distributions
      */
     record Outcome(

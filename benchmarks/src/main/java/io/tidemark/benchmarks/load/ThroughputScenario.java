@@ -26,9 +26,9 @@ final class ThroughputScenario implements Scenario {
         this.isRoundRobin = variant == Variant.ROUND_ROBIN;
     }
 
-    /** What may be special. */
+    /** The variations of the scenario. */
     enum Variant {
-        /** Nothing: the client chooses partitions, copies count. */
+        /** The client chooses the partitions, and records are acknowledged without an fsync. */
         PLAIN,
         /** Every record is on the disks of the replicas before it is acknowledged. */
         FLUSHED,

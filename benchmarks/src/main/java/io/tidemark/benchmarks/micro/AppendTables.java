@@ -65,7 +65,7 @@ final class AppendTables {
                         })));
     }
 
-    /** Keeps what is computed from being left out by the compiler. */
+    /** Consumes the results, so that the JIT compiler cannot eliminate the work. */
     int blackHole() {
         return blackHole;
     }

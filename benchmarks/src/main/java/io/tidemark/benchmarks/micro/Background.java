@@ -5,15 +5,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/**
- * The threads on which the logs do what nobody waits for. They are asked for their state from outside: neither log tells
- * when it has nothing left to do.
- */
+/** The logs' background threads. Their thread states are polled, because neither log reports when it is idle. */
 final class Background {
     /** Tidemark's two and those of Kafka's scheduler. */
     static final List<String> LOG_THREADS = List.of("log-housekeeping", "log-space", "kafka-scheduler");
 
-    /** A task handed over a moment ago may not have woken its thread yet. */
+    /** A task that was just submitted may not have woken its thread yet. */
     private static final int IDLE_LOOKS = 4;
 
     private static final long LOOK_NANOS = 150_000;
@@ -23,7 +20,7 @@ final class Background {
     private int unsettled;
 
     /**
-     * @param prefixes what the names of the threads begin with
+     * @param prefixes prefixes of the thread names
      * @param waitMs bound on a wait, milliseconds
      */
     Background(List<String> prefixes, long waitMs) {
@@ -46,7 +43,7 @@ final class Background {
         return true;
     }
 
-    /** How many waits ended without rest. */
+    /** The number of waits that timed out before the threads were idle. */
     int unsettled() {
         return unsettled;
     }

@@ -4,7 +4,10 @@ package io.tidemark.benchmarks.micro;
 import java.nio.ByteBuffer;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** An area as large as what is read of the logs, and larger than caches: no read that copies can be faster than a copy of it. */
+/**
+ * A memory area as large as the data read from the logs, and larger than the CPU caches. Copying from it is the limit
+ * for any read that copies.
+ */
 final class ColdMemory {
     private static final int PAGE_BYTES = 4096;
 
@@ -13,7 +16,7 @@ final class ColdMemory {
 
     ColdMemory() {
         for (int at = 0; at < area.capacity(); at += PAGE_BYTES) {
-            // Else every page is the kernel's one page of zeros, which is always in the cache.
+            // Otherwise every page maps the kernel's shared zero page, which is always in the CPU cache.
             area.put(at, (byte) 1);
         }
     }

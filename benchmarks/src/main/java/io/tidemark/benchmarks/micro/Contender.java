@@ -4,7 +4,7 @@ package io.tidemark.benchmarks.micro;
 import java.io.IOException;
 
 /**
- * One way to do a thing, measured beside others.
+ * One implementation of an operation, measured against others.
  *
  * @param name for people
  * @param once does it once
@@ -16,7 +16,7 @@ record Contender(String name, Task once, boolean checks, Task before, long limit
     /** Something that is measured. */
     @FunctionalInterface
     interface Task {
-        /** Does it. */
+        /** Performs the operation. */
         void run() throws IOException;
     }
 
@@ -29,7 +29,7 @@ record Contender(String name, Task once, boolean checks, Task before, long limit
         return new Contender(name, once, true, before, limit);
     }
 
-    /** The same with something done untimed before each turn, which then lasts for so many operations at most. */
+    /** The same contender with an untimed preparation before each turn, and a limit on the operations in a turn. */
     Contender prepared(Task first, long operations) {
         return new Contender(name, once, checks, first, operations);
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What was measured, by name, for goals to be held against. */
+/** The measured figures by name, for comparison with the goals. */
 public final class Figures {
     static final String WALL_MICROS = "µs";
     static final String ALLOCATED_BYTES = "bytes";

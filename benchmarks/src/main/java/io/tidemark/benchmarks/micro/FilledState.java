@@ -32,7 +32,7 @@ public class FilledState {
         append(opened, FILLED_BYTES);
     }
 
-    /** Appends so many bytes more to both and reads only these from now on. */
+    /** Appends {@code bytes} to both logs, and restricts later reads to them. */
     final void append(LogsState opened, int bytes) throws IOException {
         logs = opened;
         count = bytes / opened.batchBytes;
@@ -56,7 +56,7 @@ public class FilledState {
         return tidemarkOffset >= first + count ? first : tidemarkOffset;
     }
 
-    /** From where a whole read is left, anywhere. */
+    /** A random offset with at least one full read after it. */
     long anyTidemark() {
         return first + any();
     }

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Measures contenders in turn, in slices so short that what else the machine does falls on all of them alike, in another
- * order in each round. A turn begins when nothing is left to do of those before it.
+ * Measures contenders in turns that are short enough for other load on the machine to affect all alike. Each round has
+ * another order. A turn begins when the background work of the previous turns has finished.
  */
 final class Interleaved {
     private static final double NANOS_PER_MICRO = 1000;
@@ -26,7 +26,7 @@ final class Interleaved {
     /**
      * @param sliceMs length of a slice, milliseconds
      * @param rounds how often each contender has its turn, after half as many to warm up
-     * @param between done before each turn, whoever's it is, untimed
+     * @param between runs before every turn, untimed
      */
     Interleaved(long sliceMs, int rounds, Contender.Task between, Background background) {
         this.sliceNanos = sliceMs * 1_000_000;
@@ -71,7 +71,7 @@ final class Interleaved {
         long endCpuNanos = threads.getCurrentThreadCpuTime();
         long endAllocated = threads.getCurrentThreadAllocatedBytes();
         background.settle();
-        // What the wait itself costs is no part of the contender's work.
+        // The CPU time of the wait is not part of the contender's work.
         long waitNanos = threads.getCurrentThreadCpuTime() - endCpuNanos;
         return new Turn(
                 count,

@@ -19,7 +19,7 @@ final class KafkaLog {
 
     /** Appends as a leader: checks the checksum and the records, assigns offsets. */
     long append(ByteBuffer batch) throws IOException {
-        // What a client sends; the log writes the offset into it.
+        // The batch as a client sends it; the log assigns the offset.
         RecordBatch.setBaseOffset(batch, 0);
         return log.appendAsLeader(MemoryRecords.readableRecords(batch.duplicate()), 0)
                 .lastOffset();
@@ -33,13 +33,13 @@ final class KafkaLog {
         log.flush(false);
     }
 
-    /** Deletes what is above the bound. */
+    /** Deletes the segments beyond the retention limit. */
     void retain() throws IOException {
         log.updateHighWatermark(log.logEndOffset());
         log.deleteOldSegments();
     }
 
-    /** Finds what a read from an offset on gives, no byte of a record touched. */
+    /** Locates the data for a read from an offset, without touching any record. */
     long find(long offset, int maxBytes) throws IOException {
         return slice(offset, maxBytes).sizeInBytes();
     }
@@ -60,7 +60,7 @@ final class KafkaLog {
         log.close();
     }
 
-    /** Lets go of the files without putting anything on disk. */
+    /** Closes the files without an fsync. */
     void abandon() {
         log.closeHandlers();
     }

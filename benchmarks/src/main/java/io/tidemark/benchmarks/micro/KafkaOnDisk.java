@@ -55,7 +55,7 @@ final class KafkaOnDisk implements LogsOnDisk {
         }
     }
 
-    /** A segment is on disk once the next is begun; a broker notes that in a file, at the latest a minute later. */
+    /** A segment is fsynced when the next one starts. A broker checkpoints that within a minute. */
     private static long lastSegment(Path log) throws IOException {
         try (Stream<Path> files = Files.list(log)) {
             return files.map(file -> file.getFileName().toString())

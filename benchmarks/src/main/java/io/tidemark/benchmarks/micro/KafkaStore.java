@@ -16,7 +16,7 @@ import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.apache.kafka.storage.log.metrics.BrokerTopicStats;
 
-/** Opens Apache Kafka's logs as its broker does, with what they share. */
+/** Opens Apache Kafka's logs as its broker does, with their shared components. */
 final class KafkaStore implements Closeable {
     private static final int EXPIRY_MS = 3_600_000;
     private static final String TOPIC = "benchmark";

@@ -24,7 +24,7 @@ public final class KilledWriter {
         this.launch = List.copyOf(launch);
     }
 
-    /** In that process: writes logs and says so on standard output. */
+    /** Runs in the child process: writes the logs and reports completion on standard output. */
     public static void fill(String system, Path directory, int logs, long mebibytes) throws IOException {
         boolean small = mebibytes == 0;
         ByteBuffer batch = LogsState.batch(small ? SMALL_BATCH_BYTES : BATCH_BYTES);

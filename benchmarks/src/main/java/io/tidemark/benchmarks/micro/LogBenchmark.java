@@ -10,8 +10,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.openjdk.jmh.annotations.Benchmark;
 
 /**
- * One partition's log  compared with Apache Kafka's own, with the same bytes and the same checks: both verify the batch's CRC-32C
- * and its records when it comes in. Beside them what the machine can do: a plain file, a copy in memory, the checksum alone.
+ * Compares one partition's log with Apache Kafka's, with the same bytes and the same checks: both verify an incoming
+ * batch's CRC-32C and records. The baselines are a plain file, a memory copy and the checksum alone.
  */
 public class LogBenchmark extends NodeBenchmark {
     private static final int READ_BYTES = 1 << 20;
@@ -102,7 +102,7 @@ public class LogBenchmark extends NodeBenchmark {
         return out;
     }
 
-    /** Kafka's read of a mebibyte from the next offset on, the bytes made real. */
+    /** Kafka's sequential read of 1 MiB, copied into a buffer. */
     @Benchmark
     public ByteBuffer kafkaReadCopied(FilledState state) throws IOException {
         return state.readKafka(state.nextKafka(), READ_BYTES);
@@ -117,19 +117,19 @@ public class LogBenchmark extends NodeBenchmark {
         }
     }
 
-    /** Kafka's read of a mebibyte from anywhere, the bytes made real. */
+    /** Kafka's random read of 1 MiB, copied into a buffer. */
     @Benchmark
     public ByteBuffer kafkaReadRandom(FilledState state) throws IOException {
         return state.readKafka(state.anyKafka(), READ_BYTES);
     }
 
-    /** Kafka's look-up of one batch, no byte of it touched. */
+    /** Kafka's lookup of one batch, without reading it. */
     @Benchmark
     public long kafkaLookUp(FilledState state) throws IOException {
         return state.findKafka(ThreadLocalRandom.current().nextLong(state.count));
     }
 
-    /** Kafka's look-up of one batch, the bytes made real. */
+    /** Kafka's lookup of one batch, copied into a buffer. */
     @Benchmark
     public ByteBuffer kafkaLookUpCopied(FilledState state) throws IOException {
         return state.readKafka(ThreadLocalRandom.current().nextLong(state.count), 1);

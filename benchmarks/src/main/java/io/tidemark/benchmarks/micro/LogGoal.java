@@ -6,15 +6,15 @@ import java.util.Locale;
 import java.util.Objects;
 
 /**
- * What a log is to reach.
+ * A performance goal for the log.
  *
- * @param what for people
- * @param isMoreBetter whether the figures are to be at least {@code bound}; else at most
+ * @param what description for the report
+ * @param isMoreBetter whether the figures must be at least {@code bound}; else at most
  * @param unit of bound and figures; empty for a ratio
- * @param figures names of those that it is about; the worst of them counts
+ * @param figures names of the figures that it applies to; the worst of them counts
  */
 record LogGoal(String what, boolean isMoreBetter, double bound, String unit, List<String> figures) {
-    /** One line of a table: goal, what it asks for, what was reached, and whether that is enough. */
+    /** One table row: the goal, its bound, the measured value, and whether the goal is met. */
     String line(Figures measured) {
         String asked = (isMoreBetter ? "≥ " : "≤ ") + text(bound);
         List<Double> values =

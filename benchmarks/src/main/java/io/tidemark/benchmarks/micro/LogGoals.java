@@ -4,7 +4,7 @@ package io.tidemark.benchmarks.micro;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the log is to reach  compared with Apache Kafka's and beside what the machine can do. */
+/** The log's performance goals, relative to Apache Kafka's log and to the hardware limits. */
 public final class LogGoals {
     private static final String ALLOCATES = "B allocated";
 
@@ -84,7 +84,7 @@ public final class LogGoals {
         return names;
     }
 
-    /** All of them held against what was measured, as a table. */
+    /** A table of all goals and their measured values. */
     public static String table(Figures measured) {
         StringBuilder text = new StringBuilder("| goal | asked | reached | |\n|---|---|---|---|\n");
         ALL.forEach(goal -> text.append(goal.line(measured)));

@@ -4,7 +4,7 @@ package io.tidemark.benchmarks.micro;
 import java.io.IOException;
 import java.util.List;
 
-/** One partition's log  compared with Apache Kafka's and beside what the machine can do, as tables. */
+/** Tables that compare one partition's log with Apache Kafka's and with the hardware limits. */
 public final class LogReport {
     static final List<Integer> SIZES_BYTES = List.of(1 << 10, 16 << 10, 256 << 10, 1 << 20);
 
@@ -18,14 +18,14 @@ public final class LogReport {
 
     /**
      * @param rounds how often each contender has its turn
-     * @param figures where what is measured goes, beside the page
+     * @param figures also receives the measured values
      */
     public LogReport(int rounds, Figures figures) {
         this.rounds = rounds;
         this.figures = figures;
     }
 
-    /** Measures and tells. Takes some minutes. */
+    /** Measures and returns the report. Takes several minutes. */
     public String measure() throws IOException {
         for (int sizeBytes : SIZES_BYTES) {
             LogsState state = new LogsState();

@@ -6,11 +6,11 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Contenders that do the same thing.
+ * Contenders that perform the same operation.
  *
- * @param what the thing
+ * @param what the operation
  * @param kafka name of the one that the others are compared with
- * @param limit name of the one that shows what the machine can do; also the gauge of how disturbed a round is
+ * @param limit name of the one that shows the hardware limit; also the gauge of how disturbed a round is
  */
 record LogTable(String what, String kafka, String limit, List<Contender> contenders) {
     /** Name of the contender whose time is counted separately. */
@@ -28,7 +28,7 @@ record LogTable(String what, String kafka, String limit, List<Contender> contend
                 .toList();
     }
 
-    /** Heading, table and what to know of it. */
+    /** The heading, the table and its notes. */
     String text(List<TableRow> rows, Rounds rounds, String note) {
         StringBuilder text = new StringBuilder("### ").append(what).append("\n\n");
         boolean apart = has(CHECKSUM);

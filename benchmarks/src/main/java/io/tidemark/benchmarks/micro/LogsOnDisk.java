@@ -7,27 +7,27 @@ import java.nio.file.Path;
 
 /** One system's logs in a directory: written by a process that is killed, opened by another. */
 interface LogsOnDisk {
-    /** For people, and to tell the writing process which it is. */
+    /** The system's name, for the report and as an argument of the writing process. */
     String system();
 
     /** Opens the directory to write to it, for as long as the process lives. */
     Writer write(Path directory) throws IOException;
 
     /**
-     * Opens the only log, and lets go of it.
+     * Opens the only log and releases it again.
      *
-     * @param checkpointed whether it may use what was noted of what is on disk; else it looks at everything
-     * @return what the opening took, milliseconds
+     * @param checkpointed whether it may use its checkpoints; otherwise it scans everything
+     * @return the time to open it, in milliseconds
      */
     double openMs(Path directory, boolean checkpointed) throws IOException;
 
-    /** What an opening with checkpoints reads, for people. */
+    /** Describes for the report which data is read when a log opens with checkpoints. */
     String reads();
 
-    /** Begins logs. */
+    /** Creates logs. */
     @FunctionalInterface
     interface Writer {
-        /** A log that is not there yet. */
+        /** Creates a new log. */
         Appends begin(int log) throws IOException;
     }
 
@@ -36,7 +36,7 @@ interface LogsOnDisk {
         /** Appends a batch. */
         void append(ByteBuffer batch) throws IOException;
 
-        /** Lets go of what a log holds that is not used for a while. */
+        /** Releases the resources of idle logs. */
         void rest() throws IOException;
     }
 }

@@ -25,7 +25,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** Both logs, a plain file and one batch. What is appended stays until {@link #retain}, which nobody measures. */
+/** Both logs, a plain file and one batch. Appended data stays until {@link #retain}, which is not measured. */
 @State(Scope.Benchmark)
 public class LogsState {
     static final long SEGMENT_BYTES = 128L << 20;
@@ -86,7 +86,7 @@ public class LogsState {
         return end;
     }
 
-    /** As a leader appends what a client sent: the same checks as Kafka's log makes. */
+    /** Appends a client's batch as a leader does, with the same checks as Kafka's log. */
     long validateAndAppend() throws IOException {
         if (BatchValidator.validate(batch, BATCH_MAX_BYTES, true) != null) {
             throw new IOException("bad batch");

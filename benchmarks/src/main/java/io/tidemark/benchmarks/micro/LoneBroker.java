@@ -50,7 +50,10 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** A node's services and engine over a log on disk, the shard driven by whoever writes, so that one thread does it all. */
+/**
+ * A node's services and engine over a log on disk. The writing thread also drives the shard, so one thread does all the
+ * work.
+ */
 @State(Scope.Thread)
 public class LoneBroker {
     private static final MethodDescriptor.Marshaller<ProduceRequest> REQUESTS =
@@ -182,7 +185,7 @@ public class LoneBroker {
         TemporaryDirectory.delete(directory);
     }
 
-    /** Keeps the answer, which the shard's round gives on this thread. */
+    /** Stores the response, which the shard delivers on this thread. */
     private static final class Answer implements StreamObserver<ProduceResponse> {
         private @Nullable ProduceResponse response;
 

@@ -86,7 +86,7 @@ final class LoneMetadata implements MetadataClient {
 
     @Override
     public void addListener(ImageListener listener) {
-        // It would hear of changes, and there are none.
+        // The metadata never changes.
     }
 
     @Override

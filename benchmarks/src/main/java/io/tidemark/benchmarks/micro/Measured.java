@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** What one contender took, turn by turn. */
+/** One contender's times for each turn. */
 final class Measured {
-    /** A hundred ticks of the clock of the process. */
+    /** A hundred ticks of the process CPU clock. */
     private static final double TICKS_MICROS = 1e6;
 
     private static final Turn NONE = new Turn(1, 0, 0, 0, 0);
@@ -53,8 +53,8 @@ final class Measured {
     }
 
     /**
-     * Processor time of one operation on all threads, microseconds: the mean over the rounds, for the clock of the process ticks
-     * too slowly for a median of single turns. Not a number when all of them together are too short for it.
+     * The CPU time of one operation on all threads, in microseconds. It is the mean over the rounds, because the
+     * process CPU clock is too coarse for a median of single turns. NaN if even their total is too short.
      */
     double processMicros(Rounds rounds) {
         if (rounds.sum(round -> turns.get(round).wallMicros()) < TICKS_MICROS) {

@@ -18,7 +18,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.IntFunction;
 
-/** How long many small logs take to open after {@code kill -9},  compared with Apache Kafka's, and what they hold at rest. */
+/**
+ * Measures how long many small logs take to open after {@code kill -9} and which resources they hold while idle,
+ * compared with Apache Kafka's.
+ */
 public final class PartitionsReport {
     static final String OPEN_S = "small partitions opened, s";
     static final String IDLE_MIB = "resident for each idle partition, MiB";
@@ -32,13 +35,13 @@ public final class PartitionsReport {
     private final Figures figures;
     private final StringBuilder page = new StringBuilder();
 
-    /** @param figures where what is measured goes, beside the page */
+    /** @param figures also receives the measured values */
     public PartitionsReport(KilledWriter writer, Figures figures) {
         this.writer = writer;
         this.figures = figures;
     }
 
-    /** Measures and tells. */
+    /** Measures and returns the report. */
     public String measure(int logs) throws Exception {
         page.append("### ").append(logs).append(" small partitions\n\n| | |\n|---|---|\n");
         Path directory = TemporaryDirectory.create("tidemark-partitions-");

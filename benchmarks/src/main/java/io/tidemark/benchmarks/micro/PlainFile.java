@@ -11,8 +11,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 
 /**
- * Bytes appended to plain files that are begun where the logs' segments are: the limit for a log. What the logs do with a full
- * segment in the background is done in {@link #retain}, so that an append is a write and nothing else.
+ * The baseline for a log: appends to plain files that roll where the logs' segments do. The logs' background work on
+ * full segments happens in {@link #retain}, so an append is only a write.
  */
 final class PlainFile implements Closeable {
     private final Path base;
@@ -59,7 +59,7 @@ final class PlainFile implements Closeable {
         channel.force(false);
     }
 
-    /** Puts full files on disk and removes the oldest as long as what is left holds the bytes to keep, as Kafka counts. */
+    /** Fsyncs full files, and deletes the oldest while the rest still holds the retained bytes, as Kafka does. */
     void retain() throws IOException {
         while (!unforced.isEmpty()) {
             try (FileChannel done = unforced.remove()) {

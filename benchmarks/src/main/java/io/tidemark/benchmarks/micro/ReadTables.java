@@ -68,7 +68,7 @@ final class ReadTables {
                 new Contender(IN_PLACE, () -> find(filled, filled.nextTidemark())).prepared(rest, reads));
     }
 
-    /** What followers and consumers that keep up read: bytes that were appended a moment ago and never read before. */
+    /** Tail reads, as by followers and consumers that keep up: bytes that were just appended and never read before. */
     LogTable fresh() {
         long reads = FRESH_BYTES / FilledState.READ_BYTES;
         Contender.Task append = () -> fresh.append(state, FRESH_BYTES);
@@ -137,7 +137,7 @@ final class ReadTables {
         }
     }
 
-    /** Keeps what is computed from being left out by the compiler. */
+    /** Consumes the results, so that the JIT compiler cannot eliminate the work. */
     int blackHole() {
         return blackHole;
     }

@@ -18,13 +18,13 @@ public final class RecoveryReport {
     private final Figures figures;
     private final StringBuilder page = new StringBuilder();
 
-    /** @param figures where what is measured goes, beside the page */
+    /** @param figures also receives the measured values */
     public RecoveryReport(KilledWriter writer, Figures figures) {
         this.writer = writer;
         this.figures = figures;
     }
 
-    /** Measures and tells. */
+    /** Measures and returns the report. */
     public String measure(long mebibytes) throws IOException, InterruptedException {
         page.append("### open after kill -9\n\n");
         page.append("| log | open | what is read |\n|---|---|---|\n");
@@ -37,7 +37,7 @@ public final class RecoveryReport {
         if (mebibytes < TEN_GIB_MIB) {
             line("Tidemark, 10 GiB, extrapolated", tenGibMs, "the slower of the two and the slope between them");
         }
-        // What Kafka reads at best does not grow beyond one segment, so that nothing is to be extrapolated.
+        // In the best case Kafka reads at most one segment, so no extrapolation is needed.
         LogsOnDisk kafka = new KafkaOnDisk();
         warmUp(kafka);
         openAfterKill(kafka, mebibytes);
@@ -51,7 +51,10 @@ public final class RecoveryReport {
         page.setLength(end);
     }
 
-    /** What opening 10 GiB takes: as measured where so much was, else from the slower time on with the slope between both. */
+    /**
+     * The time to open 10 GiB: measured if the log was that large, otherwise extrapolated from the slower time with the
+     * slope between the two.
+     */
     static double extrapolatedMs(long mebibytes, double halfMs, double wholeMs) {
         if (mebibytes >= TEN_GIB_MIB) {
             return wholeMs;

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** What of this process is in memory. */
+/** The resident memory of this process. */
 final class ResidentMemory {
     private static final Path STATUS = Path.of("/proc/self/status");
     private static final long CALM_BYTES = 1 << 20;
@@ -16,7 +16,7 @@ final class ResidentMemory {
 
     private ResidentMemory() {}
 
-    /** Bytes once collections free nothing more: what is unmapped follows a collection with a delay. */
+    /** The resident bytes once garbage collections free nothing more. Unmapping follows a collection with a delay. */
     static long settledBytes() {
         long bytes = Long.MAX_VALUE;
         for (int i = 0; i < LOOKS_MAX; i++) {

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 
-/** Those rounds of a table that count: the ones in which a gauge, the same work in each, took about as long as it mostly does. */
+/** The valid rounds of a table: those in which the gauge, a fixed piece of work, took about its usual time. */
 final class Rounds {
     /** How many times its median the gauge may take. */
     static final double DISTURBED = 1.5;
@@ -20,9 +20,9 @@ final class Rounds {
     }
 
     /**
-     * The undisturbed ones of so many; at least half of them.
+     * Selects the undisturbed rounds, at least half of {@code count}.
      *
-     * @param gauge what the gauge took, by round
+     * @param gauge the gauge's time in each round
      */
     static Rounds undisturbed(int count, IntToDoubleFunction gauge) {
         int[] every = IntStream.range(0, count).toArray();

@@ -4,16 +4,16 @@ package io.tidemark.benchmarks.micro;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a page says of one contender. Times in microseconds and bytes are those of one operation; what is beside another is how
- * many times as fast as it, the median of the ratios within each round.
+ * One contender's row in a report. Times in microseconds and bytes are per operation. A {@code beside} value is the
+ * speedup over another contender, as the median of the ratios within each round.
  *
  * @param wallMicros elapsed time
  * @param threadMicros processor time of the measuring thread
  * @param processMicros processor time of all threads; not a number when too little was measured
  * @param besideKafka by elapsed time
  * @param thriftBesideKafka by processor time of the measuring thread
- * @param besideLimit beside what the machine can do, by elapsed time
- * @param apartBesideLimit the same with the checksum's own time taken away from who computes it
+ * @param besideLimit relative to the hardware limit, by elapsed time
+ * @param apartBesideLimit the same without the time for the checksum, for contenders that compute it
  */
 record TableRow(
         String name,

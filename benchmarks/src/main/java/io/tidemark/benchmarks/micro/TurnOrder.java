@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Who comes when within a round. Another order in each, so that what a turn leaves behind (dirty pages, freed memory, cold
- * caches) falls on all others alike; the same ones in every run, so that runs can be compared.
+ * The order of the contenders in a round. It differs between rounds, so that a turn's side effects (dirty pages, freed
+ * memory, cold caches) affect all others alike. It is the same in every run, so that runs are comparable.
  */
 final class TurnOrder {
     private final int contenders;

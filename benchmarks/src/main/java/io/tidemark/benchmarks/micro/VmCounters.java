@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Counters of the kernel that tell apart what appends cost in it: faults and pages that were taken, of the whole machine. */
+/** Machine-wide kernel counters that break down the cost of appends: page faults and page allocations. */
 final class VmCounters {
     private static final Path VMSTAT = Path.of("/proc/vmstat");
-    /** Not on every kernel; what is reported to the host is taken from it again at the next touch. */
+    /** Not on every kernel. A free page that was reported to the host must be faulted back in on its next use. */
     private static final Path REPORTED = Path.of("/sys/module/page_reporting/parameters/reported_kib");
 
-    /** Counters with one of these names, or one for each zone that begins so, summed. */
+    /** The counters to read. Per-zone counters that start with one of these names are summed. */
     private static final List<String> NAMES =
             List.of("pgfault", "pgmajfault", "pgalloc_", "pgfree", "allocstall_", "pgscan_direct", "compact_stall");
 
@@ -24,7 +24,7 @@ final class VmCounters {
         this.values = values;
     }
 
-    /** Those of now; none where the kernel has no such file. */
+    /** The current values; empty if the kernel does not provide them. */
     static VmCounters now() throws IOException {
         VmCounters counters = of(Files.isReadable(VMSTAT) ? Files.readAllLines(VMSTAT) : List.of());
         if (Files.isReadable(REPORTED)) {
@@ -47,7 +47,7 @@ final class VmCounters {
         return new VmCounters(values);
     }
 
-    /** What was counted from an earlier moment on. */
+    /** The increase of the counters since an earlier sample. */
     String since(VmCounters earlier) {
         StringBuilder text = new StringBuilder();
         values.forEach((name, value) -> text.append(text.length() == 0 ? "" : ", ")

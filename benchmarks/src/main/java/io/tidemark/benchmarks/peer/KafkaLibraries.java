@@ -11,8 +11,8 @@ import java.util.List;
 import org.apache.kafka.common.utils.AppInfoParser;
 
 /**
- * Kafka's brokers as Maven artifacts with the libraries that they ask for themselves, in a folder of their own: nothing of
- * this build's choice of versions reaches them. Fetched once, by Maven.
+ * Kafka's broker artifacts with their own dependencies, in a separate folder, so that this build's versions do not
+ * affect them. Maven fetches them once.
  */
 final class KafkaLibraries {
     private static final String POM = "kafka-broker-pom.xml";

@@ -33,7 +33,10 @@ final class KafkaPerfTool {
         return words;
     }
 
-    /** Records a second in the best of the stretches that it reports; its first ones are those of a cold client. */
+    /**
+     * The best rate of the tool's reporting intervals, in records per second. The first intervals are those of a cold
+     * client.
+     */
     static OptionalDouble bestRate(String output) {
         return REPORT.matcher(output)
                 .results()

@@ -6,18 +6,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How soon Kafka takes a silent broker for dead.
+ * How soon Kafka considers a silent broker dead.
  *
  * @param broker settings of brokers
  * @param client settings of clients
  */
 record KafkaTimeouts(SortedMap<String, String> broker, SortedMap<String, String> client) {
-    /** As Kafka is delivered. */
+    /** Kafka's defaults. */
     static final KafkaTimeouts DEFAULT = new KafkaTimeouts(new TreeMap<>(), new TreeMap<>());
 
     /**
-     * As low as is still safe on a machine with few cores: half a second of heartbeats, so that three may be lost before a
-     * broker is fenced, and a quorum that notices its leader's death within a second.
+     * The lowest values that are safe on a machine with few cores: a heartbeat every half second, so that three may be
+     * lost before a broker is fenced, and a quorum that detects its leader's failure within a second.
      */
     static final KafkaTimeouts LOWEST = new KafkaTimeouts(
             new TreeMap<>(Map.of(

@@ -103,7 +103,7 @@ final class NodeProcesses implements AutoCloseable {
                 .toList();
     }
 
-    /** Fails when a node has ended by itself: a comparison with two nodes would be none. */
+    /** Fails if a node has exited unexpectedly, which would invalidate the comparison. */
     synchronized void requireAlive() {
         running.forEach((nodeId, process) -> {
             if (!process.isAlive()) {

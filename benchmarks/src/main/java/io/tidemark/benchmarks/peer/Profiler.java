@@ -37,7 +37,7 @@ final class Profiler {
                         String.valueOf(node.pid()),
                         "JVMTI.agent_load",
                         library().toString(),
-                        // Quoted, for jcmd takes what holds an equals sign for an option of its own.
+                        // Quoted, because jcmd takes an argument with an equals sign for one of its own options.
                         "\"start,event=cpu,interval=2ms,threads,file=" + directory.resolve(graph) + "\""),
                 directory.resolve("attach.log"));
     }

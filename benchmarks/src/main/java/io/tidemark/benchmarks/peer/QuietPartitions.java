@@ -50,7 +50,7 @@ public final class QuietPartitions implements Callable<Integer> {
     @Option(names = "--work", paramLabel = "DIR", description = "The node's data goes here.")
     private Path work = Path.of("benchmarks", "target", "compare");
 
-    /** For one record. */
+    /** The cost of one record. */
     private record Cost(double bytes, double cpuMicros) {}
 
     private record Sample(Cost consumed, Cost onlyWritten) {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 public record SystemOptions(
         Path workDirectory, String heap, @Nullable Path profileDirectory, Setup setup) {
     /**
-     * Those of Tidemark's servers, for every process of a comparison: on so few processors Kafka, and the load itself, gain from
-     * them as well.
+     * The JIT options of Tidemark's servers. Every process of a comparison gets them, because Kafka and the load
+     * generator also benefit on so few processors.
      */
     public static final List<String> COMPILER_OPTIONS =
             List.of("-XX:MaxInlineLevel=9", "-XX:FreqInlineSize=60", "-XX:InlineSmallCode=500");
@@ -32,7 +32,7 @@ public record SystemOptions(
         this(workDirectory, heap, profileDirectory, Setup.installed(workDirectory));
     }
 
-    /** Compiler and, where the system has them, large pages: as Tidemark's servers are started. */
+    /** The JIT options and, if the system has them, large pages, as for Tidemark's servers. */
     public static List<String> serverOptions() throws IOException {
         List<String> options = new ArrayList<>(COMPILER_OPTIONS);
         if (Files.exists(LARGE_PAGES) && !Files.readString(LARGE_PAGES).contains("[never]")) {

@@ -45,7 +45,7 @@ final class TidemarkHome {
         return home;
     }
 
-    /** The launcher leaves an empty directory where it could make none. */
+    /** The launcher leaves an empty directory if it could not create the archives. */
     private static boolean hasArchives(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return false;

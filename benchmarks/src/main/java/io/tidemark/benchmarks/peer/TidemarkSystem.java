@@ -133,7 +133,7 @@ public final class TidemarkSystem implements LogSystem {
             admin().createTopic(topic.name(), topic.partitionCount(), (short) nodeCount, configs);
             return true;
         } catch (TidemarkException e) {
-            // An answer that was lost on the way may have been a success.
+            // An earlier attempt may have succeeded although its response was lost.
             if (admin().listTopics().stream().anyMatch(each -> each.getName().equals(topic.name()))) {
                 return true;
             }

@@ -10,7 +10,7 @@ final class Waiting {
 
     private Waiting() {}
 
-    /** A try: true when done; a thrown exception is kept to tell why it never worked. */
+    /** One attempt; true when done. A thrown exception is kept to explain a timeout. */
     @FunctionalInterface
     interface Attempt {
         boolean isDone() throws Exception;

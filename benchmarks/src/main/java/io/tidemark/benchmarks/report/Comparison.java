@@ -28,7 +28,7 @@ public final class Comparison {
     private final String subject;
     private final boolean showsGoals;
 
-    /** Of these results. */
+    /** Compares these results. */
     public Comparison(List<RunResult> results) {
         this(results, true);
     }

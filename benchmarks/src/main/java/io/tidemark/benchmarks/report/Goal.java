@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a metric of a scenario should come to, as a ratio of Tidemark to its peer.
+ * The goal for a scenario's metric, as a ratio of Tidemark to its peer.
  *
  * @param scenario scenario name
  * @param metric metric name

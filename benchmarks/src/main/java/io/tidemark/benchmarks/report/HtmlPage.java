@@ -19,7 +19,7 @@ public final class HtmlPage {
     private final Comparison comparison;
     private final PageFacts facts;
 
-    /** Of a comparison, with what the reader must know beside it. */
+    /** The page for a comparison and its conditions. */
     public HtmlPage(Comparison comparison, PageFacts facts) {
         this.comparison = comparison;
         this.facts = facts;

@@ -9,7 +9,7 @@ public final class MarkdownPage {
     private final Comparison comparison;
     private final PageFacts facts;
 
-    /** Of a comparison, with what the reader must know beside it. */
+    /** The page for a comparison and its conditions. */
     public MarkdownPage(Comparison comparison, PageFacts facts) {
         this.comparison = comparison;
         this.facts = facts;

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A median with its sign-test interval: between two order statistics, so that nothing is assumed of the distribution. With
- * few values the interval is the whole range and its confidence below the wanted one; it is stated beside it.
+ * A median with its sign-test interval: between two order statistics, so that no distribution is assumed. With few
+ * values the interval is the full range, and its stated confidence is below the target.
  *
  * @param median middle value; the mean of the middle two of an even count
  * @param low lower end
@@ -18,7 +18,7 @@ public record MedianInterval(double median, double low, double high, double conf
     private static final double WANTED = 0.95;
 
     /**
-     * Of some values.
+     * The median of the values, with its interval.
      *
      * @throws IllegalArgumentException when there are none
      */
@@ -37,7 +37,7 @@ public record MedianInterval(double median, double low, double high, double conf
                 sorted.length);
     }
 
-    /** Of the ratios of paired values: each of {@code numerators} to its partner. */
+    /** The same for the ratios of paired values: each of {@code numerators} to its partner. */
     public static MedianInterval ofRatios(List<Double> numerators, List<Double> denominators) {
         if (numerators.size() != denominators.size()) {
             throw new IllegalArgumentException("values without partner");

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What stands beside the numbers.
+ * The conditions that a page states beside the figures.
  *
- * @param command what makes the page
+ * @param command the command that generates the page
  * @param machine where it ran, by name
  * @param flameGraphs pages of flame graphs, as links from the page
  */

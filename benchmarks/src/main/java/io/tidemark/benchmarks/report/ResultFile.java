@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Results in a file, one JSON object a line, so that an interrupted comparison keeps what it had. */
+/** Results in a file, one JSON object a line, so that an interrupted comparison keeps its results. */
 public final class ResultFile {
     private static final Gson GSON = new Gson();
 

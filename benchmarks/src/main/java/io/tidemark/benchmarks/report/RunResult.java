@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * @param scenario name of the scenario
  * @param pair which repetition this is, from 1; runs of the same pair are compared with each other
  * @param metrics values by metric name, whose end is the unit
- * @param settings what the run did, for the reader
+ * @param settings the parameters of the run, for the report
  * @param curves latency distributions by metric name; empty for none
  */
 public record RunResult(

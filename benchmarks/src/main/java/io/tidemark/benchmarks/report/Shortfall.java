@@ -5,7 +5,7 @@ import java.util.List;
 
 /** A target ratio that a comparison missed. */
 record Shortfall(Comparison.Row row) {
-    /** Those of a comparison, in its order. */
+    /** The shortfalls of a comparison, in its order. */
     static List<Shortfall> of(Comparison comparison) {
         return comparison.rows().stream()
                 .filter(row -> row.goal()

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What runs measured, as JSON lines, and the pages made of them: medians, ratios with their intervals, plots. Knows nothing
- * of systems and loads.
+ * Benchmark results as JSON lines, and the pages generated from them: medians, ratios with their intervals, and plots.
+ * Does not depend on systems or loads.
  */
 @NullMarked
 package io.tidemark.benchmarks.report;
