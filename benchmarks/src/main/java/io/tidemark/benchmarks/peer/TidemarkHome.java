@@ -56,9 +56,9 @@ final class TidemarkHome {
     }
 
     static Path find() {
-        String told = System.getProperty("tidemark.home");
-        if (told != null) {
-            return Path.of(told).toAbsolutePath();
+        String configured = System.getProperty("tidemark.home");
+        if (configured != null) {
+            return Path.of(configured).toAbsolutePath();
         }
         for (Path above = here(); above != null; above = above.getParent()) {
             Path home = above.resolve(BUILT);

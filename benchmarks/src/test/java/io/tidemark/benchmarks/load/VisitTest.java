@@ -23,12 +23,12 @@ class VisitTest {
     @TempDir
     private Path directory = Path.of("");
 
-    private final List<String> told = new ArrayList<>();
+    private final List<String> messages = new ArrayList<>();
 
     @Test
     void measuresTheStartAndThenEveryScenarioAlthoughOneFails() throws IOException {
         ResultFile results = new ResultFile(directory.resolve("results.jsonl"));
-        Visit visit = new Visit(new IdleSystem(), 3, AT_ONCE, results, told::add);
+        Visit visit = new Visit(new IdleSystem(), 3, AT_ONCE, results, messages::add);
 
         assertThatThrownBy(() -> visit.run(List.of(new Broken(), new Counting("second", false))))
                 .isInstanceOf(IllegalStateException.class)
@@ -38,14 +38,14 @@ class VisitTest {
                 .extracting(RunResult::scenario)
                 .containsExactly("cold-start", "idle-memory", "second");
         assertThat(results.read()).extracting(RunResult::pair).containsOnly(3);
-        assertThat(told).anyMatch(line -> line.contains("broken failed"));
+        assertThat(messages).anyMatch(line -> line.contains("broken failed"));
     }
 
     @Test
     void endsAfterTheScenarioThatBreaksTheCluster() throws Exception {
         ResultFile results = new ResultFile(directory.resolve("results.jsonl"));
 
-        new Visit(new IdleSystem(), 1, AT_ONCE, results, told::add)
+        new Visit(new IdleSystem(), 1, AT_ONCE, results, messages::add)
                 .run(List.of(new Counting("breaking", true), new Counting("after", false)));
 
         assertThat(results.read())

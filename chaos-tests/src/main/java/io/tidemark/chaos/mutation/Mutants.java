@@ -90,7 +90,7 @@ public final class Mutants {
         add("g46-latest-before-it-is-certain", "G46", core("Leadership", "isHighWatermarkCertain", yes()));
         add("lease-never-ends", "lease", core("Leadership", "isLeaseValid", yes()));
         add("lease-not-needed-before-unclean-elections", "lease", engine("Assignments", "mayElectOutsideIsr", no()));
-        add("lease-ends-with-a-message", "lease", engine("PartitionHost", "accept", calls("tellLease")));
+        add("lease-ends-with-a-message", "lease", engine("PartitionHost", "accept", calls("queueLeaseChange")));
         add("r60-end-told-beside-a-predecessor", "R60", core("Leadership", "isPredecessorSilent", yes()));
         add(
                 "r60-lease-counts-before-the-image",
@@ -148,7 +148,7 @@ public final class Mutants {
                 "G41",
                 core("PartitionFollower", "beginAnew", calls("producers", Change.EMPTY_LIST)));
         add("g41-lost-producers-not-asked-for", "G41", core("PartitionFollower", "wantsProducers", no()));
-        add("g41-parting-below-the-start", "G41", core("LeaderReads", "partsBelowStart", no()));
+        add("g41-parting-below-the-start", "G41", core("LeaderReads", "mayDivergeBelowLogStart", no()));
     }
 
     private static void controller() {

@@ -113,7 +113,7 @@ final class GrpcGroupAdmin implements GroupAdmin {
     @Override
     public void deleteGroup(String groupId) {
         String what = "delete group " + groupId;
-        Answer<DeleteGroupResponse> told = ask(
+        Answer<DeleteGroupResponse> reply = ask(
                 groupId,
                 what,
                 GroupServiceGrpc.getDeleteGroupMethod(),
@@ -122,8 +122,8 @@ final class GrpcGroupAdmin implements GroupAdmin {
                         .setAllowEmptyGroupId(groupId.isEmpty())
                         .build(),
                 new Reading<>(DeleteGroupResponse::getError, DeleteGroupResponse::getCoordinator));
-        DeleteGroupResponse answer = told.value();
-        boolean isDeletedBefore = told.isRepetition() && answer.getError() == ErrorCode.ERROR_CODE_GROUP_NOT_FOUND;
+        DeleteGroupResponse answer = reply.value();
+        boolean isDeletedBefore = reply.isRepetition() && answer.getError() == ErrorCode.ERROR_CODE_GROUP_NOT_FOUND;
         if (!isDeletedBefore) {
             AdminErrors.check(what, answer.getError(), answer.getErrorMessage());
         }

@@ -74,7 +74,7 @@ public final class GroupOffsets {
             return;
         }
         String what = "commit offsets of group " + groupId;
-        AnyNodeCalls.Answer<CommitOffsetsResponse> told = calls.ask(
+        AnyNodeCalls.Answer<CommitOffsetsResponse> reply = calls.ask(
                 new Question<>(
                         what,
                         GroupServiceGrpc.getCommitOffsetsMethod(),
@@ -82,8 +82,8 @@ public final class GroupOffsets {
                         CommitOffsetsResponse::getError,
                         CommitOffsetsResponse::getCoordinator),
                 timeoutMs);
-        CommitOffsetsResponse answer = told.value();
-        boolean isNoneCommitted = !told.isRepetition()
+        CommitOffsetsResponse answer = reply.value();
+        boolean isNoneCommitted = !reply.isRepetition()
                 && answer.getPartitionsList().stream()
                         .noneMatch(each -> each.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED);
         Outcome ifRefused = isNoneCommitted ? Outcome.NOT_WRITTEN : Outcome.UNKNOWN;

@@ -128,15 +128,15 @@ public final class ClusterView {
         return new ClusterView(topics, merged, maxBatchBytes);
     }
 
-    private static List<PartitionLeader> newest(List<PartitionLeader> known, List<PartitionLeader> told) {
+    private static List<PartitionLeader> newest(List<PartitionLeader> known, List<PartitionLeader> reported) {
         List<PartitionLeader> merged = new ArrayList<>();
-        for (int partition = 0; partition < Math.max(known.size(), told.size()); partition++) {
-            if (partition >= told.size()) {
+        for (int partition = 0; partition < Math.max(known.size(), reported.size()); partition++) {
+            if (partition >= reported.size()) {
                 merged.add(known.get(partition));
             } else if (partition >= known.size()) {
-                merged.add(told.get(partition));
+                merged.add(reported.get(partition));
             } else {
-                merged.add(known.get(partition).newer(told.get(partition)));
+                merged.add(known.get(partition).newer(reported.get(partition)));
             }
         }
         return merged;

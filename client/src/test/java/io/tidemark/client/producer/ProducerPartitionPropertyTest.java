@@ -159,7 +159,7 @@ class ProducerPartitionPropertyTest {
                     assertThat(counts).as("said not written").doesNotContainKey(batchId);
                 }
             });
-            assertThat(completed.size() + failed.size()).as("all told").isEqualTo((int) lastBatchId);
+            assertThat(completed.size() + failed.size()).as("all reported").isEqualTo((int) lastBatchId);
         }
     }
 }

@@ -226,7 +226,7 @@ final class LeaderReads {
      */
     private boolean isOnSameLineage(
             FetchInput.Follower fetch, ReplicaProgress progress, int lastFetchedEpoch, Effects out) {
-        if (partsBelowStart(fetch, lastFetchedEpoch)) {
+        if (mayDivergeBelowLogStart(fetch, lastFetchedEpoch)) {
             answerOutOfRange(fetch, log.logStartOffset(), true, out);
             return false;
         }
@@ -251,7 +251,7 @@ final class LeaderReads {
      * Whether the follower's uncommitted records cannot be verified: its last epoch precedes our epoch history, and its
      * high watermark is below our log start.
      */
-    private boolean partsBelowStart(FetchInput.Follower fetch, int lastFetchedEpoch) {
+    private boolean mayDivergeBelowLogStart(FetchInput.Follower fetch, int lastFetchedEpoch) {
         return fetch.highWatermark() < log.logStartOffset() && log.epochs().beginsAbove(lastFetchedEpoch);
     }
 

@@ -149,7 +149,7 @@ public final class PartitionHost extends HostEffects {
         if (offlineReason != null) {
             return;
         }
-        tellLease(nowMs);
+        queueLeaseChange(nowMs);
         inputs.add(input);
         work(nowMs);
     }
@@ -157,13 +157,13 @@ public final class PartitionHost extends HostEffects {
     /** Passes a lease change to the replica, which resumes the requests that wait for it. */
     void onLease(long nowMs) {
         if (offlineReason == null) {
-            tellLease(nowMs);
+            queueLeaseChange(nowMs);
             work(nowMs);
         }
     }
 
     /** Queues a lease change ahead of any input that arrived after it. */
-    private void tellLease(long nowMs) {
+    private void queueLeaseChange(long nowMs) {
         boolean valid = ports.isLeased(key, replica.leaderEpoch(), nowMs);
         if (valid != replicaLease) {
             replicaLease = valid;

@@ -83,7 +83,7 @@ class GroupCoordinatorPropertyTest {
             } else if (dice < 88 && !old.isEmpty()) {
                 ask(old.get(random.nextInt(old.size())), reply -> {});
             } else if (dice < 90) {
-                member.beginAnew();
+                member.resetMembership();
             } else if (dice < 92) {
                 changeCoordinator();
             } else {

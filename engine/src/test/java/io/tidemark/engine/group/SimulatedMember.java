@@ -36,7 +36,7 @@ final class SimulatedMember {
     }
 
     /** Crashes or is expelled, and returns as a new member. */
-    void beginAnew() {
+    void resetMembership() {
         lives++;
         memberEpoch = 0;
         seenVersion = 0;
@@ -60,7 +60,7 @@ final class SimulatedMember {
             told = assigned.assigned();
         } else if (reply instanceof GroupReply.Failed failed
                 && (failed.error() == GroupError.UNKNOWN_MEMBER || failed.error() == GroupError.FENCED_MEMBER_EPOCH)) {
-            beginAnew();
+            resetMembership();
         }
     }
 

@@ -46,8 +46,8 @@ public final class SimConnection {
     }
 
     /** Notifies a process when the stream breaks. */
-    public void onBroken(SimProcess whom, Runnable told) {
-        brokenListeners.add(() -> network.world().after(0, whom, World.MESSAGE, told));
+    public void onBroken(SimProcess whom, Runnable listener) {
+        brokenListeners.add(() -> network.world().after(0, whom, World.MESSAGE, listener));
     }
 
     public void toServer(Consumer<SimProcess> delivery) {

@@ -57,9 +57,9 @@ final class LogScrub {
                 return "";
             }
             return scan.fault().isEmpty() ? "records are missing" : scan.fault();
-        } catch (InterruptedIOException told) {
-            throw told;
-        } catch (ClosedByInterruptException told) {
+        } catch (InterruptedIOException interrupted) {
+            throw interrupted;
+        } catch (ClosedByInterruptException interrupted) {
             throw new InterruptedIOException("interrupted while scrubbing");
         } catch (IOException unreadable) {
             return "cannot be read: " + unreadable.getMessage();

@@ -42,7 +42,7 @@ final class Scrubber implements AutoCloseable {
     private void guardedPass() {
         try {
             pass();
-        } catch (InterruptedIOException told) {
+        } catch (InterruptedIOException interrupted) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             // An uncaught exception would cancel the periodic task.
@@ -54,8 +54,8 @@ final class Scrubber implements AutoCloseable {
         for (ChronicleLog log : logs.get()) {
             try {
                 log.scrub(pace, fault -> listener.onDamage(log.stored(), fault));
-            } catch (InterruptedIOException told) {
-                throw told;
+            } catch (InterruptedIOException interrupted) {
+                throw interrupted;
             } catch (IOException e) {
                 LOGGER.warn("{}: failed to verify segment checksums", log.name(), e);
             }

@@ -312,7 +312,7 @@ class DamageMatrixTest {
     private boolean isWhole(LogFiles files) {
         try {
             return batches(files).equals(written);
-        } catch (IOException told) {
+        } catch (IOException reported) {
             return false;
         }
     }
@@ -322,7 +322,7 @@ class DamageMatrixTest {
         long next = files.log().logStartOffset();
         while (next < files.log().logEndOffset()) {
             try (LogSlice slice = files.log().read(next, 1 << 20, Long.MAX_VALUE)) {
-                assertThat(slice.buffers()).as("nothing told, nothing read").isNotEmpty();
+                assertThat(slice.buffers()).as("nothing reported, nothing read").isNotEmpty();
                 for (ByteBuffer batch : slice.buffers()) {
                     found.add(ByteBuffer.allocate(batch.remaining())
                             .put(batch.duplicate())

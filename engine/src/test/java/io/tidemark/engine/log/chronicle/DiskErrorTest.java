@@ -328,9 +328,9 @@ class DiskErrorTest {
         try {
             step.carryOut(log);
             return End.DONE;
-        } catch (LogFailedException told) {
+        } catch (LogFailedException reported) {
             return End.LOG_FAILED;
-        } catch (IOException told) {
+        } catch (IOException reported) {
             return End.REFUSED;
         }
     }
@@ -423,7 +423,7 @@ class DiskErrorTest {
                     .as(use)
                     .isTrue();
             log = opened.log();
-        } catch (IOException told) {
+        } catch (IOException reported) {
             assertThat(disk.failed).as(use).isTrue();
         } finally {
             disk.failing = "";

@@ -122,7 +122,7 @@ class LongRecordsTest {
         try {
             log.append(batch, BEFORE);
             return true;
-        } catch (LogFailedException told) {
+        } catch (LogFailedException reported) {
             return false;
         }
     }

@@ -14,9 +14,9 @@ class ProcessLimitsTest {
     @EnabledOnOs(OS.LINUX)
     void knowsHowManyMappingsTheKernelAllows() throws Exception {
         Process cat = new ProcessBuilder("cat", "/proc/sys/vm/max_map_count").start();
-        String told = new String(cat.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
+        String limit = new String(cat.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
         assertThat(cat.waitFor()).isZero();
 
-        assertThat(ProcessLimits.mappingsMax()).isEqualTo(Long.parseLong(told));
+        assertThat(ProcessLimits.mappingsMax()).isEqualTo(Long.parseLong(limit));
     }
 }

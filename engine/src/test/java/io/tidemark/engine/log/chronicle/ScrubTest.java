@@ -216,9 +216,9 @@ class ScrubTest {
     @Test
     void runsInTheBackground() throws Exception {
         damage(1, 3);
-        BlockingQueue<StoredLog> told = new LinkedBlockingQueue<>();
-        files.store().startScrubbing(64 << 20, 10, (log, detail) -> told.add(log));
-        assertThat(told.poll(30, TimeUnit.SECONDS))
+        BlockingQueue<StoredLog> damaged = new LinkedBlockingQueue<>();
+        files.store().startScrubbing(64 << 20, 10, (log, detail) -> damaged.add(log));
+        assertThat(damaged.poll(30, TimeUnit.SECONDS))
                 .isEqualTo(new StoredLog("orders", LogFiles.IDENTITY.topicId(), LogFiles.IDENTITY.partition()));
     }
 }
