@@ -2,6 +2,7 @@
 package io.tidemark.integration.differential;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
@@ -59,8 +60,19 @@ final class GroupSteps {
 
     /** Kafka removes a group that has neither members nor offsets at its next periodic check. This does it at a fixed time. */
     void removeUnused() {
-        for (var group :
-                client.<ListGroupsResponseData>ask(new ListGroupsRequestData()).groups()) {
+        var listed =
+                client.<ListGroupsResponseData>ask(new ListGroupsRequestData()).groups();
+        // A refused commit creates a group that Kafka lists only after the next write to any group.
+        client.ask(new DeleteGroupsRequestData()
+                .setGroupsNames(Stream.concat(
+                                Stream.of(""),
+                                Stream.of("classic", "consumer", "plain", "missing")
+                                        .map(client.names::of))
+                        .filter(client::ownsGroup)
+                        .filter(id -> listed.stream()
+                                .noneMatch(group -> group.groupId().equals(id)))
+                        .toList()));
+        for (var group : listed) {
             if (group.protocolType().isEmpty() && client.ownsGroup(group.groupId())) {
                 OffsetFetchResponseData offsets = client.ask(new OffsetFetchRequestData()
                         .setGroups(List.of(new OffsetFetchRequestGroup()
