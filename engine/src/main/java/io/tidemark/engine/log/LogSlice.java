@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whole batches that were read. The bytes stay valid until {@link #close}, also when the log is truncated, trimmed or
@@ -51,6 +52,17 @@ public interface LogSlice extends AutoCloseable {
      */
     default List<ByteBuffer> lasting() {
         return List.of(ByteBuffer.wrap(copy()));
+    }
+
+    /**
+     * The batches where they lie in the log's files, independent of this slice. The caller closes them.
+     *
+     * @return null if they are not in mapped files, or so small that a copy is cheaper
+     * @throws java.io.UncheckedIOException if the log's files cannot be read
+     * @throws IllegalStateException once the slice is closed
+     */
+    default @Nullable PinnedBatches pin() {
+        return null;
     }
 
     /** Visits each batch, in a buffer as in {@link #buffers}, with its {@link ArrivalStamp}. */

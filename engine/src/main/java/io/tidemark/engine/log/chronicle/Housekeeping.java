@@ -176,7 +176,9 @@ final class Housekeeping {
         saveFold(segment, covered.snapshot());
         if (covered.sealed()) {
             long end = covered.snapshot().endPosition() + END_MARK_BYTES;
-            place.space().release(segment.file().path(), (end + PAGE_BYTES - 1) & -PAGE_BYTES);
+            if (!segment.keepsTail()) {
+                place.space().release(segment.file().path(), (end + PAGE_BYTES - 1) & -PAGE_BYTES);
+            }
             segment.file().release();
         }
         state.forceMark();

@@ -77,7 +77,7 @@ final class LogReader {
         }
         long limit = Math.min(upperOffset, end);
         if (offset >= limit) {
-            return new MappedSlice(null, 0, offset);
+            return new MappedSlice(null, 0, 0, offset);
         }
         try {
             return COLLECTORS.get().collect(view, offset, maxBytes, limit, overlapBytes);

@@ -2,6 +2,8 @@
 package io.tidemark.engine.log.chronicle;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +49,17 @@ final class MappedRange {
     @Nullable
     MappedRange next() {
         return other;
+    }
+
+    /** The windows of a list that have selected records. */
+    static List<MappedWindow> usedWindows(@Nullable MappedRange chain) {
+        List<MappedWindow> used = new ArrayList<>(1);
+        for (MappedRange at = chain; at != null; at = at.other) {
+            if (at.from < at.to) {
+                used.add(at.window);
+            }
+        }
+        return used;
     }
 
     /** Releases every window of a list. */

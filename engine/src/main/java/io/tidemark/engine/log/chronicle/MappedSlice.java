@@ -2,6 +2,8 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.LogSlice;
+import io.tidemark.engine.log.PinnedBatches;
+import io.tidemark.engine.log.Platform;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,13 +22,24 @@ final class MappedSlice implements LogSlice {
     private static final AtomicIntegerFieldUpdater<MappedSlice> CLOSED =
             AtomicIntegerFieldUpdater.newUpdater(MappedSlice.class, "closed");
 
+    /** Smaller batches are cheaper to copy than to send one by one. */
+    private static final int PINNED_BATCH_MIN_BYTES = 8 << 10;
+
+    private static final int PAGE_BYTES = 4096;
+
     private final @Nullable MappedRange first;
+    private final int batchCount;
     private final int sizeBytes;
     private final long endOffset;
     private volatile int closed;
 
+    /** Keeps the compiler from removing the reads of {@link #touch}. */
+    @SuppressWarnings("UnusedVariable")
+    private int touched;
+
     /** @param first the ranges that were read, in order, which this slice now owns; null if empty */
-    MappedSlice(@Nullable MappedRange first, int sizeBytes, long endOffset) {
+    MappedSlice(@Nullable MappedRange first, int batchCount, int sizeBytes, long endOffset) {
+        this.batchCount = batchCount;
         this.first = first;
         this.sizeBytes = sizeBytes;
         this.endOffset = endOffset;
@@ -45,6 +58,28 @@ final class MappedSlice implements LogSlice {
             target.put(target.position(), mapping, index, count);
             target.position(target.position() + count);
         });
+    }
+
+    @Override
+    public @Nullable PinnedBatches pin() {
+        if (sizeBytes < PinnedBatches.MIN_BYTES || sizeBytes / batchCount < PINNED_BATCH_MIN_BYTES) {
+            return null;
+        }
+        List<MappedWindow> windows = MappedRange.usedWindows(first);
+        if (sizeBytes / windows.size() < PinnedBatches.MIN_BYTES) {
+            return null;
+        }
+        forEachBatch(this::touch);
+        return new PinnedWindows(windows, buffers(), sizeBytes);
+    }
+
+    /** Reads every page, so that an unreadable one fails the replica here and not just a connection later. */
+    private void touch(ByteBuffer mapping, int index, int count) {
+        int sum = mapping.get(index + count - 1);
+        for (int at = index; at < index + count; at += PAGE_BYTES) {
+            sum += mapping.get(at);
+        }
+        touched = sum;
     }
 
     @Override
@@ -67,6 +102,7 @@ final class MappedSlice implements LogSlice {
             for (MappedRange at = first; at != null; at = at.next()) {
                 at.forEachBatch(visitor);
             }
+            Platform.throwPendingFault();
         } catch (InternalError fault) {
             throw new UncheckedIOException(Unreadable.of(fault));
         }

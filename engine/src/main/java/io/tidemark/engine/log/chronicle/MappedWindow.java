@@ -10,11 +10,13 @@ import java.util.concurrent.atomic.AtomicInteger;
  * keep one too long. Thread-safe.
  */
 final class MappedWindow {
+    private final SegmentWindows segment;
     private final MappedByteBuffer bytes;
     private final long start;
     private final AtomicInteger holds = new AtomicInteger(1);
 
-    MappedWindow(MappedByteBuffer bytes, long start) {
+    MappedWindow(SegmentWindows segment, MappedByteBuffer bytes, long start) {
+        this.segment = segment;
         this.bytes = bytes;
         this.start = start;
     }
@@ -36,6 +38,11 @@ final class MappedWindow {
     /** Index in the mapping of a position in the file. */
     int indexOf(long position) {
         return (int) (position - start);
+    }
+
+    /** Whether the segment is deleted or closed. */
+    boolean isRetired() {
+        return segment.isRetired();
     }
 
     /** Takes a hold; false when the mapping is gone. */

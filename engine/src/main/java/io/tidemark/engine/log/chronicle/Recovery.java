@@ -54,6 +54,10 @@ record Recovery(
         Manifest manifest = Manifest.load(files.manifest(), place.identity());
         files.setForeignAside();
         ScannedLog scanned = new LogScan(files, place.identity(), manifest, mark).run();
+        if (scanned.damaged()) {
+            // Readers from before the repair may have pinned intact batches behind the corrupt one.
+            scanned.view().spans().forEach(span -> span.segment().keepTail());
+        }
         boolean hadNothing = mark == null && manifest == null && scanned.lastNumber() < 0;
         boolean clean = hadNothing || scanned.asClosed();
         LogState state = new LogState(place.name(), markFile, scanned);

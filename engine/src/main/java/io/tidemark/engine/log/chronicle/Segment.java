@@ -34,6 +34,7 @@ final class Segment {
     private volatile long endPosition;
     private volatile long forcedPosition;
     private volatile boolean retired;
+    private volatile boolean keepsTail;
 
     Segment(
             LogIdentity identity,
@@ -218,6 +219,15 @@ final class Segment {
     void rest() throws IOException {
         windows.rest();
         file.release();
+    }
+
+    /** Keeps the file's blocks behind the last record when the segment is sealed. */
+    void keepTail() {
+        keepsTail = true;
+    }
+
+    boolean keepsTail() {
+        return keepsTail;
     }
 
     boolean isRetired() {

@@ -17,7 +17,7 @@ final class SegmentWindows {
     private final SegmentFile file;
     private final Map<Long, MappedWindow> windows = new HashMap<>();
     private volatile boolean wasRead;
-    private boolean retired;
+    private volatile boolean retired;
 
     SegmentWindows(SegmentFile file) {
         this.file = file;
@@ -56,7 +56,7 @@ final class SegmentWindows {
         if (end < mustCover) {
             throw new DamagedLogException(file.path() + " is shorter than " + mustCover + " bytes");
         }
-        return new MappedWindow(file.map(start, end - start), start);
+        return new MappedWindow(this, file.map(start, end - start), start);
     }
 
     /** Whether a read began since the last {@link #depopulate}. */
@@ -88,6 +88,10 @@ final class SegmentWindows {
     synchronized void rest() {
         windows.values().forEach(MappedWindow::release);
         windows.clear();
+    }
+
+    boolean isRetired() {
+        return retired;
     }
 
     /** Drops the mappings permanently. */

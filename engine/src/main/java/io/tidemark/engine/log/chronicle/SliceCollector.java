@@ -7,6 +7,7 @@ import java.io.IOException;
 /** Takes batches of a view until a bound is reached. One thread, one read at a time; used again for the next. */
 final class SliceCollector {
     private final SegmentCursor cursor = new SegmentCursor();
+    private int batchCount;
     private int sizeBytes;
     private long endOffset;
     private boolean full;
@@ -19,6 +20,7 @@ final class SliceCollector {
      */
     MappedSlice collect(LogView view, long offset, int maxBytes, long limitOffset, int overlapBytes)
             throws IOException {
+        batchCount = 0;
         sizeBytes = 0;
         endOffset = offset;
         full = false;
@@ -39,7 +41,7 @@ final class SliceCollector {
                 throw new DamagedLogException(
                         "the batch at offset " + offset + " is missing from its indexed position");
             }
-            return new MappedSlice(cursor.take(), sizeBytes, endOffset);
+            return new MappedSlice(cursor.take(), batchCount, sizeBytes, endOffset);
         } finally {
             cursor.release();
         }
@@ -68,6 +70,7 @@ final class SliceCollector {
             return;
         }
         cursor.include();
+        batchCount++;
         sizeBytes += cursor.batchBytes();
         endOffset = cursor.batchEndOffset();
     }
