@@ -3,6 +3,7 @@ package io.tidemark.engine.request;
 
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.PinnedBatches;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.MarkerIndex;
@@ -18,8 +19,10 @@ import io.tidemark.v1.FetchResponse;
 import io.tidemark.v1.FetchedPartition;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -29,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One consumer fetch. A pass reads the partitions in order, each with the bytes that are left. The log returns a view of its
- * files, and the fetch takes budget for exactly that size before it copies anything.
+ * files, and the fetch takes budget for exactly that size before it copies or pins anything.
  *
  * <ul>
  *   <li>Without budget, a fetch that has records responds with those. One that has none queues, then makes another pass.
@@ -57,13 +60,17 @@ final class FetchCall {
     private final RequestContext context;
     private final FetchRequest request;
     private final DataPath path;
-    private final Responder<FetchResponse> out;
+    private final Responder<LentResponse<FetchResponse>> out;
     private final List<PartitionRead> reads = new ArrayList<>();
     private final Set<Attempt> attempts = new LinkedHashSet<>();
     private final MemoryPool.Lease lease;
     private final long startNs = System.nanoTime();
 
     private Phase phase = Phase.READING;
+
+    /** Null unless the response has lent batches. */
+    private @Nullable LentResponse<FetchResponse> lent;
+
     private boolean mayPark;
     private boolean overQuota;
     private int waitMs;
@@ -85,7 +92,12 @@ final class FetchCall {
         CLOSED
     }
 
-    FetchCall(RequestContext context, FetchRequest request, DataPath path, Responder<FetchResponse> out) {
+    FetchCall(
+            RequestContext context,
+            FetchRequest request,
+            DataPath path,
+            boolean lends,
+            Responder<LentResponse<FetchResponse>> out) {
         this.context = context;
         this.request = request;
         this.path = path;
@@ -94,7 +106,7 @@ final class FetchCall {
         TopicAccess topics = path.topics();
         List<Integer> near = topics.brokersIn(request.getRack());
         request.getPartitionsList()
-                .forEach(wanted -> reads.add(new PartitionRead(context, wanted, near, topics, request)));
+                .forEach(wanted -> reads.add(new PartitionRead(context, wanted, near, topics, request, lends)));
     }
 
     /** The time for which the quota delayed the fetch counts towards its wait. */
@@ -109,8 +121,16 @@ final class FetchCall {
     }
 
     synchronized void close() {
+        if (phase == Phase.CLOSED) {
+            return;
+        }
         enter(Phase.CLOSED);
-        lease.release();
+        if (lent == null) {
+            reads.forEach(PartitionRead::unpin);
+            lease.release();
+        } else {
+            lent.release();
+        }
     }
 
     private int maxBytes() {
@@ -351,17 +371,36 @@ final class FetchCall {
         return phase != Phase.CLOSED && lease.tryHold(bytes);
     }
 
-    private synchronized void respond(FetchResponse response, long sizeBytes) {
-        reads.forEach(PartitionRead::dropBatches);
+    private synchronized void respond(FetchResponse message, long sizeBytes) {
         if (phase != Phase.CLOSED) {
             path.metrics().fetchAnswered(foundBytes, System.nanoTime() - startNs);
             int throttleMs = path.quotas().fetch().charge(context, foundBytes == 0 ? 0 : sizeBytes);
-            out.respond(
+            LentResponse<FetchResponse> response = new LentResponse<>(
                     throttleMs == 0
-                            ? response
-                            : response.toBuilder().setThrottleTimeMs(throttleMs).build());
+                            ? message
+                            : message.toBuilder().setThrottleTimeMs(throttleMs).build(),
+                    takePinned(),
+                    path.decoding());
+            if (response.hasLentBatches()) {
+                lent = response;
+                response.onEnd(lease::release);
+            }
+            out.respond(response);
             lease.shrinkTo(sizeBytes);
         }
+        reads.forEach(PartitionRead::dropBatches);
+    }
+
+    /** By position in the request. */
+    private Map<Integer, PinnedBatches> takePinned() {
+        Map<Integer, PinnedBatches> taken = new HashMap<>();
+        for (int i = 0; i < reads.size(); i++) {
+            PinnedBatches batches = reads.get(i).takePinned();
+            if (batches != null) {
+                taken.put((i + rotation) % reads.size(), batches);
+            }
+        }
+        return taken;
     }
 
     /** One read at a shard. Its outcome is ignored once the fetch has entered another phase. */

@@ -46,7 +46,7 @@ public final class FetchRequests {
             RequestContext context, FetchPartition wanted, String rack, Isolation isolation, Runnable ended) {
         FetchRequest options = FetchRequest.newBuilder().setIsolation(isolation).build();
         TopicAccess topics = path.topics();
-        PartitionRead read = new PartitionRead(context, wanted, topics.brokersIn(rack), topics, options);
+        PartitionRead read = new PartitionRead(context, wanted, topics.brokersIn(rack), topics, options, false);
         if (read.isFinal()) {
             return null;
         }
@@ -68,6 +68,29 @@ public final class FetchRequests {
 
     /** Starts a fetch; {@code out} may be called before this returns. */
     public Fetch fetch(RequestContext context, FetchRequest request, Responder<FetchResponse> out) {
+        return start(context, request, false, new Responder<>() {
+            @Override
+            public void respond(LentResponse<FetchResponse> response) {
+                out.respond(response.message());
+            }
+
+            @Override
+            public void fail(String reason, Refusal refusal) {
+                out.fail(reason, refusal);
+            }
+        });
+    }
+
+    /**
+     * As {@link #fetch}, but large batches are not copied. {@link Fetch#close} releases the request layer's hold on them. With
+     * {@code raw_batches}, every lent batch has records.
+     */
+    public Fetch borrow(RequestContext context, FetchRequest request, Responder<LentResponse<FetchResponse>> out) {
+        return start(context, request, true, out);
+    }
+
+    private Fetch start(
+            RequestContext context, FetchRequest request, boolean lends, Responder<LentResponse<FetchResponse>> out) {
         if (request.getMaxWaitMs() < 0 || request.getMaxWaitMs() > MAX_WAIT_LIMIT_MS) {
             out.fail("INVALID_MAX_WAIT", Refusal.invalid("max_wait_ms must be 0 to " + MAX_WAIT_LIMIT_MS));
             return REFUSED;
@@ -92,7 +115,7 @@ public final class FetchRequests {
             out.fail(refusal);
             return REFUSED;
         }
-        FetchCall call = new FetchCall(context, request, path, out);
+        FetchCall call = new FetchCall(context, request, path, lends, out);
         ByteRateQuota quota = path.quotas().fetch();
         int delayMs = Math.min(quota.throttleMs(context), ByteRateQuota.DELAY_MAX_MS);
         if (delayMs == 0) {

@@ -2,6 +2,7 @@
 package io.tidemark.engine.request;
 
 import io.tidemark.engine.log.LogSlice;
+import io.tidemark.engine.log.PinnedBatches;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchReply;
@@ -105,12 +106,16 @@ final class FollowerFetch implements ReadReply {
             } else if (holdOrQueue(owner, sizeBytes)) {
                 ReplicaFetchedPartition.Builder answer = answer(wanted);
                 slice.forEachStamp(answer::addArrivalStamps);
-                send(answer.setLeaderEpoch(limits.leaderEpoch())
+                answer.setLeaderEpoch(limits.leaderEpoch())
                         .setArrivalFloorMs(limits.arrivalFloorMs())
                         .setHighWatermark(limits.highWatermark())
                         .setLogStartOffset(limits.logStartOffset())
-                        .setLogEndOffset(limits.logEndOffset())
-                        .setBatches(SliceBytes.of(slice)));
+                        .setLogEndOffset(limits.logEndOffset());
+                PinnedBatches pinned = session.lends() ? slice.pin() : null;
+                if (pinned == null) {
+                    answer.setBatches(SliceBytes.of(slice));
+                }
+                session.answer(this, shard, new ReplicaSession.Answer(answer.build(), pinned, lease));
             }
         }
     }
@@ -175,7 +180,7 @@ final class FollowerFetch implements ReadReply {
     }
 
     private void send(ReplicaFetchedPartition.Builder answer) {
-        session.answer(this, shard, answer.build(), lease);
+        session.answer(this, shard, new ReplicaSession.Answer(answer.build(), null, lease));
     }
 
     /** The response to a fetch that never reached its partition. */

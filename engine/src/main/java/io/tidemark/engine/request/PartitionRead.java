@@ -3,6 +3,7 @@ package io.tidemark.engine.request;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.engine.log.LogSlice;
+import io.tidemark.engine.log.PinnedBatches;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchInput;
 import io.tidemark.engine.replication.MarkerIndex;
@@ -12,6 +13,7 @@ import io.tidemark.engine.runtime.Rejection;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.ClosedTransaction;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.DivergingEpoch;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchPartition;
@@ -38,6 +40,7 @@ final class PartitionRead {
     private final boolean transfer;
     private final boolean readsCommitted;
     private final boolean isRaw;
+    private final boolean lends;
 
     /** A mirror's copier compares the end of its own log with the source, whatever the cut. */
     private final boolean ignoresCut;
@@ -46,6 +49,7 @@ final class PartitionRead {
     private TransferInfo.@Nullable Builder transferInfo;
     private @Nullable DivergingEpoch diverging;
     private ByteString batches = ByteString.EMPTY;
+    private @Nullable PinnedBatches pinned;
     private @Nullable Refusal refusal;
     private long endOffset;
     private boolean hasMore;
@@ -60,7 +64,9 @@ final class PartitionRead {
             FetchPartition wanted,
             List<Integer> nearReplicas,
             TopicAccess topics,
-            FetchRequest options) {
+            FetchRequest options,
+            boolean lends) {
+        this.lends = lends && !options.getDecodeRecords();
         this.transfer = options.getTransfer();
         this.readsCommitted = options.getIsolation() != Isolation.ISOLATION_READ_UNCOMMITTED;
         this.isRaw = options.getRawBatches();
@@ -144,10 +150,30 @@ final class PartitionRead {
         return batches;
     }
 
+    private boolean hasBatches() {
+        return pinned != null || !batches.isEmpty();
+    }
+
+    /** Hands over the batches that are not in {@link #batches}; the caller closes them. */
+    @Nullable
+    PinnedBatches takePinned() {
+        PinnedBatches taken = pinned;
+        pinned = null;
+        return taken;
+    }
+
+    void unpin() {
+        if (pinned != null) {
+            pinned.close();
+            pinned = null;
+        }
+    }
+
     void dropBatches() {
-        if (!batches.isEmpty()) {
+        if (hasBatches()) {
             transferInfo = null;
         }
+        unpin();
         batches = ByteString.EMPTY;
         outcomes = Outcomes.NONE;
     }
@@ -220,8 +246,11 @@ final class PartitionRead {
             transferInfo.setMayEndInTransaction(found != null && found.mayEndInTransaction());
         }
         batches = ByteString.EMPTY;
-        if (keepBatches) {
-            batches = found == null || isRaw ? SliceBytes.of(slice) : CommittedView.of(slice, found, transfer);
+        unpin();
+        if (keepBatches && found != null && !isRaw) {
+            batches = CommittedView.of(slice, found, transfer);
+        } else if (keepBatches) {
+            keep(slice);
         }
         outcomes = found != null && isRaw && keepBatches ? found : Outcomes.NONE;
         lastStableOffset = isWithheld ? slice.endOffset() : limits.lastStableOffset();
@@ -229,6 +258,17 @@ final class PartitionRead {
         hasMore = !isWithheld && slice.sizeBytes() > 0 && endOffset < limits.upperOffset();
         highWatermark = limits.highWatermark();
         logStartOffset = limits.logStartOffset();
+    }
+
+    private void keep(LogSlice slice) {
+        pinned = lends ? slice.pin() : null;
+        // The Kafka listener rewrites batches without records.
+        if (pinned != null && isRaw && pinned.buffers().stream().anyMatch(batch -> RecordBatch.count(batch) == 0)) {
+            unpin();
+        }
+        if (pinned == null) {
+            batches = SliceBytes.of(slice);
+        }
     }
 
     void rejected(Rejection rejection) {
@@ -250,7 +290,7 @@ final class PartitionRead {
 
     /** Drops the records if the permission was revoked while the fetch waited. */
     void reauthorize(Authorizer authorizer, RequestContext context) {
-        if (!batches.isEmpty() && !authorizer.allows(context, Permission.TOPIC_READ, topicName)) {
+        if (hasBatches() && !authorizer.allows(context, Permission.TOPIC_READ, topicName)) {
             authorizer.audit().denied(context, Permission.TOPIC_READ, topicName, true);
             fail(Authorizer.denial(context, Permission.TOPIC_READ, topicName));
             dropBatches();

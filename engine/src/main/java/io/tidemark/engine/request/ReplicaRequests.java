@@ -17,6 +17,19 @@ public final class ReplicaRequests {
         /** Sends a message, and runs {@code sent} once it has left the process or never will. */
         void send(ReplicaFetchResponse response, Runnable sent);
 
+        /** Whether it can send batches that are not in the message. */
+        default boolean borrows() {
+            return false;
+        }
+
+        /**
+         * Sends a message, which has lent batches only if this sink {@link #borrows}. Releases the response's hold once it has
+         * left the process or never will.
+         */
+        default void send(LentResponse<ReplicaFetchResponse> response) {
+            send(response.message(), response::release);
+        }
+
         /** Ends the stream, because the sender may not replicate. */
         void denied(Refusal refusal);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
+import io.tidemark.engine.log.PinnedBatches;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.replication.ReplicaLife;
 import io.tidemark.engine.runtime.PartitionShard;
@@ -13,6 +14,7 @@ import io.tidemark.v1.ReplicaFetchResponse;
 import io.tidemark.v1.ReplicaFetchedPartition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +36,17 @@ public final class ReplicaSession {
     private final ArrayDeque<Answer> answers = new ArrayDeque<>();
     private boolean closed;
 
-    private record Answer(ReplicaFetchedPartition partition, MemoryPool.@Nullable Lease lease) {
+    /** @param pinned the batches, unless they are in {@code partition} */
+    record Answer(
+            ReplicaFetchedPartition partition, @Nullable PinnedBatches pinned, MemoryPool.@Nullable Lease lease) {
+        Answer(ReplicaFetchedPartition refusal) {
+            this(refusal, null, null);
+        }
+
         void release() {
+            if (pinned != null) {
+                pinned.close();
+            }
             if (lease != null) {
                 lease.release();
             }
@@ -71,9 +82,9 @@ public final class ReplicaSession {
         for (ReplicaFetchPartition wanted : request.getPartitionsList()) {
             PartitionKey key = ReplicaWire.keyOf(wanted);
             if (key == null) {
-                answers.add(new Answer(FollowerFetch.refused(wanted, ErrorCode.ERROR_CODE_INVALID_REQUEST), null));
+                answers.add(new Answer(FollowerFetch.refused(wanted, ErrorCode.ERROR_CODE_INVALID_REQUEST)));
             } else if (refusal != null) {
-                answers.add(new Answer(FollowerFetch.refused(wanted, refusal), null));
+                answers.add(new Answer(FollowerFetch.refused(wanted, refusal)));
             } else {
                 FollowerFetch fetch =
                         new FollowerFetch(key, wanted, replica, path.directory().shardFor(key), this, budget);
@@ -105,13 +116,12 @@ public final class ReplicaSession {
         return sender.replicaSecret().equals(WireIds.fromWire(request.getReplicaSecret()));
     }
 
+    boolean lends() {
+        return sink.borrows();
+    }
+
     /** Takes over a response and its memory on the shard's thread, and sends it at the end of the shard's iteration. */
-    synchronized void answer(
-            FollowerFetch fetch,
-            PartitionShard shard,
-            ReplicaFetchedPartition partition,
-            MemoryPool.@Nullable Lease lease) {
-        Answer answer = new Answer(partition, lease);
+    synchronized void answer(FollowerFetch fetch, PartitionShard shard, Answer answer) {
         if (open.remove(fetch.key(), fetch)) {
             answers.add(answer);
             shard.atRoundEnd(flush);
@@ -124,16 +134,23 @@ public final class ReplicaSession {
         while (!answers.isEmpty()) {
             ReplicaFetchResponse.Builder message = ReplicaFetchResponse.newBuilder();
             List<MemoryPool.Lease> leases = new ArrayList<>();
+            Map<Integer, PinnedBatches> lent = new HashMap<>();
             int sizeBytes = 0;
             while (sizeBytes < MESSAGE_BYTES && !answers.isEmpty()) {
                 Answer answer = answers.remove();
+                if (answer.pinned != null) {
+                    lent.put(message.getPartitionsCount(), answer.pinned);
+                    sizeBytes += answer.pinned.sizeBytes();
+                }
                 message.addPartitions(answer.partition);
                 sizeBytes += answer.partition.getSerializedSize();
                 if (answer.lease != null) {
                     leases.add(answer.lease);
                 }
             }
-            sink.send(message.build(), () -> leases.forEach(MemoryPool.Lease::release));
+            LentResponse<ReplicaFetchResponse> response = new LentResponse<>(message.build(), lent, path.decoding());
+            response.onEnd(() -> leases.forEach(MemoryPool.Lease::release));
+            sink.send(response);
         }
     }
 

@@ -5,7 +5,10 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.FetchRequests;
+import io.tidemark.engine.request.LentResponse;
 import io.tidemark.engine.request.OffsetRequests;
+import io.tidemark.engine.request.Refusal;
+import io.tidemark.engine.request.Responder;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
 import io.tidemark.v1.FetchServiceGrpc;
@@ -36,9 +39,12 @@ public final class FetchService extends FetchServiceGrpc.FetchServiceImplBase {
     @Override
     public void fetch(FetchRequest request, StreamObserver<FetchResponse> observer) {
         ServerCallStreamObserver<FetchResponse> call = (ServerCallStreamObserver<FetchResponse>) observer;
+        LendingCalls.Call<?, ?> lending = LendingCalls.current();
         // gRPC runs one of the handlers after this method has returned: the close handler once the socket has the
         // trailers.
-        FetchRequests.Fetch fetch = fetches.fetch(CallContext.current(), request, new UnaryResponder<>(call));
+        FetchRequests.Fetch fetch = lending == null
+                ? fetches.fetch(CallContext.current(), request, new UnaryResponder<>(call))
+                : fetches.borrow(CallContext.current(), request, new LentResponder(lending, call));
         call.setOnCancelHandler(fetch::close);
         call.setOnCloseHandler(fetch::close);
     }
@@ -46,5 +52,19 @@ public final class FetchService extends FetchServiceGrpc.FetchServiceImplBase {
     @Override
     public void listOffsets(ListOffsetsRequest request, StreamObserver<ListOffsetsResponse> observer) {
         offsets.list(CallContext.current(), request, new UnaryResponder<>(observer));
+    }
+
+    private record LentResponder(LendingCalls.Call<?, ?> call, StreamObserver<FetchResponse> observer)
+            implements Responder<LentResponse<FetchResponse>> {
+        @Override
+        public void respond(LentResponse<FetchResponse> response) {
+            call.send(response, LentFrames::ofConsumer, observer);
+            observer.onCompleted();
+        }
+
+        @Override
+        public void fail(String reason, Refusal refusal) {
+            observer.onError(Faults.refused(reason, refusal));
+        }
     }
 }

@@ -137,6 +137,7 @@ public final class GrpcServer implements AutoCloseable {
                 .forEach(service -> pooledNames.add(
                         service.bindService().getServiceDescriptor().getName()));
         services.observers().forEach(builder::intercept);
+        builder.intercept(new LendingCalls());
         builder.callExecutor(new ExecutorChoice(pooledNames, pool));
         try {
             return new GrpcServer(builder.build().start(), health, pool);

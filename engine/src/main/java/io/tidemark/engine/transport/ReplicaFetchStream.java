@@ -3,6 +3,7 @@ package io.tidemark.engine.transport;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.tidemark.engine.request.LentResponse;
 import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.ReplicaRequests;
 import io.tidemark.engine.request.ReplicaSession;
@@ -11,6 +12,7 @@ import io.tidemark.v1.ReplicaFetchRequest;
 import io.tidemark.v1.ReplicaFetchResponse;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Connects a follower's gRPC stream to its {@link ReplicaSession}. Messages count as sent when the stream is ready again, that
@@ -21,6 +23,7 @@ final class ReplicaFetchStream implements StreamObserver<ReplicaFetchRequest>, R
     private static final int UNSENT_PARTITIONS = 1_024;
 
     private final ServerCallStreamObserver<ReplicaFetchResponse> out;
+    private final LendingCalls.@Nullable Call<?, ?> lending = LendingCalls.current();
     private final ReplicaSession session;
     private final List<Runnable> unsent = new ArrayList<>();
     private int unsentPartitions;
@@ -61,6 +64,23 @@ final class ReplicaFetchStream implements StreamObserver<ReplicaFetchRequest>, R
         unsent.add(sent);
         unsentPartitions += response.getPartitionsCount();
         out.onNext(response);
+        releaseIfSent();
+    }
+
+    @Override
+    public boolean borrows() {
+        return lending != null;
+    }
+
+    @Override
+    public synchronized void send(LentResponse<ReplicaFetchResponse> response) {
+        if (lending == null) {
+            send(response.message(), response::release);
+            return;
+        }
+        unsent.add(response::release);
+        unsentPartitions += response.message().getPartitionsCount();
+        lending.send(response, LentFrames::ofFollower, out);
         releaseIfSent();
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.log.memory.MemoryLogStore;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
@@ -54,6 +55,10 @@ public final class SteppedBroker implements AutoCloseable {
     private final ProduceService produceService;
 
     public SteppedBroker(Path directory, MemoryLimits limits, Authorizer authorizer) throws IOException {
+        this(directory, limits, authorizer, new MemoryLogStore());
+    }
+
+    public SteppedBroker(Path directory, MemoryLimits limits, Authorizer authorizer, LogStore logs) throws IOException {
         PartitionImage[] partitions = new PartitionImage[PARTITIONS];
         Arrays.fill(partitions, TestCluster.partition(1, 0, 0, List.of(1)));
         metadata.image = TestCluster.image(20, TestCluster.topic(partitions));
@@ -69,7 +74,7 @@ public final class SteppedBroker implements AutoCloseable {
                 new PartitionEngine.Settings(
                         1, 4_096, 600_000, new ReplicationConfig(1, 10_000, 50, 200, 1 << 20, 60_000, 1_500, false)),
                 topics,
-                new PartitionEngine.Parts(identity, metadata, new MemoryLogStore(), sender, metrics, clock, fatal),
+                new PartitionEngine.Parts(identity, metadata, logs, sender, metrics, clock, fatal),
                 HintFile.at(directory.resolve("high-watermarks")),
                 new EngineThreads(
                         Executors.newSingleThreadExecutor(),
@@ -146,6 +151,11 @@ public final class SteppedBroker implements AutoCloseable {
             assertThat(produce(write(partition, Compression.NONE, 1, valueBytes)))
                     .isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
         }
+    }
+
+    /** Makes reads of the batches written so far go to the log. */
+    public void dropRecentBatches() {
+        engine.directory().shardFor(new PartitionKey(TOPIC_ID, 0)).hosts().forEach(PartitionHost::dropRecentBatches);
     }
 
     /** Replaces a partition's log with an empty one, and runs the action before that is open. */

@@ -21,11 +21,15 @@ class TlsServerLimitsTest extends ServerLimitsTest {
 
     @Override
     NodeTls loadTls(Path directory) throws IOException {
+        return nodeTls(directory, 1);
+    }
+
+    static NodeTls nodeTls(Path directory, int nodeId) throws IOException {
         CertificateAuthority ca = CertificateAuthority.create("nodes");
         NodeFiles files = new NodeFiles(
                 directory.resolve("node.crt"), directory.resolve("node.key"), directory.resolve("ca.crt"), null);
         ca.writeCertificate(files.nodeCa());
-        ca.issueNode(1, List.of("127.0.0.1")).write(files.certificate(), files.key());
-        return NodeTls.load(files, 1, Set.of(), TlsMode.REQUIRE, true);
+        ca.issueNode(nodeId, List.of("127.0.0.1")).write(files.certificate(), files.key());
+        return NodeTls.load(files, nodeId, Set.of(), TlsMode.REQUIRE, true);
     }
 }

@@ -111,7 +111,8 @@ final class ConnectionGuard extends ChannelDuplexHandler {
         ChannelHandlerContext http2 = Objects.requireNonNull(
                 channel.pipeline().context(Http2ConnectionHandler.class), "gRPC has not installed its HTTP/2 handler");
         channel.pipeline()
-                .addBefore(http2.name(), "tidemark-guard", new ConnectionGuard(http2, kind, memory, maxMessageBytes));
+                .addBefore(http2.name(), "tidemark-guard", new ConnectionGuard(http2, kind, memory, maxMessageBytes))
+                .addAfter(http2.name(), "tidemark-stand-ins", new StandIns.Replacer());
     }
 
     @Override

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.transport.connection;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.CompositeByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.SslHandler;
+import io.tidemark.engine.log.Platform;
+import io.tidemark.engine.request.LentResponse;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A send buffer that refers to a response's lent batches, and holds the response until Netty releases its last slice. So the
+ * socket never gets bytes that were unpinned, even if the call is cancelled while they are queued.
+ */
+public final class LentBuffer {
+    /** A response may pin a deleted file for between one and two of these intervals. */
+    static final long ORPHAN_CHECK_MS = 30_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(LentBuffer.class);
+
+    /** Fits the chunks of every allocator in use. */
+    private static final int COPY_MAX_BYTES = 1 << 20;
+
+    private LentBuffer() {}
+
+    /**
+     * Joins the pieces of an encoded response. Those on the heap are copied. With TLS all are, because an unreadable page
+     * would crash the JVM during encryption. Only for the channel's thread.
+     *
+     * @param pieces not changed; the direct ones must be batches of the response
+     * @throws IllegalStateException if the response was released already
+     */
+    public static ByteBuf of(Channel channel, List<ByteBuffer> pieces, LentResponse<?> response) {
+        Joined joined = new Joined(channel, response);
+        boolean complete = false;
+        try {
+            joined.fill(pieces, channel.pipeline().get(SslHandler.class) == null);
+            complete = true;
+            return joined;
+        } finally {
+            if (!complete) {
+                joined.release();
+            }
+        }
+    }
+
+    private static final class Joined extends CompositeByteBuf {
+        private final Channel channel;
+        private final LentResponse<?> response;
+        private @Nullable Future<?> checks;
+        private boolean wasOrphaned;
+
+        /** Netty may append components later. */
+        private int ownComponents = -1;
+
+        Joined(Channel channel, LentResponse<?> response) {
+            super(channel.alloc(), true, Integer.MAX_VALUE);
+            if (!response.retain()) {
+                throw new IllegalStateException("the fetch has ended");
+            }
+            this.channel = channel;
+            this.response = response;
+        }
+
+        void fill(List<ByteBuffer> pieces, boolean inPlace) {
+            int next = 0;
+            while (next < pieces.size()) {
+                int start = next;
+                while (next < pieces.size() && !(inPlace && pieces.get(next).isDirect())) {
+                    next++;
+                }
+                addCopies(pieces.subList(start, next));
+                if (next < pieces.size()) {
+                    addComponent(true, Unpooled.wrappedBuffer(pieces.get(next++)));
+                }
+            }
+            // After a failed copy, a pooled buffer still has the bytes of its last use.
+            Platform.throwPendingFault();
+            ownComponents = numComponents();
+            checks = channel.eventLoop()
+                    .scheduleWithFixedDelay(this::check, ORPHAN_CHECK_MS, ORPHAN_CHECK_MS, TimeUnit.MILLISECONDS);
+        }
+
+        private void addCopies(List<ByteBuffer> run) {
+            long leftBytes = 0;
+            for (ByteBuffer piece : run) {
+                leftBytes += piece.remaining();
+            }
+            ByteBuffer target = null;
+            for (ByteBuffer piece : run) {
+                int at = piece.position();
+                while (at < piece.limit()) {
+                    if (target == null || !target.hasRemaining()) {
+                        int sizeBytes = (int) Math.min(leftBytes, COPY_MAX_BYTES);
+                        ByteBuf copy = alloc().directBuffer(sizeBytes, sizeBytes);
+                        addComponent(true, copy.writerIndex(sizeBytes));
+                        target = copy.nioBuffer();
+                        leftBytes -= sizeBytes;
+                    }
+                    int count = Math.min(target.remaining(), piece.limit() - at);
+                    target.put(piece.slice(at, count));
+                    at += count;
+                }
+            }
+        }
+
+        private void check() {
+            ChannelHandlerContext first = channel.pipeline().firstContext();
+            if (wasOrphaned && first != null) {
+                LOG.info(
+                        "Closing the connection of {}, which is too slow to read records that were deleted meanwhile",
+                        channel.remoteAddress());
+                // Closing from here skips gRPC's graceful shutdown, which would wait for the peer.
+                Future<?> unused = first.close();
+            }
+            wasOrphaned = response.isOrphaned();
+        }
+
+        /** Netty asks for each HTTP/2 frame, and the inherited method visits every component. */
+        @Override
+        public boolean isDirect() {
+            return numComponents() == ownComponents || super.isDirect();
+        }
+
+        /** As {@link #isDirect}. */
+        @Override
+        public int nioBufferCount() {
+            return numComponents() == ownComponents ? ownComponents : super.nioBufferCount();
+        }
+
+        @Override
+        protected void deallocate() {
+            super.deallocate();
+            if (checks != null) {
+                checks.cancel(false);
+            }
+            response.release();
+        }
+    }
+}

@@ -1,0 +1,341 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.util.concurrent.Futures;
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.tidemark.engine.log.TestBatches;
+import io.tidemark.engine.log.chronicle.ChronicleLogStore;
+import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.memory.MemoryPool;
+import io.tidemark.engine.memory.NodeMemory;
+import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.FetchRequests;
+import io.tidemark.engine.request.LentResponse;
+import io.tidemark.engine.request.Refusal;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.Responder;
+import io.tidemark.engine.request.WireIds;
+import io.tidemark.engine.runtime.SteppedBroker;
+import io.tidemark.engine.transport.connection.LentBuffer;
+import io.tidemark.tls.NodeTls;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.FetchRequest;
+import io.tidemark.v1.FetchResponse;
+import io.tidemark.v1.FetchServiceGrpc;
+import io.tidemark.v1.ProduceRequest;
+import io.tidemark.v1.ReplicaFetchRequest;
+import io.tidemark.v1.ReplicaFetchResponse;
+import io.tidemark.v1.ReplicaServiceGrpc;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Reads from the mapped files of real logs, through a real listener to stock gRPC clients. */
+@Timeout(60)
+class LentReadsTest {
+    private static final int LARGE_BYTES = 200_000;
+
+    private final Path directory;
+    private final ChronicleLogStore logs;
+    private final SteppedBroker broker;
+    private final NodeMemory memory;
+    private final EventLoops loops;
+    private final GrpcServer server;
+    private final ManagedChannel channel;
+
+    /** Partitions 0 and 2 have large batches, 1 has small ones, and 3 has none. */
+    LentReadsTest(@TempDir Path directory) throws IOException {
+        this.directory = directory;
+        logs = ChronicleLogStore.open(directory.resolve("topics"));
+        broker = new SteppedBroker(directory, new MemoryLimits(256 << 20, 256 << 20), Authorizer.ALLOW_ALL, logs);
+        memory = broker.path().memory();
+        loops = new EventLoops(1, memory, loadTls(directory));
+        server = GrpcServer.start(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                loops,
+                1 << 20,
+                new GrpcServer.Services(
+                        List.of(new FetchService(broker.path()), new ReplicaFetchService(broker.path())), List.of()));
+        channel = loops.dialer()
+                .channelTo("127.0.0.1", server.port())
+                .directExecutor()
+                .flowControlWindow(65_535)
+                .build();
+        for (int i = 0; i < 4; i++) {
+            write(0, i, LARGE_BYTES);
+            write(1, i, 100);
+            write(2, 10 + i, LARGE_BYTES);
+        }
+        broker.dropRecentBatches();
+    }
+
+    @Nullable
+    NodeTls loadTls(Path directory) throws IOException {
+        return null;
+    }
+
+    private void write(int partition, int seed, int valueBytes) {
+        ProduceRequest request = ProduceRequest.newBuilder()
+                .setTopic("orders")
+                .setPartition(partition)
+                .setBatch(ByteString.copyFrom(TestBatches.batch(0, 1, seed, 1000, valueBytes)))
+                .build();
+        assertThat(broker.produce(request)).isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
+    }
+
+    @AfterEach
+    void returnsAllMemoryAndMappings() throws IOException {
+        channel.shutdownNow();
+        server.close();
+        loops.close();
+        broker.close();
+        logs.close();
+        assertThat(Files.readAllLines(Path.of("/proc/self/maps")))
+                .noneMatch(line -> line.contains(directory.toString()) && line.contains(" r--s "));
+    }
+
+    private void await(BooleanSupplier condition) {
+        while (!condition.getAsBoolean()) {
+            assertThat(Thread.interrupted()).as("timed out").isFalse();
+            broker.run();
+            LockSupport.parkNanos(200_000);
+        }
+    }
+
+    private <T> T result(Future<T> call) {
+        await(call::isDone);
+        return Objects.requireNonNull(Futures.getUnchecked(call));
+    }
+
+    private static FetchRequest.Builder fetchOf(int... partitions) {
+        FetchRequest.Builder request = FetchRequest.newBuilder();
+        IntStream.of(partitions)
+                .forEach(i -> request.addPartitionsBuilder().setTopic("orders").setPartition(i));
+        return request;
+    }
+
+    private static final class Outcome<T> extends CompletableFuture<T> implements Responder<T> {
+        @Override
+        public void respond(T response) {
+            complete(response);
+        }
+
+        @Override
+        public void fail(String reason, Refusal refusal) {
+            completeExceptionally(new AssertionError(reason));
+        }
+    }
+
+    /** The response with its batches copied into the message. */
+    private FetchResponse copied(FetchRequest.Builder request) {
+        Outcome<FetchResponse> outcome = new Outcome<>();
+        FetchRequests.Fetch fetch =
+                new FetchRequests(broker.path()).fetch(RequestContext.LOCAL, request.build(), outcome);
+        FetchResponse response = result(outcome);
+        fetch.close();
+        return response;
+    }
+
+    private record Borrowed(FetchRequests.Fetch fetch, LentResponse<FetchResponse> response) {}
+
+    private Borrowed borrow(FetchRequest.Builder request) {
+        Outcome<LentResponse<FetchResponse>> outcome = new Outcome<>();
+        FetchRequests.Fetch fetch =
+                new FetchRequests(broker.path()).borrow(RequestContext.LOCAL, request.build(), outcome);
+        return new Borrowed(fetch, result(outcome));
+    }
+
+    /** Sends a request, and reads no response until the call is asked to. */
+    private <Q, R> ClientCall<Q, R> start(MethodDescriptor<Q, R> method, Q request, List<R> responses) {
+        ClientCall<Q, R> call = channel.newCall(method, CallOptions.DEFAULT);
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onMessage(R response) {
+                        responses.add(response);
+                    }
+                },
+                new Metadata());
+        call.sendMessage(request);
+        if (method.getType().clientSendsOneMessage()) {
+            call.halfClose();
+        }
+        return call;
+    }
+
+    private static ReplicaFetchRequest followerFetch() {
+        ReplicaFetchRequest.Builder request = ReplicaFetchRequest.newBuilder()
+                .setReplicaId(2)
+                .setBrokerEpoch(12)
+                .setReplicaSecret(WireIds.toWire(new UUID(2, 3)));
+        for (int i = 0; i < 3; i++) {
+            request.addPartitionsBuilder()
+                    .setTopicId(WireIds.toWire(SteppedBroker.TOPIC_ID))
+                    .setPartition(i)
+                    .setMaxBytes(1 << 20);
+        }
+        return request.build();
+    }
+
+    private void deletePartition(int partition) {
+        broker.whileOpening(partition, () -> {});
+    }
+
+    @Test
+    void aLentResponseHasTheBytesOfACopiedOne() {
+        FetchRequest.Builder request = fetchOf(3, 0, 1, 99, 2);
+        FetchResponse copied = copied(request);
+        Borrowed borrowed = borrow(request);
+        ByteString frame = ByteString.copyFrom(LentFrames.ofConsumer(borrowed.response).stream()
+                .map(piece -> ByteString.copyFrom(piece.duplicate()))
+                .toList());
+
+        assertThat(IntStream.range(0, 5).map(i -> borrowed.response.batches(i).size()))
+                .containsExactly(0, 4, 0, 0, 4);
+        assertThat(frame.substring(5)).isEqualTo(copied.toByteString());
+        assertThat(result(FetchServiceGrpc.newFutureStub(channel).fetch(request.build())))
+                .isEqualTo(copied);
+        borrowed.fetch.close();
+    }
+
+    @Test
+    void aResponseThatStartsAtAnotherPartitionKeepsEachPartitionsBatches() {
+        List<MemoryPool.Lease> crowd = IntStream.range(0, 12)
+                .mapToObj(i -> memory.fetch().lease("peer" + i))
+                .toList();
+        crowd.forEach(lease -> lease.tryHold(1));
+
+        for (int offset = 0; offset < 4; offset++) {
+            FetchRequest.Builder request = fetchOf(0, 1, 2, 3);
+            request.getPartitionsBuilder(0).setFetchOffset(offset);
+            FetchResponse copied = copied(request);
+            assertThat(result(FetchServiceGrpc.newFutureStub(channel).fetch(request.build())))
+                    .isEqualTo(copied);
+        }
+        crowd.forEach(MemoryPool.Lease::release);
+    }
+
+    @Test
+    void aSlowConsumerKeepsItsBudgetAndGetsItsBytesAfterTheLogIsDeleted() {
+        FetchResponse copied = copied(fetchOf(0));
+        List<FetchResponse> responses = new CopyOnWriteArrayList<>();
+        var call = start(FetchServiceGrpc.getFetchMethod(), fetchOf(0).build(), responses);
+        await(() -> memory.fetch().usedBytes() > 4 * LARGE_BYTES);
+
+        deletePartition(0);
+        assertThat(memory.fetch().usedBytes()).isGreaterThan(4 * LARGE_BYTES);
+        call.request(1);
+
+        await(() -> !responses.isEmpty() && memory.fetch().usedBytes() == 0);
+        assertThat(responses).containsExactly(copied);
+    }
+
+    @Test
+    void aSlowFollowerKeepsItsBudgetAndGetsItsBytesAfterTheLogIsDeleted() {
+        FetchResponse copied = copied(fetchOf(0, 1, 2));
+        List<ReplicaFetchResponse> responses = new CopyOnWriteArrayList<>();
+        var call = start(ReplicaServiceGrpc.getReplicaFetchMethod(), followerFetch(), responses);
+        await(() -> memory.replicaSend().usedBytes() > 8 * LARGE_BYTES);
+
+        deletePartition(0);
+        assertThat(memory.replicaSend().usedBytes()).isGreaterThan(8 * LARGE_BYTES);
+        call.request(3);
+
+        await(() -> responses.stream()
+                                .mapToInt(ReplicaFetchResponse::getPartitionsCount)
+                                .sum()
+                        == 3
+                && memory.replicaSend().usedBytes() == 0);
+        assertThat(responses.stream().flatMap(response -> response.getPartitionsList().stream()))
+                .allMatch(got -> got.getBatches()
+                        .equals(copied.getPartitions(got.getPartition()).getBatches()));
+    }
+
+    @Test
+    void cancelledCallsReturnTheirBudgetAndLeaveTheConnectionUsable() {
+        var consumer = start(FetchServiceGrpc.getFetchMethod(), fetchOf(0, 2).build(), new ArrayList<>());
+        var follower = start(ReplicaServiceGrpc.getReplicaFetchMethod(), followerFetch(), new ArrayList<>());
+        await(() -> memory.fetch().usedBytes() > 8 * LARGE_BYTES
+                && memory.replicaSend().usedBytes() > 8 * LARGE_BYTES);
+
+        consumer.cancel("enough", null);
+        follower.cancel("enough", null);
+
+        await(() -> memory.fetch().usedBytes() == 0 && memory.replicaSend().usedBytes() == 0);
+        assertThat(result(
+                        FetchServiceGrpc.newFutureStub(channel).fetch(fetchOf(2).build())))
+                .isEqualTo(copied(fetchOf(2)));
+    }
+
+    @Test
+    void aFetchThatParksPinsNothing() {
+        Outcome<LentResponse<FetchResponse>> outcome = new Outcome<>();
+        FetchRequest request =
+                fetchOf(0, 3).setMinBytes(2 << 20).setMaxWaitMs(10_000).build();
+        FetchRequests.Fetch parked = new FetchRequests(broker.path()).borrow(RequestContext.LOCAL, request, outcome);
+        broker.run();
+
+        assertThat(outcome).isNotDone();
+        assertThat(memory.fetch().usedBytes()).isZero();
+        parked.close();
+    }
+
+    @Test
+    void aSendBufferOutlastsItsFetchButNotADeletedLogForLong() {
+        Borrowed borrowed = borrow(fetchOf(0));
+        byte[] batches = copied(fetchOf(0)).getPartitions(0).getBatches().toByteArray();
+        EmbeddedChannel connection = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
+        ByteBuf buffer = LentBuffer.of(connection, borrowed.response.batches(0), borrowed.response);
+        borrowed.fetch.close();
+        borrowed.fetch.close();
+
+        waitAMinute(connection);
+        assertThat(connection.isOpen()).isTrue();
+        deletePartition(0);
+        waitAMinute(connection);
+
+        assertThat(connection.isOpen()).isFalse();
+        assertThat(ByteBufUtil.getBytes(buffer)).isEqualTo(batches);
+        assertThat(memory.fetch().usedBytes()).isEqualTo(batches.length);
+        buffer.release();
+        assertThatThrownBy(() -> LentBuffer.of(connection, List.of(), borrowed.response))
+                .isInstanceOf(IllegalStateException.class);
+    }
+
+    private static void waitAMinute(EmbeddedChannel connection) {
+        for (int i = 0; i < 2; i++) {
+            connection.advanceTimeBy(30, TimeUnit.SECONDS);
+            connection.runScheduledPendingTasks();
+        }
+    }
+}
