@@ -184,6 +184,24 @@ class KafkaDataTest {
         }
     }
 
+    @Test
+    void everyVersionServesLargeBatchesAsTheyWereWritten() throws IOException {
+        List<ByteBuffer> written = new ArrayList<>();
+        for (int sizeBytes : List.of(200_000, 10, 70_000)) {
+            byte[] value = new byte[sizeBytes];
+            new Random(sizeBytes).nextBytes(value);
+            written.add(ByteBuffer.wrap(value));
+            assertThat(errorOf(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1, value))))
+                    .isEqualTo(Errors.NONE);
+        }
+        for (int version = 4; version <= 18; version++) {
+            var read = (MemoryRecords)
+                    broker.fetch(version, fetchRequest(topic, topicId, 0)).records();
+            read.batches().forEach(batch -> batch.ensureValid());
+            assertThat(read.records()).map(record -> record.value()).isEqualTo(written);
+        }
+    }
+
     private long epochEnd(int version, int epoch) throws IOException {
         return broker.call(version, KafkaSocket.epochRequest(topic, epoch), new OffsetForLeaderEpochResponseData())
                 .topics()

@@ -6,15 +6,18 @@ import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.engine.broker.KafkaSettings;
 import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.FetchRequests;
+import io.tidemark.engine.request.LentResponse;
 import io.tidemark.engine.request.PartitionRef;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.Responder;
 import io.tidemark.engine.request.TopicAccess;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaEndpoints;
 import io.tidemark.kafka.api.KafkaIds;
+import io.tidemark.kafka.api.LentRecords;
 import io.tidemark.kafka.api.StoredBatches;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -26,10 +29,10 @@ import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.Isolation;
 import io.tidemark.v1.LeaderHint;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -105,11 +108,11 @@ final class FetchApi {
             this.call = call;
         }
 
-        CompletableFuture<FetchResponse> start(FetchRequest request) {
-            CompletableFuture<FetchResponse> first = read(request);
+        CompletableFuture<Fetched> start(FetchRequest request) {
+            CompletableFuture<Fetched> first = read(request);
             call.onEnd(() -> current.close());
             return first.thenCompose(response -> {
-                if (response.getPartitionsList().stream().anyMatch(FetchApi.this::isBeyondLogEnd)) {
+                if (response.message().getPartitionsList().stream().anyMatch(FetchApi.this::isBeyondLogEnd)) {
                     return readWithFreshLease(request);
                 }
                 if (needsPause(response)) {
@@ -126,19 +129,28 @@ final class FetchApi {
             current.close();
         }
 
-        private CompletableFuture<FetchResponse> read(FetchRequest request) {
-            CompletableFuture<FetchResponse> response = new CompletableFuture<>();
+        private CompletableFuture<Fetched> read(FetchRequest request) {
+            CompletableFuture<Fetched> response = new CompletableFuture<>();
             if (cancelled) {
                 return response;
             }
             current.close();
-            current = fetches.fetch(
-                    call.context(), request, Calls.completing(response, refusal -> refuseAll(call, request, refusal)));
+            current = fetches.borrow(call.context(), request, new Responder<>() {
+                @Override
+                public void respond(LentResponse<FetchResponse> lent) {
+                    response.complete(new Fetched(lent.message(), lent));
+                }
+
+                @Override
+                public void fail(String reason, Refusal refusal) {
+                    response.complete(new Fetched(refuseAll(call, request, refusal), null));
+                }
+            });
             return response;
         }
 
-        private CompletableFuture<FetchResponse> crossGaps(
-                GapCrossing gaps, FetchRequest request, FetchResponse response, long deadlineMs) {
+        private CompletableFuture<Fetched> crossGaps(
+                GapCrossing gaps, FetchRequest request, Fetched response, long deadlineMs) {
             FetchRequest next = gaps.next(request, response, (int) Math.max(0, deadlineMs - clock.monotonicMs()));
             if (next == null) {
                 return CompletableFuture.completedFuture(gaps.finish(response));
@@ -152,7 +164,7 @@ final class FetchApi {
          * A client that sends no leader epoch may have its offset from a newer leader, and must not reset it then. A lease that
          * was requested after the fetch arrived proves that the image knows every such leader, so its epochs can stand in (R60).
          */
-        private CompletableFuture<FetchResponse> readWithFreshLease(FetchRequest request) {
+        private CompletableFuture<Fetched> readWithFreshLease(FetchRequest request) {
             return Calls.after(call, LEASE_POLL_MS).thenCompose(later -> {
                 current.close();
                 current = () -> {};
@@ -197,9 +209,9 @@ final class FetchApi {
     }
 
     /** Clients repeat a fetch at once, which would be a busy loop during overload or a restore. */
-    private static boolean needsPause(FetchResponse response) {
-        return response.getPartitionsList().stream()
-                        .allMatch(partition -> partition.getBatches().isEmpty())
+    private static boolean needsPause(Fetched fetched) {
+        FetchResponse response = fetched.message();
+        return IntStream.range(0, response.getPartitionsCount()).noneMatch(fetched::hasBatches)
                 && response.getPartitionsList().stream()
                         .anyMatch(partition -> partition.getError() == ErrorCode.ERROR_CODE_OVERLOADED
                                 || partition.getError() == ErrorCode.ERROR_CODE_TOPIC_RESTORING);
@@ -251,16 +263,18 @@ final class FetchApi {
         return partition.build();
     }
 
-    private FetchResponseData toKafka(KafkaCall call, FetchRequestData request, FetchResponse fetched) {
+    private FetchResponseData toKafka(KafkaCall call, FetchRequestData request, Fetched fetched) {
         short version = call.version();
-        FetchResponseData response = new FetchResponseData().setThrottleTimeMs(fetched.getThrottleTimeMs());
-        Iterator<FetchedPartition> results = fetched.getPartitionsList().iterator();
+        FetchResponseData response =
+                new FetchResponseData().setThrottleTimeMs(fetched.message().getThrottleTimeMs());
+        int position = 0;
         for (var topic : request.topics()) {
             FetchableTopicResponse partitions =
                     new FetchableTopicResponse().setTopic(topic.topic()).setTopicId(topic.topicId());
             response.responses().add(partitions);
             for (var wanted : topic.partitions()) {
-                FetchedPartition result = results.next();
+                LentRecords lent = fetched.lentRecords(position);
+                FetchedPartition result = fetched.message().getPartitions(position++);
                 Errors error = DataErrors.fetch(result.getError(), version);
                 if (error == Errors.UNKNOWN_TOPIC_ID && isVisible(call, topic.topicId())) {
                     error = Errors.UNKNOWN_TOPIC_OR_PARTITION;
@@ -271,8 +285,11 @@ final class FetchApi {
                 }
                 PartitionData partition = partition(result, error)
                         .setPartitionIndex(wanted.partition())
-                        .setRecords(new StoredBatches(
-                                EmptyBatches.toKafka(result.getBatches(), wanted.fetchOffset(), version)));
+                        .setRecords(
+                                lent != null
+                                        ? lent
+                                        : new StoredBatches(EmptyBatches.toKafka(
+                                                result.getBatches(), wanted.fetchOffset(), version)));
                 if (error == Errors.NONE) {
                     partition.setAbortedTransactions(
                             Calls.readsCommitted(request.isolationLevel()) ? aborted(result) : null);

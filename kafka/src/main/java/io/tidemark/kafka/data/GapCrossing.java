@@ -26,7 +26,8 @@ final class GapCrossing {
 
     /** The request that continues behind each result that has only empty batches; null if the response should be sent. */
     @Nullable
-    FetchRequest next(FetchRequest request, FetchResponse response, int waitLeftMs) {
+    FetchRequest next(FetchRequest request, Fetched fetched, int waitLeftMs) {
+        FetchResponse response = fetched.message();
         FetchRequest.Builder next = null;
         boolean hasMore = false;
         boolean mayWait = waitLeftMs > 0 && response.getThrottleTimeMs() == 0;
@@ -34,7 +35,7 @@ final class GapCrossing {
             FetchedPartition result = response.getPartitions(i);
             ByteString last = EmptyBatches.lastIfAllEmpty(result.getBatches());
             if (last == null) {
-                mayWait &= isIdle(result);
+                mayWait &= isIdle(fetched, i);
                 continue;
             }
             long endOffset = RecordBatch.endOffset(last.asReadOnlyByteBuffer());
@@ -50,21 +51,22 @@ final class GapCrossing {
     }
 
     /** The last response, with the empty batch that was passed for each partition that has nothing behind it. */
-    FetchResponse finish(FetchResponse response) {
+    Fetched finish(Fetched fetched) {
         if (passed.isEmpty()) {
-            return response;
+            return fetched;
         }
-        FetchResponse.Builder complete = response.toBuilder();
+        FetchResponse.Builder complete = fetched.message().toBuilder();
         passed.forEach((i, last) -> {
-            if (isIdle(response.getPartitions(i))) {
+            if (isIdle(fetched, i)) {
                 complete.getPartitionsBuilder(i).setBatches(last);
             }
         });
-        return complete.build();
+        return new Fetched(complete.build(), fetched.lender());
     }
 
-    private static boolean isIdle(FetchedPartition result) {
-        return result.getBatches().isEmpty()
+    private static boolean isIdle(Fetched fetched, int position) {
+        FetchedPartition result = fetched.message().getPartitions(position);
+        return !fetched.hasBatches(position)
                 && result.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED
                 && !result.hasPreferredReplica();
     }

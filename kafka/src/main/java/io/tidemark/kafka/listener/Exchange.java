@@ -2,7 +2,7 @@
 package io.tidemark.kafka.listener;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RejectedRequestException;
@@ -98,7 +98,7 @@ final class Exchange implements KafkaCall {
 
     /** Encodes the response and drops its objects; null if the request has no response. */
     @Nullable
-    ByteBuf takeResponse(long limitBytes, ByteBufAllocator allocator) {
+    ByteBuf takeResponse(long limitBytes, Channel channel) {
         ApiMessage response;
         try {
             response = outcome.join();
@@ -108,7 +108,7 @@ final class Exchange implements KafkaCall {
         outcome = new CompletableFuture<>();
         connection.errors().count(key, response);
         connection.requestPause().onResponse(context, key, version, response);
-        return silent ? null : WireCodec.encode(correlationId, version, response, limitBytes, allocator);
+        return silent ? null : WireCodec.encode(correlationId, version, response, limitBytes, channel);
     }
 
     private ApiMessage errorResponse(Throwable failure) {

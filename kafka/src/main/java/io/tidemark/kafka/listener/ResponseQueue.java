@@ -63,7 +63,7 @@ final class ResponseQueue {
             // A fetch holds its own budget until it ends.
             boolean budgeted = exchange.key() == ApiKeys.FETCH;
             ByteBuf frame = exchange.takeResponse(
-                    budgeted ? Integer.MAX_VALUE : memory.limits().messageObjectBytes(), channel.alloc());
+                    budgeted ? Integer.MAX_VALUE : memory.limits().messageObjectBytes(), channel);
             handling.remove();
             requestBytes -= exchange.sizeBytes();
             // A failed Produce request still holds the budget of its frame.

@@ -2,11 +2,13 @@
 package io.tidemark.kafka.listener;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.StoredBatches;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.function.Consumer;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
@@ -14,6 +16,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.protocol.Writable;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -73,8 +76,7 @@ final class WireCodec {
     }
 
     /** The response's frame, with its length prefix. */
-    static ByteBuf encode(
-            int correlationId, short version, ApiMessage body, long limitBytes, ByteBufAllocator allocator) {
+    static ByteBuf encode(int correlationId, short version, ApiMessage body, long limitBytes, Channel channel) {
         ApiKeys key = ApiKeys.forId(body.apiKey());
         ResponseHeaderData header = new ResponseHeaderData().setCorrelationId(correlationId);
         short headerVersion = key.responseHeaderVersion(version);
@@ -82,12 +84,19 @@ final class WireCodec {
         int size = header.size(cache, headerVersion) + body.size(cache, version);
         checkSize(key, Integer.toUnsignedLong(size), limitBytes);
         int frameBytes = Integer.BYTES + size;
-        ByteBuf frame = allocator.ioBuffer(frameBytes, frameBytes);
-        try {
-            FrameWriter out = new FrameWriter(frame.nioBuffer(0, frameBytes));
+        Consumer<Writable> content = out -> {
             out.writeInt(size);
             header.write(out, cache, headerVersion);
             body.write(out, cache, version);
+        };
+        ByteBuf lent =
+                body instanceof FetchResponseData fetched ? LentFrame.of(fetched, frameBytes, content, channel) : null;
+        if (lent != null) {
+            return lent;
+        }
+        ByteBuf frame = channel.alloc().ioBuffer(frameBytes, frameBytes);
+        try {
+            content.accept(new FrameWriter(frame.nioBuffer(0, frameBytes)));
             return frame.writerIndex(frameBytes);
         } catch (RuntimeException failed) {
             frame.release();
