@@ -5,6 +5,7 @@ import io.tidemark.engine.log.LargestTimestamp;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.OffsetOutOfRangeException;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.PinnedBatches;
 import io.tidemark.engine.log.TimestampedOffset;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.MarkerIndex;
@@ -56,8 +57,13 @@ final class HostReads {
     }
 
     void onAppended(ByteBuffer batch, long stamp, long endOffset) {
-        recent.add(batch, stamp);
-        shard.onBatchKept(batch.remaining());
+        if (batch.remaining() < PinnedBatches.MIN_BYTES) {
+            recent.add(batch, stamp);
+            shard.onBatchKept(batch.remaining());
+        } else {
+            // Readers get it from the mapping without a copy, but would each copy it from the heap.
+            recent.forget();
+        }
         appendedBytes += batch.remaining();
         if (appendedBytes >= HOT_BYTES) {
             hotFromOffset = nextHotFromOffset;
