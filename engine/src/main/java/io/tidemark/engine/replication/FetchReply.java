@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param logEndOffset leader's log end offset
  * @param diverging where the logs diverge; null when they agree
  * @param producers the producer state below the reset offset if the follower must reset its log; otherwise empty
- * @param batches complete batches, CRC checked; the core takes ownership
+ * @param batches complete batches, CRC checked. Their memory may be reused once the effects of this input are executed.
  * @param stamps the arrival stamp of each batch; empty from an older leader
  * @param arrivalFloorMs the floor to adopt; 0 for none
  */
@@ -55,6 +55,25 @@ public record FetchReply(
                 batches,
                 List.of(),
                 0);
+    }
+
+    /** The same response with a copy of its batches, which the core can keep. */
+    FetchReply detached() {
+        ByteBuffer copy = ByteBuffer.allocate(batches.remaining())
+                .put(batches.duplicate())
+                .flip();
+        return new FetchReply(
+                fetchId,
+                error,
+                leaderEpoch,
+                highWatermark,
+                logStartOffset,
+                logEndOffset,
+                diverging,
+                producers,
+                copy,
+                stamps,
+                arrivalFloorMs);
     }
 
     /**

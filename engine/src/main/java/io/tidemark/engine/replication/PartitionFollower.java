@@ -259,7 +259,7 @@ final class PartitionFollower {
             batches.set(0, CompactedBatches.clip(batches.get(0), log.nextOffset()));
         }
         if (beginsWithin(batches)) {
-            awaitingRestart = reply;
+            awaitingRestart = reply.detached();
             ProducerStates known = log.producers();
             log.restart(RecordBatch.baseOffset(batches.get(0)), known.isWhole() ? known.snapshots() : null, out);
             return;

@@ -14,6 +14,7 @@ import io.tidemark.v1.RememberedProducer;
 import io.tidemark.v1.ReplicaFetchPartition;
 import io.tidemark.v1.ReplicaFetchedPartition;
 import io.tidemark.wire.FieldBytes;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -75,6 +76,11 @@ public final class ReplicaWire {
 
     /** A leader's response as the follower's core takes it; the batches are not copied. */
     public static FetchReply toReply(ReplicaFetchedPartition answer) {
+        return toReply(answer, FieldBytes.inPlace(answer.getBatches()));
+    }
+
+    /** As {@link #toReply(ReplicaFetchedPartition)}, with batches that travelled beside the message. */
+    public static FetchReply toReply(ReplicaFetchedPartition answer, ByteBuffer batches) {
         FetchReply.Diverging diverging = answer.hasDivergingEpoch()
                 ? new FetchReply.Diverging(
                         answer.getDivergingEpoch().getLeaderEpoch(),
@@ -89,7 +95,7 @@ public final class ReplicaWire {
                 answer.getLogEndOffset(),
                 diverging,
                 fromWire(answer.getProducersList()),
-                FieldBytes.inPlace(answer.getBatches()),
+                batches,
                 answer.getArrivalStampsList(),
                 answer.getArrivalFloorMs());
     }

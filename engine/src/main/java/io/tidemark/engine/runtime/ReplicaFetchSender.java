@@ -22,7 +22,7 @@ public interface ReplicaFetchSender {
 
     /** Receives a stream's events in order, on the transport's thread. */
     interface Listener {
-        /** One partition's fetch was answered. */
+        /** One partition's fetch was answered. Its batches are valid until the task of the next {@link #afterReplies} runs. */
         void onReply(PartitionKey key, FetchReply reply);
 
         /** Runs {@code task}, on any thread, once the partition has consumed the replies delivered so far. */

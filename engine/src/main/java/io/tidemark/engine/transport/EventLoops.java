@@ -19,6 +19,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
+import io.tidemark.engine.memory.BatchBuffers;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.runtime.Helpers;
@@ -52,6 +53,7 @@ public final class EventLoops implements Helpers, AutoCloseable {
     private final boolean epoll = Epoll.isAvailable();
     private final EventLoopGroup accepting = group("tidemark-accept", 1);
     private final NodeMemory memory;
+    private final BatchBuffers batchBuffers;
     private final @Nullable NodeTls tls;
     private final ConnectionLimits connections;
     private final EventLoopGroup serving;
@@ -76,6 +78,7 @@ public final class EventLoops implements Helpers, AutoCloseable {
     public EventLoops(int servingThreads, NodeMemory memory, @Nullable NodeTls tls) {
         this.tls = tls;
         this.memory = memory;
+        batchBuffers = new BatchBuffers(memory.limits());
         connections = new ConnectionLimits(memory.limits(), tls != null);
         serving = group("tidemark-net", servingThreads);
         kafka = new KafkaRoute(serving);
@@ -135,6 +138,11 @@ public final class EventLoops implements Helpers, AutoCloseable {
     /** The node's budgets. */
     public NodeMemory memory() {
         return memory;
+    }
+
+    /** The direct memory into which these threads receive large batches. */
+    public BatchBuffers batchBuffers() {
+        return batchBuffers;
     }
 
     @SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 pins, has only these event loop groups.

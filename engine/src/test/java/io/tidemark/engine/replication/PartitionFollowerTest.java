@@ -168,6 +168,19 @@ class PartitionFollowerTest {
         }
 
         @Test
+        void batchesThatWaitForTheResetSurviveTheReuseOfTheirBuffer() {
+            follower.replyOutOfRange(1, 30, 40);
+            follower.truncated(30, 30);
+            ByteBuffer received = Batches.stored(28, 4, 1);
+            follower.reply(new FetchReply(2, null, 1, 0, 0, 1_000, null, List.of(), received));
+
+            received.put(0, new byte[received.remaining()]);
+
+            assertThat(follower.truncated(28, 28))
+                    .contains(new Effect.AppendBatch(28, 32, 28, Batches.stored(28, 4, 1)));
+        }
+
+        @Test
         void anEmptyLogWithoutProducerStateRequestsItAndResetsInPlace() {
             ProducerStates lost = new ProducerStates().asPartOfAll();
             ReplicaFixture cut = ReplicaFixture.over(new RecoveredLog(30, 30, 30, 30, new EpochHistory(), lost));
