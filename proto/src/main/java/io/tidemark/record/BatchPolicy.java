@@ -119,7 +119,10 @@ public record BatchPolicy(
         GrowingBytes stored = new GrowingBytes(FIRST_CAPACITY_BYTES);
         stored.write(batch.slice(batch.position(), RecordBatch.HEADER_BYTES));
         if (from == Compression.NONE) {
-            Compressor.compress(to, sent.array(), sent.arrayOffset() + sent.position(), sent.remaining(), stored);
+            ByteBuffer plain = sent.hasArray()
+                    ? sent
+                    : ByteBuffer.allocate(sent.remaining()).put(sent).flip();
+            Compressor.compress(to, plain.array(), plain.arrayOffset() + plain.position(), plain.remaining(), stored);
         } else {
             // No budget covers this memory, and a small batch can expand to many times the limit.
             try (Decompressor plain = Decompressor.open(from, sent, BatchRecords.DECOMPRESSED_MAX_BYTES)) {

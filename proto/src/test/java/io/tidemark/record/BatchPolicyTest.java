@@ -43,6 +43,12 @@ class BatchPolicyTest {
                 assertThat(BatchValidator.validate(stored, MAX_BYTES, true)).isNull();
                 assertThat(store(stored, Compression.NONE)).isEqualTo(batch(Compression.NONE, 3, valueBytes));
                 assertThat(BatchSubset.isSubset(stored, sent)).isTrue();
+                ByteBuffer direct = ByteBuffer.allocateDirect(sent.remaining())
+                        .put(sent.duplicate())
+                        .flip();
+                assertThat(BatchValidator.admit(direct, MAX_BYTES, MAX_BYTES, false))
+                        .isNull();
+                assertThat(store(direct, codec)).isEqualTo(stored);
             }
         }
     }

@@ -8,7 +8,6 @@ import io.tidemark.record.CorruptBatchException;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ProduceRequest;
 import io.tidemark.wire.BatchErrors;
-import io.tidemark.wire.FieldBytes;
 import io.tidemark.wire.ProtoRecords;
 import java.nio.ByteBuffer;
 import java.util.function.LongSupplier;
@@ -39,8 +38,8 @@ final class BatchDecoder {
     }
 
     /** As the other, and applies the topic's policy to a valid batch. */
-    Decoded decode(ProduceRequest request, int maxBytes, boolean needsKeys, BatchPolicy policy) {
-        Decoded valid = decode(request, maxBytes, needsKeys);
+    Decoded decode(ProduceRequest request, ByteBuffer sent, int maxBytes, boolean needsKeys, BatchPolicy policy) {
+        Decoded valid = decode(request, sent, maxBytes, needsKeys);
         try {
             return valid.batch == null ? valid : outcome(policy.apply(valid.batch, wallMs.getAsLong(), maxBytes), null);
         } catch (CorruptBatchException violation) {
@@ -50,18 +49,19 @@ final class BatchDecoder {
         }
     }
 
-    /** @param needsKeys whether the topic is compacted, so that a record without a key has no place in it */
-    Decoded decode(ProduceRequest request, int maxBytes, boolean needsKeys) {
-        boolean hasBatch = !request.getBatch().isEmpty();
+    /**
+     * @param sent the request's batch; empty if it has none
+     * @param needsKeys whether the topic is compacted, so that a record without a key has no place in it
+     */
+    private Decoded decode(ProduceRequest request, ByteBuffer sent, int maxBytes, boolean needsKeys) {
+        boolean hasBatch = sent.hasRemaining();
         if (hasBatch == (request.getRecordsCount() > 0)) {
             return Decoded.refused(
                     ErrorCode.ERROR_CODE_INVALID_REQUEST,
                     hasBatch ? "set either batch or records, not both" : "the request has neither a batch nor records");
         }
         try {
-            return hasBatch
-                    ? admit(FieldBytes.inPlace(request.getBatch()), maxBytes, needsKeys)
-                    : encode(request, maxBytes, needsKeys);
+            return hasBatch ? admit(sent, maxBytes, needsKeys) : encode(request, maxBytes, needsKeys);
         } catch (CorruptBatchException illegal) {
             return refused(illegal.fault());
         } catch (LinkageError unloadable) {

@@ -2,6 +2,7 @@
 package io.tidemark.engine.request;
 
 import io.tidemark.engine.memory.MemoryPool;
+import io.tidemark.engine.memory.PooledBytes;
 import io.tidemark.engine.replication.ProduceInput;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.HostInput;
@@ -20,6 +21,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.InitProducerIdResponse;
 import io.tidemark.v1.ProduceRequest;
 import io.tidemark.v1.ProduceResponse;
+import io.tidemark.wire.FieldBytes;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.OptionalInt;
@@ -81,8 +83,20 @@ public final class ProduceRequests {
      */
     public void produce(
             RequestContext context, ProduceRequest request, Runnable delaying, Consumer<ProduceResponse> answer) {
+        produce(context, new Write(request, null), delaying, answer);
+    }
+
+    /**
+     * A request whose batch may travel beside it.
+     *
+     * @param batch replaces the request's, unless it is null. The caller holds it until its call returns.
+     */
+    public record Write(ProduceRequest request, @Nullable PooledBytes batch) {}
+
+    /** As {@link #produce(RequestContext, ProduceRequest, Runnable, Consumer)}. */
+    public void produce(RequestContext context, Write write, Runnable delaying, Consumer<ProduceResponse> answer) {
         if (!quota.mayDelay(context)) {
-            produceUnpaced(context, request, answer);
+            produceUnpaced(context, write, leaderEpoch -> false, answer);
             return;
         }
         long arrivalMs = quota.nowMs();
@@ -105,7 +119,7 @@ public final class ProduceRequests {
                     .setThrottleTimeMs(throttleMs)
                     .build());
         } else {
-            produceUnpaced(context, request, paced);
+            produceUnpaced(context, write, leaderEpoch -> false, paced);
         }
     }
 
@@ -129,7 +143,13 @@ public final class ProduceRequests {
      */
     public void produceUnpaced(
             RequestContext context, ProduceRequest request, IntPredicate mayResume, Consumer<ProduceResponse> answer) {
-        write(context, resolve(context, request), request, mayResume, answer);
+        produceUnpaced(context, new Write(request, null), mayResume, answer);
+    }
+
+    /** As {@link #produceUnpaced(RequestContext, ProduceRequest, IntPredicate, Consumer)}. */
+    public void produceUnpaced(
+            RequestContext context, Write write, IntPredicate mayResume, Consumer<ProduceResponse> answer) {
+        write(context, resolve(context, write.request), write, mayResume, answer);
     }
 
     /**
@@ -150,7 +170,17 @@ public final class ProduceRequests {
             int brokerId,
             IntPredicate mayResume,
             Consumer<ProduceResponse> answer) {
-        TopicAccess.Resolved target = resolve(context, request);
+        return produceUnlessOpening(context, new Write(request, null), brokerId, mayResume, answer);
+    }
+
+    /** As {@link #produceUnlessOpening(RequestContext, ProduceRequest, int, IntPredicate, Consumer)}. */
+    public boolean produceUnlessOpening(
+            RequestContext context,
+            Write write,
+            int brokerId,
+            IntPredicate mayResume,
+            Consumer<ProduceResponse> answer) {
+        TopicAccess.Resolved target = resolve(context, write.request);
         TopicImage topic = target.topic();
         PartitionKey key = target.key();
         if (topic != null
@@ -159,7 +189,7 @@ public final class ProduceRequests {
                 && topic.partitions().get(key.partition()).leader() == brokerId) {
             return false;
         }
-        write(context, target, request, mayResume, answer);
+        write(context, target, write, mayResume, answer);
         return true;
     }
 
@@ -180,9 +210,10 @@ public final class ProduceRequests {
     private void write(
             RequestContext context,
             TopicAccess.Resolved target,
-            ProduceRequest request,
+            Write write,
             IntPredicate mayResume,
             Consumer<ProduceResponse> answer) {
+        ProduceRequest request = write.request;
         TopicImage topic = target.topic();
         PartitionKey key = target.key();
         if (topic == null || key == null) {
@@ -196,6 +227,7 @@ public final class ProduceRequests {
         }
         BatchDecoder.Decoded decoded = decoder.decode(
                 request,
+                write.batch == null ? FieldBytes.inPlace(request.getBatch()) : write.batch.bytes(),
                 settings.maxMessageBytes(topic),
                 settings.compaction(topic) != null,
                 settings.batchPolicy(topic, context.listener().equals(BrokerListeners.KAFKA)));
@@ -223,8 +255,11 @@ public final class ProduceRequests {
         path.metrics().produced(batch.remaining());
         Consumer<ProduceResponse> charged = charge(context, batch.remaining(), answer);
         ProduceCall call = new ProduceCall(key, batch, topics.seenBy(context), path.metrics(), lease, charged);
+        if (write.batch != null) {
+            call.hold(write.batch, path.directory().shardFor(key));
+        }
         if (!submit(context, topic, key, request, mayResume, call)) {
-            lease.release();
+            call.release();
             overloaded(charged, DataPath.SHARD_FULL);
         }
     }
@@ -279,10 +314,10 @@ public final class ProduceRequests {
         };
     }
 
-    /** A batch keeps the whole array of its message alive. */
+    /** A batch on the heap keeps the whole array of its message alive. */
     @SuppressWarnings("ByteBufferBackingArray")
     private static long retainedBytes(ByteBuffer batch) {
-        return batch.array().length;
+        return batch.hasArray() ? batch.array().length : batch.remaining();
     }
 
     private boolean submit(

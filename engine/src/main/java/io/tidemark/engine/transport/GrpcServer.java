@@ -130,14 +130,15 @@ public final class GrpcServer implements AutoCloseable {
         List<BindableService> all = new ArrayList<>(services.direct());
         all.addAll(services.pooled());
         all.addAll(List.of(health.getHealthService(), ProtoReflectionServiceV1.newInstance(), legacyReflection()));
-        all.forEach(service ->
-                builder.addService(bounded(service.bindService(), loops.memory().limits())));
+        all.forEach(service -> builder.addService(PooledWrites.receiveInto(
+                loops.batchBuffers(),
+                bounded(service.bindService(), loops.memory().limits()))));
         Set<String> pooledNames = new HashSet<>();
         services.pooled()
                 .forEach(service -> pooledNames.add(
                         service.bindService().getServiceDescriptor().getName()));
         services.observers().forEach(builder::intercept);
-        builder.intercept(new LendingCalls());
+        builder.intercept(new LendingCalls()).intercept(new PooledWrites());
         builder.callExecutor(new ExecutorChoice(pooledNames, pool));
         try {
             return new GrpcServer(builder.build().start(), health, pool);

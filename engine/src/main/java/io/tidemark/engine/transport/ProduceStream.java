@@ -3,6 +3,7 @@ package io.tidemark.engine.transport;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.tidemark.engine.memory.PooledBytes;
 import io.tidemark.engine.request.ProduceRequests;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.v1.ProduceResponse;
@@ -44,10 +45,13 @@ final class ProduceStream implements StreamObserver<ProduceStreamRequest> {
 
     @Override
     public void onNext(ProduceStreamRequest message) {
-        int sizeBytes = message.getSerializedSize() + ProduceRequests.WRITE_OVERHEAD_BYTES;
+        PooledBytes batch = PooledWrites.currentBatch();
+        int sizeBytes = message.getSerializedSize()
+                + (batch == null ? 0 : batch.sizeBytes())
+                + ProduceRequests.WRITE_OVERHEAD_BYTES;
         Write write = new Write(message.getSequence(), sizeBytes);
         begin(sizeBytes);
-        writes.produce(context, message.getProduce(), write, write);
+        writes.produce(context, new ProduceRequests.Write(message.getProduce(), batch), write, write);
     }
 
     /** A write whose response is delayed by a quota leaves the window: a paused stream would hold receive budget. */

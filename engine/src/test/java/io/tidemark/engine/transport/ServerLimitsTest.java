@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.Futures;
+import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -18,11 +19,13 @@ import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.tidemark.engine.log.TestBatches;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.runtime.SteppedBroker;
 import io.tidemark.record.Compression;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.tls.NodeTls;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchPartition;
@@ -36,11 +39,13 @@ import io.tidemark.v1.ProduceRequest;
 import io.tidemark.v1.ProduceResponse;
 import io.tidemark.v1.ProduceServiceGrpc;
 import io.tidemark.v1.ProduceStreamRequest;
+import io.tidemark.v1.ProduceStreamResponse;
 import io.tidemark.wire.ConnectionKind;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,6 +53,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -103,6 +109,7 @@ class ServerLimitsTest {
         server.close();
         loops.close();
         broker.close();
+        assertThat(loops.batchBuffers().usedBytes()).isZero();
     }
 
     private ManagedChannel connect(ConnectionKind kind) {
@@ -193,6 +200,58 @@ class ServerLimitsTest {
         }
 
         assertThat(writes).allMatch(write -> result(write).getError() == ErrorCode.ERROR_CODE_UNSPECIFIED);
+    }
+
+    /** The pool for batches has 512 KiB, so some of these use the heap and the others reuse memory. */
+    @Test
+    void largeBatchesOfAStreamAreStoredAsSentAndRefusedOnesFreeTheirMemory() {
+        List<ProduceStreamResponse> responses = new CopyOnWriteArrayList<>();
+        var call = connect(ConnectionKind.CLIENT)
+                .newCall(ProduceServiceGrpc.getProduceStreamMethod(), CallOptions.DEFAULT);
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onMessage(ProduceStreamResponse response) {
+                        responses.add(response);
+                    }
+                },
+                new Metadata());
+        call.request(Integer.MAX_VALUE);
+        List<ByteString> sent = new ArrayList<>();
+        for (int i = 0; i < 12; i++) {
+            ByteBuffer batch = TestBatches.batch(0, 1, i, 1000, 70_000 + 15_000 * i);
+            if (i % 4 == 3) {
+                batch.put(1_000, (byte) ~batch.get(1_000));
+            } else {
+                sent.add(ByteString.copyFrom(batch.duplicate()).substring(RecordBatch.CRC_COVERAGE_START));
+            }
+            call.sendMessage(ProduceStreamRequest.newBuilder()
+                    .setSequence(i)
+                    .setProduce(ProduceRequest.newBuilder().setTopic("orders").setBatch(ByteString.copyFrom(batch)))
+                    .build());
+            while (i == 0 && loops.batchBuffers().usedBytes() == 0) {
+                // The shard does not run meanwhile, so the first batch stays in the pool.
+                assertThat(Thread.interrupted()).as("timed out").isFalse();
+                LockSupport.parkNanos(200_000);
+            }
+        }
+        await(() -> responses.size() == 12 && loops.batchBuffers().usedBytes() == 0);
+
+        assertThat(responses)
+                .allMatch(each -> (each.getProduce().getError() == ErrorCode.ERROR_CODE_UNSPECIFIED)
+                        == (each.getSequence() % 4 != 3));
+        var reader = FetchServiceGrpc.newFutureStub(connect(ConnectionKind.CLIENT));
+        for (int offset = 0; offset < sent.size(); offset++) {
+            FetchRequest.Builder fetch = FetchRequest.newBuilder();
+            fetch.addPartitionsBuilder()
+                    .setTopic("orders")
+                    .setFetchOffset(offset)
+                    .setMaxBytes(1);
+            ByteString stored =
+                    result(reader.fetch(fetch.build())).getPartitions(0).getBatches();
+            assertThat(stored.substring(RecordBatch.CRC_COVERAGE_START).toByteArray())
+                    .isEqualTo(sent.get(offset).toByteArray());
+        }
     }
 
     @Test
