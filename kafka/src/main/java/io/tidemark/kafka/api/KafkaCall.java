@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.kafka.api;
 
+import io.tidemark.engine.memory.PooledBytes;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.metadata.image.BrokerListeners;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** One request on a Kafka connection. Thread-safe unless a method states otherwise. */
 public interface KafkaCall {
@@ -46,6 +48,14 @@ public interface KafkaCall {
      * connection closes. Only for the connection's thread.
      */
     void overlap();
+
+    /**
+     * The pooled memory that the batches of a Produce request lie in; null if they are on the heap. Read it in the handler. The
+     * call's own hold ends with {@link #overlap} or with the connection.
+     */
+    default @Nullable PooledBytes pooledFrame() {
+        return null;
+    }
 
     /** Sends no response to this request, as for acks=0. If the handler fails, the connection closes. */
     void omitResponse();

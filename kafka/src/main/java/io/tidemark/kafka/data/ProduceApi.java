@@ -4,6 +4,8 @@ package io.tidemark.kafka.data;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.engine.memory.BatchBuffers;
+import io.tidemark.engine.memory.PooledBytes;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.Permission;
@@ -117,7 +119,7 @@ final class ProduceApi {
 
     /** The engine keeps, and charges, the whole array of a batch. So only a batch that fills most of its frame stays there. */
     private static ByteString detach(ByteBuffer batch) {
-        return batch.remaining() > batch.array().length / 4 * 3
+        return batch.hasArray() && batch.remaining() > batch.array().length / 4 * 3
                 ? UnsafeByteOperations.unsafeWrap(
                         batch.array(), batch.arrayOffset() + batch.position(), batch.remaining())
                 : ByteString.copyFrom(batch.duplicate());
@@ -143,6 +145,7 @@ final class ProduceApi {
         private final int timeoutMs;
         private final long startMs = clock.monotonicMs();
         private final RefusedSequences refused;
+        private final @Nullable PooledBytes frame;
         private final Deque<Write> unsent = new ArrayDeque<>();
         private final ProduceResponseData response = new ProduceResponseData();
         private final CompletableFuture<ProduceResponseData> done = new CompletableFuture<>();
@@ -155,6 +158,7 @@ final class ProduceApi {
 
         Submission(KafkaCall call, Acks acks, int timeoutMs) {
             this.call = call;
+            this.frame = call.pooledFrame();
             this.acks = acks;
             this.timeoutMs = timeoutMs;
             this.refused = call.connectionState(
@@ -192,7 +196,20 @@ final class ProduceApi {
             return done;
         }
 
+        /** Holds the frame meanwhile, because the connection can close during a submission. */
         private void submitAll(long backOffMs) {
+            if (frame == null) {
+                submitUnsent(backOffMs);
+            } else if (frame.retain()) {
+                try {
+                    submitUnsent(backOffMs);
+                } finally {
+                    frame.release();
+                }
+            }
+        }
+
+        private void submitUnsent(long backOffMs) {
             long delayMs = backOffMs;
             long turnEndMs = clock.monotonicMs() + TURN_MS;
             while (!unsent.isEmpty()) {
@@ -227,7 +244,8 @@ final class ProduceApi {
             // first.
             ApiError refusal = BatchErrors.refusal(write.batch(), call.version(), hasValidAcks);
             CompletableFuture<ProduceResponse> outcome = new CompletableFuture<>();
-            ProduceRequest request = toEngine(write, leftMs, refusal == null);
+            ProduceRequests.Write submitted = toEngine(write, leftMs, refusal == null);
+            ProduceRequest request = submitted.request();
             // In transaction version 2 each transaction starts at sequence 0, and an open one is never forgotten.
             boolean startsAtZero = !request.getTransactionalId().isEmpty() && !request.getPartitionAdded();
             IntPredicate mayResume = leaderEpoch -> sequence != null
@@ -237,8 +255,9 @@ final class ProduceApi {
                             sequence,
                             leaderEpoch > 0 && path.image().get().brokers().size() > 1);
             if (leftMs <= Math.max(0, timeoutMs - OPENING_WAIT_MS)) {
-                writes.produceUnpaced(call.context(), request, mayResume, outcome::complete);
-            } else if (!writes.produceUnlessOpening(call.context(), request, brokerId, mayResume, outcome::complete)) {
+                writes.produceUnpaced(call.context(), submitted, mayResume, outcome::complete);
+            } else if (!writes.produceUnlessOpening(
+                    call.context(), submitted, brokerId, mayResume, outcome::complete)) {
                 return false;
             }
             if (leftMs > 0 && outcome.isDone() && outcome.join().getError() == ErrorCode.ERROR_CODE_OVERLOADED) {
@@ -264,19 +283,22 @@ final class ProduceApi {
         }
 
         /** A transactional batch is replicated before its response whatever its acks, or a commit could lose it. */
-        private ProduceRequest toEngine(Write write, long leftMs, boolean withBatch) {
+        private ProduceRequests.Write toEngine(Write write, long leftMs, boolean withBatch) {
+            PooledBytes beside = withBatch && frame != null && write.batch().remaining() >= BatchBuffers.MIN_BYTES
+                    ? frame.part(write.batch())
+                    : null;
             ProduceRequest.Builder request = ProduceRequest.newBuilder()
                     .setTopic(write.partition().topic())
                     .setPartition(write.partition().partition())
                     .setAcks(acks)
                     .setTimeoutMs((int) Math.max(1, leftMs))
-                    .setBatch(withBatch ? detach(write.batch()) : ByteString.EMPTY);
+                    .setBatch(withBatch && beside == null ? detach(write.batch()) : ByteString.EMPTY);
             if (withBatch && isTransactional(write.batch())) {
                 request.setTransactionalId(transactionalId)
                         .setPartitionAdded(call.version() < ADDS_PARTITION_VERSION)
                         .setAcks(Acks.ACKS_ALL);
             }
-            return request.build();
+            return new ProduceRequests.Write(request.build(), beside);
         }
 
         /** The error that replaces the engine's, if any. Also lists the records that the topic refuses (KIP-467). */

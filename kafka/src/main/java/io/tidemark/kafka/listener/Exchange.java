@@ -4,6 +4,7 @@ package io.tidemark.kafka.listener;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.tidemark.engine.memory.MemoryPool;
+import io.tidemark.engine.memory.PooledBytes;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RejectedRequestException;
 import io.tidemark.engine.request.RequestContext;
@@ -45,6 +46,9 @@ final class Exchange implements KafkaCall {
     /** Kept for an error response, until the request overlaps with the next. */
     private @Nullable ByteBuffer bodyBytes;
 
+    /** The memory of {@link #bodyBytes}, unless that is on the heap. */
+    private @Nullable PooledBytes pooled;
+
     private volatile boolean silent;
     private volatile boolean ended;
 
@@ -67,6 +71,24 @@ final class Exchange implements KafkaCall {
                 BrokerListeners.KAFKA,
                 peer,
                 Objects.requireNonNullElse(request.header().clientId(), ""));
+    }
+
+    /** Takes over the hold on the request's frame. */
+    void hold(@Nullable PooledBytes frame) {
+        pooled = frame;
+    }
+
+    private void dropBody() {
+        bodyBytes = null;
+        if (pooled != null) {
+            pooled.release();
+            pooled = null;
+        }
+    }
+
+    @Override
+    public @Nullable PooledBytes pooledFrame() {
+        return pooled;
     }
 
     void start(Supplier<CompletableFuture<? extends ApiMessage>> handler) {
@@ -130,7 +152,7 @@ final class Exchange implements KafkaCall {
             }
             ended = true;
         }
-        bodyBytes = null;
+        dropBody();
         lease.release();
         endActions.forEach(Runnable::run);
         endActions.clear();
@@ -180,7 +202,7 @@ final class Exchange implements KafkaCall {
     @Override
     public void overlap() {
         if (bodyBytes != null) {
-            bodyBytes = null;
+            dropBody();
             if (key != ApiKeys.PRODUCE) {
                 lease.release();
             }
