@@ -65,6 +65,12 @@ public final class BatchBuffers {
         used.clear(first, first + pages);
     }
 
+    /** Hands out nothing more. The garbage collector can free the block once its buffers are gone, even if this object stays. */
+    public synchronized void close() {
+        pageCount = 0;
+        block = null;
+    }
+
     /** The memory that is taken. */
     public synchronized long usedBytes() {
         return (long) used.cardinality() * PAGE_BYTES;

@@ -229,5 +229,6 @@ public final class EventLoops implements Helpers, AutoCloseable {
             endings.add(group.shutdownGracefully(0, STOP_SECONDS, TimeUnit.SECONDS));
         }
         endings.forEach(ending -> ending.awaitUninterruptibly(STOP_SECONDS, TimeUnit.SECONDS));
+        batchBuffers.close();
     }
 }
