@@ -68,6 +68,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class ServerLimitsTest {
     private final List<ManagedChannel> channels = new ArrayList<>();
+    private final List<ClientCall<?, ?>> calls = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> blocking = new CompletableFuture<>();
     private final CompletableFuture<Void> unblocked = new CompletableFuture<>();
     private final SteppedBroker broker;
@@ -105,6 +106,9 @@ class ServerLimitsTest {
     @AfterEach
     void returnsAllMemory() throws IOException {
         unblocked.complete(null);
+        // A call that the server has reset keeps its unread buffers until it is cancelled, even if its channel shuts
+        // down.
+        calls.forEach(call -> call.cancel("the test is over", null));
         channels.forEach(ManagedChannel::shutdownNow);
         server.close();
         loops.close();
@@ -156,6 +160,7 @@ class ServerLimitsTest {
                     }
                 },
                 new Metadata());
+        calls.add(call);
         return call;
     }
 
