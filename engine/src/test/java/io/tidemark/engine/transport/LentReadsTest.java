@@ -56,6 +56,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -246,6 +247,7 @@ class LentReadsTest {
     }
 
     @Test
+    @Tag("full")
     void aSlowConsumerKeepsItsBudgetAndGetsItsBytesAfterTheLogIsDeleted() {
         FetchResponse copied = copied(fetchOf(0));
         List<FetchResponse> responses = new CopyOnWriteArrayList<>();
@@ -282,6 +284,7 @@ class LentReadsTest {
     }
 
     @Test
+    @Tag("full")
     void cancelledCallsReturnTheirBudgetAndLeaveTheConnectionUsable() {
         var consumer = start(FetchServiceGrpc.getFetchMethod(), fetchOf(0, 2).build(), new ArrayList<>());
         var follower = start(ReplicaServiceGrpc.getReplicaFetchMethod(), followerFetch(), new ArrayList<>());
@@ -298,6 +301,7 @@ class LentReadsTest {
     }
 
     @Test
+    @Tag("full")
     void aFetchThatParksPinsNothing() {
         Outcome<LentResponse<FetchResponse>> outcome = new Outcome<>();
         FetchRequest request =
@@ -311,6 +315,7 @@ class LentReadsTest {
     }
 
     @Test
+    @Tag("full")
     void aSendBufferOutlastsItsFetchButNotADeletedLogForLong() {
         Borrowed borrowed = borrow(fetchOf(0));
         byte[] batches = copied(fetchOf(0)).getPartitions(0).getBatches().toByteArray();
