@@ -18,9 +18,14 @@ final class Generator {
     /** The last partition is trimmed again and again and is to be empty most of the time. */
     private static final int LAST_ONE_IN = 4;
 
+    private static final int LARGE_VALUES = 3;
+    private static final long LARGE_STEP_MS = 1_500;
+
     private final SplittableRandom random;
     private final AtomicLong nextValue;
     private final int partitionCount;
+    private long largeIntervalMs = LARGE_STEP_MS;
+    private long sinceLargeMs;
 
     Generator(long seed, AtomicLong nextValue, int partitionCount) {
         this.random = new SplittableRandom(seed);
@@ -37,6 +42,17 @@ final class Generator {
             sends.add(new Step.Sent(partition(), nextValue.getAndIncrement(), -1, Outcome.INFO));
         }
         return sends;
+    }
+
+    /** How many of an operation's values are large, at most. Such operations become rarer, so that a long run fits its disks. */
+    int largeValues(long sinceLastOperationMs) {
+        sinceLargeMs += sinceLastOperationMs;
+        if (sinceLargeMs < largeIntervalMs) {
+            return 0;
+        }
+        sinceLargeMs = random.nextLong(LARGE_STEP_MS);
+        largeIntervalMs += LARGE_STEP_MS;
+        return LARGE_VALUES;
     }
 
     /** A partition; each is twice as likely as the next, and the last one is rare. */

@@ -16,7 +16,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.apache.kafka.common.serialization.LongDeserializer;
 import org.jspecify.annotations.Nullable;
 
 /** kafka-clients, with the workload's timeouts. */
@@ -28,7 +27,7 @@ record KafkaRecordClients(WorkloadPlan plan) implements RecordClients {
     /** Connects to every leader once, so that the history does not begin with the class loading of TLS, SASL and the listener. */
     @Override
     public void warmUp() {
-        try (var consumer = new KafkaConsumer<>(config(), new ByteArrayDeserializer(), new LongDeserializer())) {
+        try (var consumer = new KafkaConsumer<>(config(), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             consumer.endOffsets(
                     plan.partitions().stream()
                             .map(partition -> new TopicPartition(plan.topic(), partition))
@@ -46,7 +45,7 @@ record KafkaRecordClients(WorkloadPlan plan) implements RecordClients {
     @Override
     public Reader reader() {
         return new KafkaReader(
-                plan.topic(), new KafkaConsumer<>(config(), new ByteArrayDeserializer(), new LongDeserializer()));
+                plan.topic(), new KafkaConsumer<>(config(), new ByteArrayDeserializer(), new ByteArrayDeserializer()));
     }
 
     private record KafkaWriter(String topic, KafkaProducer<byte[], byte[]> producer) implements Writer {
@@ -79,7 +78,7 @@ record KafkaRecordClients(WorkloadPlan plan) implements RecordClients {
         }
     }
 
-    private record KafkaReader(String topic, KafkaConsumer<byte[], Long> consumer) implements Reader {
+    private record KafkaReader(String topic, KafkaConsumer<byte[], byte[]> consumer) implements Reader {
         @Override
         public void assign(List<Integer> partitions, boolean fromBeginning) {
             consumer.assign(partitions.stream()
@@ -92,13 +91,14 @@ record KafkaRecordClients(WorkloadPlan plan) implements RecordClients {
 
         @Override
         public List<Step> poll(Duration timeout) {
-            ConsumerRecords<byte[], Long> records = consumer.poll(timeout);
+            ConsumerRecords<byte[], byte[]> records = consumer.poll(timeout);
             return records.partitions().stream()
                     .sorted(Comparator.comparingInt(TopicPartition::partition))
                     .<Step>map(partition -> new Step.Polled(
                             partition.partition(),
                             records.records(partition).stream()
-                                    .map(record -> new PollOperation.Seen(record.offset(), record.value()))
+                                    .map(record -> new PollOperation.Seen(
+                                            record.offset(), RecordValues.numberOf(record.value())))
                                     .toList()))
                     .toList();
         }

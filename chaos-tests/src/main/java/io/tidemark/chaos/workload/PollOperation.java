@@ -2,7 +2,6 @@
 package io.tidemark.chaos.workload;
 
 import io.tidemark.client.consumer.ConsumerRecord;
-import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -33,7 +32,7 @@ public record PollOperation(long index, int process, int partition, long complet
             if (value == null) {
                 throw new IllegalStateException("a record without a value at offset " + record.offset());
             }
-            return new Seen(record.offset(), ByteBuffer.wrap(value).getLong());
+            return new Seen(record.offset(), RecordValues.numberOf(value));
         }
     }
 }

@@ -3,7 +3,6 @@ package io.tidemark.chaos.workload;
 
 import io.tidemark.chaos.workload.HistoryRecorder.Invocation;
 import io.tidemark.chaos.workload.Operation.Function;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +38,7 @@ final class WritingClient implements Runnable {
             long elapsedMs = (nowNanos - lastNanos) / 1_000_000;
             boolean dies = generator.isTimeToCrash(elapsedMs, CRASH_MEAN_MS);
             lastNanos = nowNanos;
-            if (send(generator.sends(elapsedMs), dies) == Outcome.INFO) {
+            if (send(generator.sends(elapsedMs), generator.largeValues(elapsedMs), dies) == Outcome.INFO) {
                 comeBackAsAnother();
             }
             context.pause(generator.pauseNanos(pauseMeanMs));
@@ -47,13 +46,13 @@ final class WritingClient implements Runnable {
         context.abandoned().add(producer);
     }
 
-    private Outcome send(List<Step.Sent> asked, boolean dies) {
+    private Outcome send(List<Step.Sent> asked, int largeValues, boolean dies) {
         Invocation invocation = context.recorder().invoke(process, Function.SEND, List.copyOf(asked));
         List<CompletableFuture<Long>> futures = new ArrayList<>();
         for (Step.Sent send : asked) {
-            futures.add(producer.send(
-                    send.partition(),
-                    ByteBuffer.allocate(Long.BYTES).putLong(send.value()).array()));
+            byte[] value =
+                    futures.size() < largeValues ? RecordValues.large(send.value()) : RecordValues.small(send.value());
+            futures.add(producer.send(send.partition(), value));
         }
         if (dies) {
             context.recorder().complete(invocation, Outcome.INFO, List.copyOf(asked), "client died");
