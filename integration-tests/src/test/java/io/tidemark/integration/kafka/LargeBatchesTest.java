@@ -17,8 +17,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.AdminClient;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -31,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LargeBatchesTest {
     private static final String TOPIC = "large";
     private static final int RECORDS = 80;
+    private static final int WRITERS = 4;
 
     /** Its first characters are its number. */
     private static String value(int number) {
@@ -67,6 +71,50 @@ class LargeBatchesTest {
             cluster.stop(leader);
             read(cluster, kafka);
             assertThat(cluster.faults()).isEmpty();
+        }
+    }
+
+    /** The first batch of each transaction waits in the pool for its grant, while other producers reuse the memory around it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"producer", "lz4"})
+    void concurrentTransactionsAreStampedAndRecompressedWithoutMixingTheirBatches(String compression) throws Exception {
+        try (EmbeddedCluster cluster = EmbeddedCluster.builder()
+                        .brokers(2)
+                        .voters(1)
+                        .set("broker.stall.timeout.ms", "0")
+                        .set("transaction.state.log.num.partitions", "1")
+                        .start();
+                var admin = AdminClient.create(Map.of("bootstrap.servers", cluster.kafkaBootstrap()))) {
+            Map<String, String> configs = Map.of(
+                    "compression.type",
+                    compression,
+                    "message.timestamp.type",
+                    "LogAppendTime",
+                    "min.insync.replicas",
+                    "2");
+            admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 2).configs(configs)))
+                    .all()
+                    .get();
+            IntStream.range(0, WRITERS)
+                    .mapToObj(writer -> CompletableFuture.runAsync(
+                            () -> writeTransactions(cluster, writer), work -> new Thread(work).start()))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+
+            read(cluster, Map.of("isolation.level", "read_committed"));
+            assertThat(cluster.faults()).isEmpty();
+        }
+    }
+
+    private static void writeTransactions(EmbeddedCluster cluster, int writer) {
+        try (var kafka = DataClients.producer(cluster.kafkaBootstrap(), Map.of("transactional.id", "t" + writer))) {
+            kafka.initTransactions();
+            for (int i = 2 * writer; i < RECORDS; i += 2 * WRITERS) {
+                kafka.beginTransaction();
+                Future<?> unused = kafka.send(new ProducerRecord<>(TOPIC, value(i + 1)));
+                unused = kafka.send(new ProducerRecord<>(TOPIC, value(i)));
+                kafka.commitTransaction();
+            }
         }
     }
 
