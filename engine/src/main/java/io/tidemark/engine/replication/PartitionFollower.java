@@ -183,7 +183,7 @@ final class PartitionFollower {
     private void onDiverging(FetchReply reply, FetchReply.Diverging diverging, Effects out) {
         if (diverging.leaderEpoch() == FetchReply.Diverging.UNKNOWN) {
             requireNoLoss(diverging.endOffset());
-            beginAnew(diverging.endOffset(), reply, out);
+            restartLogAt(diverging.endOffset(), reply, out);
             return;
         }
         EpochHistory.End own = log.epochs().endOffsetFor(diverging.leaderEpoch(), log.logEndOffset());
@@ -215,7 +215,7 @@ final class PartitionFollower {
     }
 
     /** Resets the log to an offset. The records below it are obsolete and may differ from the leader's. */
-    private void beginAnew(long offset, FetchReply reply, Effects out) {
+    private void restartLogAt(long offset, FetchReply reply, Effects out) {
         out.emit(new Effect.Announce("resets its log to offset " + offset + ", previous log end " + log.logEndOffset()
                 + ", leader's log start " + reply.logStartOffset() + ", leader epoch "
                 + assignment.leaderEpoch()));
@@ -240,7 +240,7 @@ final class PartitionFollower {
         boolean isEmptyAboveLeader =
                 log.lastEpoch().isEmpty() && log.logEndOffset() > reply.logEndOffset() && mayLoseCommitted();
         if (isBehindLogStart || isEmptyAboveLeader) {
-            beginAnew(reply.logStartOffset(), reply, out);
+            restartLogAt(reply.logStartOffset(), reply, out);
             return;
         }
         if (!alarmed) {
