@@ -46,8 +46,8 @@ final class LeaderTransactions {
         }
     }
 
-    /** One producer's batches, the first of which asked for a grant. The produce budget bounds them. */
-    private record Parked(long requestId, Claim claim, List<ProduceInput> inputs) {}
+    /** One producer's batches, of which the one with the reply token {@code askedFor} asked for a grant. The produce budget bounds them. */
+    private record Parked(long requestId, long askedFor, Claim claim, List<ProduceInput> inputs) {}
 
     LeaderTransactions(Leadership leadership, RequestIds numbering) {
         this.leadership = leadership;
@@ -94,7 +94,7 @@ final class LeaderTransactions {
             return true;
         }
         long requestId = numbering.next();
-        parked.put(producerId, new Parked(requestId, claim, new ArrayList<>(List.of(input))));
+        parked.put(producerId, new Parked(requestId, input.replyToken(), claim, new ArrayList<>(List.of(input))));
         out.emit(new Effect.RequestGrant(requestId, producerId, claim.producerEpoch, transaction));
         return false;
     }
@@ -111,7 +111,13 @@ final class LeaderTransactions {
             return;
         }
         if (number < 0) {
-            refuse(producerId, waiting.claim::equals, ReplicaError.INVALID_TRANSACTION_STATE, nowMs, out);
+            // A batch that arrived later may belong to a transaction that has begun since, so it asks again.
+            refuse(
+                    producerId,
+                    input -> input.replyToken() == waiting.askedFor,
+                    ReplicaError.INVALID_TRANSACTION_STATE,
+                    nowMs,
+                    out);
         } else if (isAboveLastMarker(producerId, number)) {
             if (leadership.isWritable()) {
                 abortAbandoned(producerId, waiting.claim.producerEpoch, number, nowMs, out);
@@ -126,7 +132,12 @@ final class LeaderTransactions {
             }
         } else {
             // A deposed coordinator may have answered, so the producer retries.
-            refuse(producerId, waiting.claim::equals, ReplicaError.NOT_ENOUGH_REPLICAS, nowMs, out);
+            refuse(
+                    producerId,
+                    input -> Claim.of(input).equals(waiting.claim),
+                    ReplicaError.NOT_ENOUGH_REPLICAS,
+                    nowMs,
+                    out);
         }
     }
 
@@ -167,9 +178,9 @@ final class LeaderTransactions {
     }
 
     /** Refuses some of a producer's parked batches. The others start again. */
-    private void refuse(long producerId, Predicate<Claim> refused, ReplicaError error, long nowMs, Effects out) {
+    private void refuse(long producerId, Predicate<ProduceInput> refused, ReplicaError error, long nowMs, Effects out) {
         for (ProduceInput input : Objects.requireNonNull(parked.remove(producerId)).inputs) {
-            if (refused.test(Claim.of(input))) {
+            if (refused.test(input)) {
                 leadership.reject(input.replyToken(), error, false, out);
             } else {
                 resume(input, nowMs, out);
@@ -247,7 +258,7 @@ final class LeaderTransactions {
             ReplicaError error = waiting.claim.producerEpoch < marker.producerEpoch()
                     ? ReplicaError.INVALID_PRODUCER_EPOCH
                     : ReplicaError.INVALID_TRANSACTION_STATE;
-            refuse(marker.producerId(), claim -> claim.isEndedBy(marker), error, nowMs, out);
+            refuse(marker.producerId(), input -> Claim.of(input).isEndedBy(marker), error, nowMs, out);
         }
     }
 

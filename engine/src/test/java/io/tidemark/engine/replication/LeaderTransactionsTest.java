@@ -92,6 +92,19 @@ class LeaderTransactionsTest {
     }
 
     @Test
+    void theRefusalOfADelayedBatchDoesNotFailTheNextTransaction() {
+        open(0, 5);
+        end(marker(0, 5, true));
+        Effect.RequestGrant stale = asked(send(0, 7, VERSION_1));
+        send(0, 1, VERSION_1);
+
+        List<Effect> refusal = leader.grant(stale, -1);
+
+        assertThat(errors(refusal)).containsExactly(ReplicaError.INVALID_TRANSACTION_STATE);
+        append(leader.grant(all(Effect.RequestGrant.class, refusal).get(0), 6));
+    }
+
+    @Test
     void parkedBatchesFailTogetherUnwrittenAndALateGrantIsIgnored() {
         Effect.RequestGrant request = asked(send(0, 0, VERSION_2));
         send(0, 1, VERSION_2);
