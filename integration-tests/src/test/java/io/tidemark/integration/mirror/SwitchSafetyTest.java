@@ -274,9 +274,12 @@ class SwitchSafetyTest {
         east.commit("busy", "busy", 1);
         west.mirrors.create(east.spec("busy").setSyncIntervalMs(10_000).build());
         west.awaitCommitted("busy", "busy", 1);
-        east.commit("busy-idle", "busy", 1);
+        // A group counts as consuming once a synchronization has seen it move.
         east.commit("busy", "busy", 2);
         west.awaitCommitted("busy", "busy", 2);
+        east.commit("busy-idle", "busy", 1);
+        east.commit("busy", "busy", 3);
+        west.awaitCommitted("busy", "busy", 3);
 
         // Only a synchronization discovers a group, so none has run since the commit.
         assertThat(west.groups.listGroups())
