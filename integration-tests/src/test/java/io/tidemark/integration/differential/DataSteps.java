@@ -108,8 +108,7 @@ final class DataSteps {
         if (acks == 0) {
             // The only sign of an error is that the connection closes, and the refusal is forgotten with it.
             batches.keySet().forEach(partition -> refused.remove(topic + "/" + partition + "/" + producer));
-            client.send(client.caller(), request, client.version(ApiKeys.PRODUCE));
-            client.call(new ListPartitionReassignmentsRequestData().setTopics(List.of()));
+            sendWithoutResponse(request, topic, batches.keySet());
             return;
         }
 
@@ -127,6 +126,16 @@ final class DataSteps {
                 history.add(batch);
             }
         }));
+    }
+
+    /** One failed partition closes the connection and hides the outcome of the others, so their ends are compared too. */
+    private void sendWithoutResponse(ProduceRequestData request, String topic, Set<Integer> partitions) {
+        client.send(client.caller(), request, client.version(ApiKeys.PRODUCE));
+        client.call(new ListPartitionReassignmentsRequestData().setTopics(List.of()));
+        for (int partition : partitions) {
+            client.observe(
+                    "end-of-" + partition, offset(client, topic, partition, ListOffsetsRequest.LATEST_TIMESTAMP));
+        }
     }
 
     /** Marks a request that repeats sequences where DeleteRecords may have removed the original. */
