@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A Tidemark cluster of one node, with clients that are replaced at every start. */
 final class Cluster implements Site, AutoCloseable {
-    /** A busy machine must not look like a failure, and a single voter need not wait for an election. */
+    /**
+     * A busy machine must not look like a failure, and a single voter need not wait for an election. A killed node may have
+     * to wait for its old session, so the session is well below the time that a start may take.
+     */
     private static final Map<String, String> SETTINGS = Map.of(
             "offsets.topic.num.partitions",
             "1",
@@ -33,7 +36,7 @@ final class Cluster implements Site, AutoCloseable {
             "num.shards",
             "1",
             "broker.session.timeout.ms",
-            "60000",
+            "20000",
             "broker.stall.timeout.ms",
             "0",
             "quorum.election.timeout.min.ms",

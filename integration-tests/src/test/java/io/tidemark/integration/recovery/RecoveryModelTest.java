@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.assertj.core.util.Throwables;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -106,7 +107,13 @@ class RecoveryModelTest {
 
     /** Prints each failure at once, and returns their first lines. */
     private List<String> runBatch(List<Long> seeds, Function<List<Long>, List<String>> batches) {
-        List<String> reports = batches.apply(seeds);
+        List<String> reports;
+        try {
+            reports = batches.apply(seeds);
+        } catch (RuntimeException e) {
+            // The campaign fails at its end, and the other batches still run.
+            reports = List.of("batch from " + seeds.get(0) + ": " + Throwables.getStackTrace(e));
+        }
         reports.forEach(report -> System.out.println("VIOLATION " + report + "\n"));
         System.out.println("batch from " + seeds.get(0) + ": " + reports.size() + " of " + seeds.size()
                 + " failed; CPU time so far "
