@@ -52,7 +52,7 @@ public final class Scenarios {
         ProducerSettings tuned = ProducerSettings.tuned(256 * KIB, "none");
         for (Scenario scenario : List.of(
                 ThroughputScenario.of("throughput-1k", 6, KIB, usual, Variant.PLAIN),
-                new Sustained(ThroughputScenario.of("throughput-1k-sustained", 6, KIB, usual, Variant.PLAIN)),
+                sustained(ThroughputScenario.of("throughput-1k-sustained", 6, KIB, usual, Variant.PLAIN)),
                 new OwnToolScenario(),
                 ThroughputScenario.of(
                         "throughput-1k-batch-64k", 6, KIB, new ProducerSettings(64 * KIB, 5), Variant.PLAIN),
@@ -69,8 +69,8 @@ public final class Scenarios {
                 BestScenario.of("best-1k", "none"),
                 BestScenario.of("best-1k-lz4", "lz4"),
                 new MultiClientScenario("read-write", 2, 2, 12, tuned, false),
-                new Weighted(new MultiClientScenario("tuned-1k", 1, 0, 6, tuned, false)),
-                new Weighted(new MultiClientScenario("fan-out", 1, 5, 6, tuned, false)),
+                weighted(new MultiClientScenario("tuned-1k", 1, 0, 6, tuned, false)),
+                weighted(new MultiClientScenario("fan-out", 1, 5, 6, tuned, false)),
                 new LatencyScenario("latency-1k", 1_000, false),
                 new LatencyScenario("latency-10k", 10_000, false),
                 new LatencyScenario("end-to-end", 1_000, true),
@@ -95,38 +95,25 @@ public final class Scenarios {
     }
 
     /** Gets as much of a suite's time as the warm catch-up read. */
-    private record Weighted(Scenario load) implements Scenario {
-        @Override
-        public String name() {
-            return load.name();
-        }
-
-        @Override
-        public Timing timing() {
-            return Timing.shortTurns(45);
-        }
-
-        @Override
-        public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
-            return load.run(system, times);
-        }
+    private static Scenario weighted(Scenario load) {
+        return new Retimed(load, Scenario.Timing.shortTurns(45), Duration.ZERO);
     }
 
     /** Measures long enough to include the periodic fsync and the kernel's writeback, which a short turn can miss. */
-    private record Sustained(Scenario load) implements Scenario {
+    private static Scenario sustained(Scenario load) {
+        return new Retimed(load, Scenario.Timing.longTurns(36), Duration.ofSeconds(10));
+    }
+
+    /** A scenario with another schedule, whose measurement is longer by {@code extension}. */
+    private record Retimed(Scenario load, Timing timing, Duration extension) implements Scenario {
         @Override
         public String name() {
             return load.name();
         }
 
         @Override
-        public Timing timing() {
-            return Timing.longTurns(36);
-        }
-
-        @Override
         public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
-            return load.run(system, times.with(times.warmUp(), times.measured().plus(Duration.ofSeconds(10))));
+            return load.run(system, times.with(times.warmUp(), times.measured().plus(extension)));
         }
     }
 }
