@@ -73,11 +73,15 @@ public final class DevCommand implements Callable<Integer> {
                 return ExitCode.OK;
             }
             data.claim();
-            node.start(config);
+            node.start(config, new FatalExit(data::deleteIfTemporary, DevCommand::halt));
         }
         node.run("ready: Kafka and gRPC clients connect to " + config.advertisedListener() + "; " + data.describe()
                 + "; Ctrl-C stops it");
         return ExitCode.OK;
+    }
+
+    private static void halt() {
+        Runtime.getRuntime().halt(ExitCode.ERROR);
     }
 
     private synchronized void stop(ForegroundNode node) {

@@ -7,6 +7,7 @@ import io.tidemark.engine.broker.ConfigException;
 import io.tidemark.engine.broker.Node;
 import io.tidemark.engine.broker.NodeConfig;
 import io.tidemark.engine.broker.StartupException;
+import io.tidemark.engine.runtime.FatalListener;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
@@ -53,10 +54,14 @@ final class ForegroundNode {
         }
     }
 
+    void start(NodeConfig config) {
+        start(config, null);
+    }
+
     /** Also catches errors such as a missing native library, after which other threads would keep the process alive. */
-    synchronized void start(NodeConfig config) {
+    synchronized void start(NodeConfig config, @Nullable FatalListener fatal) {
         try {
-            started = new Started(Node.start(config), config);
+            started = new Started(fatal == null ? Node.start(config) : Node.start(config, fatal), config);
         } catch (StartupException | RuntimeException | LinkageError failure) {
             LOG.error("Node {} failed to start", config.nodeId(), failure);
             throw CommandException.failed(
