@@ -11,11 +11,11 @@ import io.tidemark.metadata.ratis.FreePorts;
 import io.tidemark.v1.BrokerDescription;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,9 +41,10 @@ class LeftoversTest {
         ClientConfig config = ClientConfig.of(address(ports.get(0)));
         try (Admin admin = Admin.create(config);
                 Producer producer = Producer.create(config)) {
-            while (admin.describeCluster().getBrokersList().stream().allMatch(BrokerDescription::getFenced)) {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-            }
+            Polling.await()
+                    .atMost(Duration.ofSeconds(100))
+                    .until(() ->
+                            !admin.describeCluster().getBrokersList().stream().allMatch(BrokerDescription::getFenced));
             admin.createTopic("lines", 1, 1, Map.of());
             producer.send(ProducerRecord.of("lines", null, new byte[1])).get(30, TimeUnit.SECONDS);
         } finally {

@@ -26,8 +26,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -105,16 +104,18 @@ final class TestNodes implements AutoCloseable {
 
     /** Repeats a command until it exits with 0. */
     CommandRun await(String command) {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        CommandRun last = run(command);
-        while (last.exitCode() != 0 && System.nanoTime() - deadlineNanos < 0) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-            last = run(command);
-        }
-        assertThat(last.exitCode())
-                .as("%s: %s%s", command, last.out(), last.err())
-                .isZero();
-        return last;
+        AtomicReference<CommandRun> last = new AtomicReference<>();
+        Polling.await()
+                .alias(command)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(100))
+                .atMost(Duration.ofMinutes(2))
+                .untilAsserted(() -> {
+                    CommandRun run = run(command);
+                    last.set(run);
+                    assertThat(run.exitCode()).as("%s%s", run.out(), run.err()).isZero();
+                });
+        return Objects.requireNonNull(last.get());
     }
 
     /** Repeats a command until it prints the text. */

@@ -15,6 +15,7 @@ import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.engine.broker.Node;
 import io.tidemark.engine.broker.NodeConfig;
 import io.tidemark.engine.observe.Metric;
+import io.tidemark.integration.Polling;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import io.tidemark.metadata.ratis.FreePorts;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +33,6 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AdminClient;
@@ -150,21 +150,19 @@ class NodeMetricsTest {
 
     /** Each text is a regular expression, except for its braces. */
     private String await(int nodeId, String path, String... texts) {
-        while (true) {
-            String page;
-            try (InputStream in =
-                    URI.create("http://" + address(2 + nodeId) + path).toURL().openStream()) {
-                page = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-            } catch (IOException notYet) {
-                page = notYet.toString();
-            }
-            if (containsAll(page, texts)) {
-                return page;
-            }
-            assertThat(Thread.interrupted())
-                    .as("timed out waiting for %s in %s", List.of(texts), page)
-                    .isFalse();
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+        return Polling.await()
+                .alias(List.of(texts).toString())
+                .pollInterval(Duration.ofMillis(20))
+                .atMost(Duration.ofMinutes(2))
+                .until(() -> page(nodeId, path), page -> containsAll(page, texts));
+    }
+
+    private String page(int nodeId, String path) {
+        try (InputStream in =
+                URI.create("http://" + address(2 + nodeId) + path).toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException notYet) {
+            return notYet.toString();
         }
     }
 

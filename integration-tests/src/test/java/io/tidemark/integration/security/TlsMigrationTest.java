@@ -16,6 +16,7 @@ import io.tidemark.client.serialization.Serde;
 import io.tidemark.client.serialization.TypedConsumer;
 import io.tidemark.client.serialization.TypedProducer;
 import io.tidemark.engine.broker.OfflineVoter;
+import io.tidemark.integration.Polling;
 import io.tidemark.pki.CertificateAuthority;
 import io.tidemark.pki.Validity;
 import io.tidemark.tls.ClientTls;
@@ -37,7 +38,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
@@ -245,14 +245,17 @@ class TlsMigrationTest {
         await(() -> written.get() >= target);
     }
 
-    private void await(BooleanSupplier condition) throws Exception {
-        while (!condition.getAsBoolean()) {
-            assertThat(Thread.interrupted()).as("timed out").isFalse();
-            if (writer.isDone()) {
-                writer.get();
-            }
-            LockSupport.parkNanos(20_000_000);
-        }
+    private void await(BooleanSupplier condition) {
+        Polling.await()
+                .pollInterval(Duration.ofMillis(20))
+                .atMost(Duration.ofMinutes(3))
+                .until(() -> {
+                    boolean holds = condition.getAsBoolean();
+                    if (!holds && writer.isDone()) {
+                        writer.get();
+                    }
+                    return holds;
+                });
     }
 
     private void startWriter() {

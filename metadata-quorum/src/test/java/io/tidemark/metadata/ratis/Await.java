@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
 
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.awaitility.Awaitility;
 
 /** Waits for a condition, for a bounded time. */
 final class Await {
@@ -25,13 +27,13 @@ final class Await {
     /** Returns after how many milliseconds the condition held. */
     static long until(String what, BooleanSupplier condition) {
         long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-            if (waitedMs > LIMIT_MS) {
-                throw new AssertionError("not within " + LIMIT_MS + " ms: " + what);
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-        }
+        Awaitility.await(what)
+                .dontCatchUncaughtExceptions()
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(5))
+                .atMost(Duration.ofMillis(LIMIT_MS))
+                .until(condition::getAsBoolean);
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
     }
 }

@@ -15,9 +15,11 @@ import io.tidemark.v1.FollowMetadataResponse;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -39,11 +41,10 @@ class ImageFollowerTest {
                     .build()
                     .start();
             try {
-                long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-                while (client.controllerId() != 7 && System.nanoTime() - deadline < 0) {
-                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-                }
-                assertThat(client.controllerId()).isEqualTo(7);
+                Awaitility.await()
+                        .dontCatchUncaughtExceptions()
+                        .atMost(Duration.ofSeconds(20))
+                        .untilAsserted(() -> assertThat(client.controllerId()).isEqualTo(7));
             } finally {
                 server.shutdownNow().awaitTermination(5, TimeUnit.SECONDS);
             }
