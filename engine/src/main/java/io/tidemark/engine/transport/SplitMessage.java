@@ -1,16 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.transport;
 
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
-import java.nio.BufferUnderflowException;
+import io.netty.buffer.ByteBufInputStream;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Takes the batches out of an encoded protobuf message without copying them, since protobuf would copy them to the heap. */
 final class SplitMessage {
-    private static final int VARINT_MAX_BYTES = 10;
     private static final int TYPE_BITS = 3;
+
+    /** Protobuf reads this far ahead, and skips the rest of a batch. */
+    private static final int READ_AHEAD_BYTES = 128;
 
     private final ByteBuffer message;
     private final List<ByteBuffer> kept = new ArrayList<>();
@@ -36,7 +42,7 @@ final class SplitMessage {
         try {
             split.scan(layout);
             return split;
-        } catch (BufferUnderflowException | IllegalArgumentException unusual) {
+        } catch (IOException unusual) {
             return new SplitMessage(message);
         }
     }
@@ -55,86 +61,58 @@ final class SplitMessage {
         return rest.put(tail).array();
     }
 
-    private void scan(Layout layout) {
-        ByteBuffer in = message.duplicate();
-        while (in.hasRemaining()) {
-            long tag = varint(in);
-            int lengthAt = in.position();
-            int start = skipValue(in, tag);
-            if (isBytesField(tag, layout.entryField)) {
-                require(batches.size() < layout.entriesMax);
-                scanEntry(lengthAt, message.duplicate().position(start).limit(in.position()), layout.batchField);
+    private void scan(Layout layout) throws IOException {
+        CodedInputStream in =
+                CodedInputStream.newInstance(new ByteBufInputStream(Unpooled.wrappedBuffer(message)), READ_AHEAD_BYTES);
+        in.pushLimit(message.limit());
+        while (skipTo(in, layout.entryField) >= 0) {
+            require(batches.size() < layout.entriesMax);
+            scanEntry(in, layout.batchField);
+        }
+    }
+
+    private void scanEntry(CodedInputStream in, int batchField) throws IOException {
+        int lengthAt = in.getTotalBytesRead();
+        int outerLimit = in.pushLimit(in.readRawVarint32());
+        int entryStart = in.getTotalBytesRead();
+        int fieldStart = skipTo(in, batchField);
+        if (fieldStart < 0) {
+            batches.add(ByteBuffer.allocate(0));
+        } else {
+            int batchBytes = in.readRawVarint32();
+            in.skipRawBytes(batchBytes);
+            kept.add(message.slice(keptTo, lengthAt - keptTo));
+            kept.add(varintOf(fieldStart - entryStart + in.getBytesUntilLimit()));
+            kept.add(message.slice(entryStart, fieldStart - entryStart));
+            keptTo = in.getTotalBytesRead();
+            batches.add(message.slice(keptTo - batchBytes, batchBytes));
+            require(skipTo(in, batchField) < 0);
+        }
+        in.popLimit(outerLimit);
+    }
+
+    /** Moves behind the next tag of a length-delimited field. Returns the tag's position, or -1 at the current limit. */
+    private static int skipTo(CodedInputStream in, int field) throws IOException {
+        while (in.getBytesUntilLimit() > 0) {
+            int position = in.getTotalBytesRead();
+            int tag = in.readTag();
+            if (tag == (field << TYPE_BITS | WireFormat.WIRETYPE_LENGTH_DELIMITED)) {
+                return position;
             }
+            require(WireFormat.getTagWireType(tag) != WireFormat.WIRETYPE_START_GROUP && in.skipField(tag));
         }
+        return -1;
     }
 
-    private void scanEntry(int lengthAt, ByteBuffer in, int batchField) {
-        int entryStart = in.position();
-        ByteBuffer batch = null;
-        while (in.hasRemaining()) {
-            int fieldStart = in.position();
-            long tag = varint(in);
-            int start = skipValue(in, tag);
-            if (isBytesField(tag, batchField)) {
-                require(batch == null);
-                batch = message.slice(start, in.position() - start);
-                kept.add(message.slice(keptTo, lengthAt - keptTo));
-                kept.add(varintOf(fieldStart - entryStart + in.remaining()));
-                kept.add(message.slice(entryStart, fieldStart - entryStart));
-                keptTo = in.position();
-            }
-        }
-        batches.add(batch == null ? ByteBuffer.allocate(0) : batch);
+    private static ByteBuffer varintOf(int value) throws IOException {
+        byte[] bytes = new byte[CodedOutputStream.computeUInt32SizeNoTag(value)];
+        CodedOutputStream.newInstance(bytes).writeUInt32NoTag(value);
+        return ByteBuffer.wrap(bytes);
     }
 
-    /** Protobuf ignores the bits of a tag beyond 32. */
-    private static boolean isBytesField(long tag, int field) {
-        return (int) tag == (field << TYPE_BITS | WireFormat.WIRETYPE_LENGTH_DELIMITED);
-    }
-
-    /** Moves behind the value of a field, and returns the position at which its content starts. */
-    private static int skipValue(ByteBuffer in, long tag) {
-        long lengthBytes =
-                switch (WireFormat.getTagWireType((int) tag)) {
-                    case WireFormat.WIRETYPE_VARINT -> {
-                        varint(in);
-                        yield 0;
-                    }
-                    case WireFormat.WIRETYPE_FIXED64 -> Long.BYTES;
-                    case WireFormat.WIRETYPE_FIXED32 -> Integer.BYTES;
-                    case WireFormat.WIRETYPE_LENGTH_DELIMITED -> varint(in);
-                    default -> -1;
-                };
-        require(lengthBytes >= 0 && lengthBytes <= in.remaining());
-        int start = in.position();
-        in.position(start + (int) lengthBytes);
-        return start;
-    }
-
-    private static long varint(ByteBuffer in) {
-        long value = 0;
-        for (int i = 0; i < VARINT_MAX_BYTES; i++) {
-            byte next = in.get();
-            value |= (next & 0x7FL) << (7 * i);
-            if (next >= 0) {
-                return value;
-            }
-        }
-        throw new IllegalArgumentException("a number is too long");
-    }
-
-    private static ByteBuffer varintOf(int value) {
-        ByteBuffer out = ByteBuffer.allocate(VARINT_MAX_BYTES);
-        int rest = value;
-        for (; rest > 0x7F; rest >>>= 7) {
-            out.put((byte) (rest | 0x80));
-        }
-        return out.put((byte) rest).flip();
-    }
-
-    private static void require(boolean condition) {
+    private static void require(boolean condition) throws IOException {
         if (!condition) {
-            throw new IllegalArgumentException("the message cannot be split");
+            throw new IOException("the message cannot be split");
         }
     }
 }
