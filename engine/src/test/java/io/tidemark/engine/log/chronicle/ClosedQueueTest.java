@@ -20,19 +20,26 @@ class ClosedQueueTest {
     @TempDir
     private Path directory = Path.of("");
 
+    /** The queue rewrites the file's header, so a wrong one shows only while the queue is still closed. */
     @Test
-    void theFileIsTheOneThatTheQueueWouldHaveWritten() throws IOException {
-        assertThat(write("rested", true)).hasSameBinaryContentAs(write("open", false));
+    void theFileIsTheOneThatTheQueueWouldHaveWrittenRightAfterARest() throws IOException {
+        assertThat(write("rested", true, 2)).hasSameBinaryContentAs(write("open", false, 2));
     }
 
     /** Passes two records that the queue indexes. */
-    private Path write(String name, boolean rests) throws IOException {
+    @Test
+    void theFileIsTheOneThatTheQueueWouldHaveWritten() throws IOException {
+        int batches = 2 * SegmentCycle.INDEX_SPACING + 100;
+        assertThat(write("rested", true, batches)).hasSameBinaryContentAs(write("open", false, batches));
+    }
+
+    private Path write(String name, boolean rests, int batches) throws IOException {
         Path root = Files.createDirectory(directory.resolve(name));
         Random random = new Random(1);
         try (ChronicleLogStore store = ChronicleLogStore.open(root, PosixSpace.open(root), () -> 1000, null)) {
             PartitionLog log = store.open("orders", LogFiles.IDENTITY.topicId(), 5, ONE_SEGMENT)
                     .log();
-            for (int offset = 0; offset < 2 * SegmentCycle.INDEX_SPACING + 100; offset++) {
+            for (int offset = 0; offset < batches; offset++) {
                 int epoch = offset / 300;
                 log.appendEpoch(epoch);
                 int valueBytes = random.nextInt(offset % 97 == 0 ? 100_000 : 200);
