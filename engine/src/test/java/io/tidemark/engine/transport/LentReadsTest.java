@@ -4,12 +4,9 @@ package io.tidemark.engine.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
-import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -19,8 +16,6 @@ import io.tidemark.engine.log.TestBatches;
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.MemoryPool;
-import io.tidemark.engine.memory.NodeMemory;
-import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.FetchRequests;
 import io.tidemark.engine.request.LentResponse;
 import io.tidemark.engine.request.Refusal;
@@ -29,7 +24,6 @@ import io.tidemark.engine.request.Responder;
 import io.tidemark.engine.request.WireIds;
 import io.tidemark.engine.runtime.SteppedBroker;
 import io.tidemark.engine.transport.connection.LentBuffer;
-import io.tidemark.tls.NodeTls;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
@@ -38,71 +32,40 @@ import io.tidemark.v1.ProduceRequest;
 import io.tidemark.v1.ReplicaFetchRequest;
 import io.tidemark.v1.ReplicaFetchResponse;
 import io.tidemark.v1.ReplicaServiceGrpc;
+import io.tidemark.wire.ConnectionKind;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads from the mapped files of real logs, through a real listener to stock gRPC clients. */
-@Timeout(60)
-class LentReadsTest {
+class LentReadsTest extends ListenerFixture {
     private static final int LARGE_BYTES = 200_000;
 
     private final Path directory;
-    private final ChronicleLogStore logs;
-    private final SteppedBroker broker;
-    private final NodeMemory memory;
-    private final EventLoops loops;
-    private final GrpcServer server;
     private final ManagedChannel channel;
 
     /** Partitions 0 and 2 have large batches, 1 has small ones, and 3 has none. */
     LentReadsTest(@TempDir Path directory) throws IOException {
+        super(directory, new MemoryLimits(256 << 20, 256 << 20), ChronicleLogStore.open(directory.resolve("topics")));
         this.directory = directory;
-        logs = ChronicleLogStore.open(directory.resolve("topics"));
-        broker = new SteppedBroker(directory, new MemoryLimits(256 << 20, 256 << 20), Authorizer.ALLOW_ALL, logs);
-        memory = broker.path().memory();
-        loops = new EventLoops(1, memory, loadTls(directory));
-        server = GrpcServer.start(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                loops,
-                1 << 20,
-                new GrpcServer.Services(
-                        List.of(new FetchService(broker.path()), new ReplicaFetchService(broker.path())), List.of()));
-        channel = loops.dialer()
-                .channelTo("127.0.0.1", server.port())
-                .directExecutor()
-                .flowControlWindow(65_535)
-                .build();
+        channel = connect(ConnectionKind.CLIENT);
         for (int i = 0; i < 4; i++) {
             write(0, i, LARGE_BYTES);
             write(1, i, 100);
             write(2, 10 + i, LARGE_BYTES);
         }
         broker.dropRecentBatches();
-    }
-
-    @Nullable
-    NodeTls loadTls(Path directory) throws IOException {
-        return null;
     }
 
     private void write(int partition, int seed, int valueBytes) {
@@ -114,28 +77,12 @@ class LentReadsTest {
         assertThat(broker.produce(request)).isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
     }
 
+    @Override
     @AfterEach
-    void returnsAllMemoryAndMappings() throws IOException {
-        channel.shutdownNow();
-        server.close();
-        loops.close();
-        broker.close();
-        logs.close();
+    void returnsAllMemory() throws IOException {
+        super.returnsAllMemory();
         assertThat(Files.readAllLines(Path.of("/proc/self/maps")))
                 .noneMatch(line -> line.contains(directory.toString()) && line.contains(" r--s "));
-    }
-
-    private void await(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
-            assertThat(Thread.interrupted()).as("timed out").isFalse();
-            broker.run();
-            LockSupport.parkNanos(200_000);
-        }
-    }
-
-    private <T> T result(Future<T> call) {
-        await(call::isDone);
-        return Objects.requireNonNull(Futures.getUnchecked(call));
     }
 
     private static FetchRequest.Builder fetchOf(int... partitions) {
@@ -178,15 +125,7 @@ class LentReadsTest {
 
     /** Sends a request, and reads no response until the call is asked to. */
     private <Q, R> ClientCall<Q, R> start(MethodDescriptor<Q, R> method, Q request, List<R> responses) {
-        ClientCall<Q, R> call = channel.newCall(method, CallOptions.DEFAULT);
-        call.start(
-                new ClientCall.Listener<>() {
-                    @Override
-                    public void onMessage(R response) {
-                        responses.add(response);
-                    }
-                },
-                new Metadata());
+        ClientCall<Q, R> call = start(channel, method, responses, new CompletableFuture<>());
         call.sendMessage(request);
         if (method.getType().clientSendsOneMessage()) {
             call.halfClose();

@@ -4,13 +4,10 @@ package io.tidemark.engine.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -20,13 +17,11 @@ import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.engine.log.TestBatches;
+import io.tidemark.engine.log.memory.MemoryLogStore;
 import io.tidemark.engine.memory.MemoryLimits;
-import io.tidemark.engine.memory.NodeMemory;
-import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.runtime.SteppedBroker;
 import io.tidemark.record.Compression;
 import io.tidemark.record.RecordBatch;
-import io.tidemark.tls.NodeTls;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchRequest;
@@ -43,7 +38,6 @@ import io.tidemark.v1.ProduceStreamResponse;
 import io.tidemark.wire.ConnectionKind;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -51,47 +45,22 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real listener whose fetch and receive pools hold 1 MiB each. */
-@Timeout(60)
-class ServerLimitsTest {
-    private final List<ManagedChannel> channels = new ArrayList<>();
-    private final List<ClientCall<?, ?>> calls = new CopyOnWriteArrayList<>();
+class ServerLimitsTest extends ListenerFixture {
     private final CompletableFuture<Void> blocking = new CompletableFuture<>();
     private final CompletableFuture<Void> unblocked = new CompletableFuture<>();
-    private final SteppedBroker broker;
-    private final NodeMemory memory;
-    private final EventLoops loops;
-    private final GrpcServer server;
 
     ServerLimitsTest(@TempDir Path directory) throws IOException {
-        broker = new SteppedBroker(directory, new MemoryLimits(96 << 20, 8 << 20), Authorizer.ALLOW_ALL);
-        memory = broker.path().memory();
-        loops = new EventLoops(1, memory, loadTls(directory));
-        List<BindableService> services =
-                List.of(new FetchService(broker.path()), broker.produceService(), new Blocker());
-        server = GrpcServer.start(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                loops,
-                1 << 20,
-                new GrpcServer.Services(services, List.of()));
-    }
-
-    @Nullable
-    NodeTls loadTls(Path directory) throws IOException {
-        return null;
+        super(directory, new MemoryLimits(96 << 20, 8 << 20), new MemoryLogStore());
     }
 
     /** Occupies the clients' network thread. */
@@ -103,42 +72,16 @@ class ServerLimitsTest {
         }
     }
 
+    @Override
+    List<BindableService> moreServices() {
+        return List.of(new Blocker());
+    }
+
+    @Override
     @AfterEach
     void returnsAllMemory() throws IOException {
         unblocked.complete(null);
-        // A call that the server has reset keeps its unread buffers until it is cancelled, even if its channel shuts
-        // down.
-        calls.forEach(call -> call.cancel("the test is over", null));
-        channels.forEach(ManagedChannel::shutdownNow);
-        server.close();
-        loops.close();
-        broker.close();
-        assertThat(loops.batchBuffers().usedBytes()).isZero();
-    }
-
-    private ManagedChannel connect(ConnectionKind kind) {
-        ManagedChannel channel = loops.dialer()
-                .channelTo("127.0.0.1", server.port())
-                .directExecutor()
-                .disableRetry()
-                .flowControlWindow(65_535)
-                .maxInboundMetadataSize(kind.headerListBytes())
-                .build();
-        channels.add(channel);
-        return channel;
-    }
-
-    private void await(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
-            assertThat(Thread.interrupted()).as("timed out").isFalse();
-            broker.run();
-            LockSupport.parkNanos(200_000);
-        }
-    }
-
-    private <T> T result(Future<T> call) {
-        await(call::isDone);
-        return Objects.requireNonNull(Futures.getUnchecked(call));
+        super.returnsAllMemory();
     }
 
     private void checkHealth(ConnectionKind kind) {
@@ -149,19 +92,8 @@ class ServerLimitsTest {
         return ProduceServiceGrpc.newFutureStub(connect(ConnectionKind.CLIENT)).produce(request);
     }
 
-    /** Starts a call that reads no response until it is asked to. */
     private <Q, R> ClientCall<Q, R> start(MethodDescriptor<Q, R> method, CompletableFuture<Status.Code> end) {
-        ClientCall<Q, R> call = connect(ConnectionKind.CLIENT).newCall(method, CallOptions.DEFAULT);
-        call.start(
-                new ClientCall.Listener<>() {
-                    @Override
-                    public void onClose(Status status, Metadata trailers) {
-                        end.complete(status.getCode());
-                    }
-                },
-                new Metadata());
-        calls.add(call);
-        return call;
+        return start(connect(ConnectionKind.CLIENT), method, new ArrayList<>(), end);
     }
 
     @Test
@@ -211,16 +143,11 @@ class ServerLimitsTest {
     @Test
     void largeBatchesOfAStreamAreStoredAsSentAndRefusedOnesFreeTheirMemory() {
         List<ProduceStreamResponse> responses = new CopyOnWriteArrayList<>();
-        var call = connect(ConnectionKind.CLIENT)
-                .newCall(ProduceServiceGrpc.getProduceStreamMethod(), CallOptions.DEFAULT);
-        call.start(
-                new ClientCall.Listener<>() {
-                    @Override
-                    public void onMessage(ProduceStreamResponse response) {
-                        responses.add(response);
-                    }
-                },
-                new Metadata());
+        var call = start(
+                connect(ConnectionKind.CLIENT),
+                ProduceServiceGrpc.getProduceStreamMethod(),
+                responses,
+                new CompletableFuture<>());
         call.request(Integer.MAX_VALUE);
         List<ByteString> sent = new ArrayList<>();
         for (int i = 0; i < 12; i++) {
