@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.transport;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +13,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.tidemark.engine.log.TestBatches;
@@ -34,13 +39,19 @@ import io.tidemark.v1.ReplicaFetchResponse;
 import io.tidemark.v1.ReplicaServiceGrpc;
 import io.tidemark.wire.ConnectionKind;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -280,6 +291,60 @@ class LentReadsTest extends ListenerFixture {
         for (int i = 0; i < 2; i++) {
             connection.advanceTimeBy(30, TimeUnit.SECONDS);
             connection.runScheduledPendingTasks();
+        }
+    }
+
+    /** Netty copies a buffer of more pieces than one system call takes. */
+    @Test
+    void anUnreadablePageAmongVeryManyPiecesEndsTheConnectionUnsent(@TempDir Path scratch) throws Exception {
+        List<ByteBuffer> pieces = new ArrayList<>();
+        try (FileChannel file = FileChannel.open(scratch.resolve("segment"), CREATE, READ, WRITE)) {
+            ByteBuffer mapped =
+                    file.map(FileChannel.MapMode.READ_WRITE, 0, 128 << 10).asReadOnlyBuffer();
+            IntStream.range(0, 2_000).forEach(i -> pieces.add(mapped.slice(i * 16, 16)));
+            pieces.add(mapped.slice(100_000, 16));
+            file.truncate(64 << 10);
+        }
+
+        assertThat(sentOf(pieces)).isEmpty();
+    }
+
+    @Test
+    void veryManyPiecesArriveInOrder() throws Exception {
+        byte[] bytes = new byte[2_000 * 600];
+        new Random(1).nextBytes(bytes);
+        ByteBuffer direct = ByteBuffer.allocateDirect(bytes.length).put(bytes);
+
+        assertThat(sentOf(IntStream.range(0, 2_000)
+                        .mapToObj(i -> direct.slice(i * 600, 600))
+                        .toList()))
+                .isEqualTo(bytes);
+    }
+
+    /** The bytes that a peer receives from a connection that writes the pieces, and closes if that succeeds. */
+    private byte[] sentOf(List<ByteBuffer> pieces) throws Exception {
+        Borrowed borrowed = borrow(fetchOf(0));
+        Channel listener = loops.clientListener()
+                .childHandler(new ChannelInboundHandlerAdapter() {
+                    @Override
+                    public void channelActive(ChannelHandlerContext ctx) {
+                        ctx.writeAndFlush(LentBuffer.of(ctx.channel(), pieces, borrowed.response))
+                                .addListener(written -> {
+                                    if (written.isSuccess()) {
+                                        Future<?> unused = ctx.close();
+                                    }
+                                });
+                    }
+                })
+                .bind(InetAddress.getLoopbackAddress(), 0)
+                .sync()
+                .channel();
+        try (Socket peer = new Socket()) {
+            peer.setSoTimeout(30_000);
+            peer.connect(listener.localAddress());
+            return peer.getInputStream().readAllBytes();
+        } finally {
+            borrowed.fetch.close();
         }
     }
 }

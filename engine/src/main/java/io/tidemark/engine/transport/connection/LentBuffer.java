@@ -6,7 +6,11 @@ import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
 import io.tidemark.engine.log.Platform;
 import io.tidemark.engine.request.LentResponse;
 import java.nio.ByteBuffer;
@@ -30,6 +34,9 @@ public final class LentBuffer {
     /** Fits the chunks of every allocator in use. */
     private static final int COPY_MAX_BYTES = 1 << 20;
 
+    /** Linux's limit on the pieces of one {@code writev}. */
+    private static final int IOV_MAX = 1_024;
+
     private LentBuffer() {}
 
     /**
@@ -43,13 +50,51 @@ public final class LentBuffer {
         Joined joined = new Joined(channel, response);
         boolean complete = false;
         try {
-            joined.fill(pieces, channel.pipeline().get(SslHandler.class) == null);
+            ChannelPipeline pipeline = channel.pipeline();
+            boolean inPlace = pipeline.get(SslHandler.class) == null;
+            if (inPlace && pipeline.get(CheckedCopies.class) == null) {
+                pipeline.addFirst(new CheckedCopies());
+            }
+            joined.fill(pieces, inPlace);
             complete = true;
             return joined;
         } finally {
             if (!complete) {
                 joined.release();
             }
+        }
+    }
+
+    /**
+     * Copies a write that has more pieces than one system call takes. Netty would do so without a check for unreadable pages.
+     * It sits next to the socket, because HTTP/2 joins the pieces of several responses.
+     */
+    private static final class CheckedCopies extends ChannelOutboundHandlerAdapter {
+        @Override
+        public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+            if (!(message instanceof ByteBuf pieces) || pieces.nioBufferCount() <= IOV_MAX) {
+                Future<?> unused = ctx.write(message, promise);
+                return;
+            }
+            ByteBuf copy = null;
+            try {
+                copy = ctx.alloc().directBuffer(pieces.readableBytes());
+                copy.writeBytes(pieces, pieces.readerIndex(), pieces.readableBytes());
+                Platform.throwPendingFault();
+            } catch (InternalError | OutOfMemoryError failure) {
+                // The peer would take the bytes of the next write for the missing ones.
+                LOG.warn(
+                        "Closing the connection of {}: failed to copy a response",
+                        ctx.channel().remoteAddress(),
+                        failure);
+                ReferenceCountUtil.release(copy);
+                Future<?> unused = ctx.close();
+                promise.tryFailure(failure);
+                return;
+            } finally {
+                pieces.release();
+            }
+            Future<?> unused = ctx.write(copy, promise);
         }
     }
 
