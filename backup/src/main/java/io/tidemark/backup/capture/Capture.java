@@ -93,6 +93,9 @@ public final class Capture {
                 track(topic, seenMs);
             }
         });
+        pending.leavesOutTopics = listing.values().stream()
+                .map(TopicSettings::name)
+                .anyMatch(name -> !filter.test(name) && !DrillTopics.isDrillTopic(name));
         listedMs = Math.max(listedMs, during.firstMs());
     }
 

@@ -220,6 +220,7 @@ public final class PartitionCapture {
             List<ArrivedBatch> batches = draft.append(records, compacted, nowMs);
             draft.noteTransactions(batches, topic.name().equals(TopicSettings.GROUP_OFFSETS), nowMs);
             if (!batches.isEmpty()) {
+                draft.noteFilter(pending.leavesOutTopics);
                 output.store(timeline.id(), batches);
             }
         }

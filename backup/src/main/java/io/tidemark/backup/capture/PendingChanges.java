@@ -16,6 +16,9 @@ final class PendingChanges {
     final SortedMap<Integer, Timeline> timelines = new TreeMap<>();
     final List<Index.LogStart> logStarts = new ArrayList<>();
 
+    /** Whether the filter left out a topic of the last listing. */
+    boolean leavesOutTopics;
+
     private int nextTimelineId;
     private long lastEventMs;
 

@@ -42,6 +42,7 @@ final class TimelineDraft {
     private @Nullable BatchMark lastBatch;
     private final OffsetsLog offsets;
     private final List<Window> misdated;
+    private boolean filtered;
 
     /** Negative while no transaction has been seen. */
     private long latenessMs;
@@ -63,6 +64,7 @@ final class TimelineDraft {
         Timeline.Transactions seen = timeline.resume().transactions();
         offsets = new OffsetsLog(seen == null ? Collections.emptyMap() : seen.pendingOffsets());
         misdated = new ArrayList<>(seen == null ? List.of() : seen.misdated());
+        filtered = seen != null && seen.filtered();
         latenessMs = seen == null ? -1 : seen.latenessMs();
     }
 
@@ -174,6 +176,11 @@ final class TimelineDraft {
         }
     }
 
+    /** Follows {@link #noteTransactions} if there were batches. */
+    void noteFilter(boolean leavesOutTopics) {
+        filtered |= leavesOutTopics && latenessMs >= 0;
+    }
+
     private void noteCommit(long commitMs, long arrivalMs) {
         if (commitMs > 0) {
             latenessMs = Math.max(latenessMs, Math.max(0, arrivalMs - commitMs));
@@ -224,7 +231,7 @@ final class TimelineDraft {
                 lastBatch,
                 latenessMs < 0
                         ? null
-                        : new Timeline.Transactions(latenessMs, offsets.pending(), List.copyOf(misdated)));
+                        : new Timeline.Transactions(latenessMs, offsets.pending(), List.copyOf(misdated), filtered));
         return new Timeline(
                 origin.id(),
                 origin.topicId(),

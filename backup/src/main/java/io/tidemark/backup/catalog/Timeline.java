@@ -81,8 +81,15 @@ public record Timeline(
      * @param pendingOffsets the open transactions at the end of a timeline of group offsets; see {@code OffsetsLog}
      * @param misdated the times at which a transaction may have committed although its commit time is later, because a clock was
      *     far ahead; oldest first
+     * @param filtered whether a backup has read transactions while its filter left out a topic, to which they may also have written
      */
-    public record Transactions(long latenessMs, Map<String, Long> pendingOffsets, List<Window> misdated) {}
+    public record Transactions(
+            long latenessMs, Map<String, Long> pendingOffsets, List<Window> misdated, boolean filtered) {
+        /** Of a backup of all topics. */
+        public Transactions(long latenessMs, Map<String, Long> pendingOffsets, List<Window> misdated) {
+            this(latenessMs, pendingOffsets, misdated, false);
+        }
+    }
 
     public Timeline {
         gaps = List.copyOf(gaps);

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param configs the configs set on the topic
  * @param inheritedConfigs the cluster-wide and broker defaults that replaced the built-in ones
  * @param readOnly true or null, so that the format omits it for a writable topic
+ * @param mirror true for a topic that a link is copying, and otherwise null
  */
 public record TopicSettings(
         String name,
@@ -20,7 +21,8 @@ public record TopicSettings(
         int replicationFactor,
         Map<String, String> configs,
         Map<String, String> inheritedConfigs,
-        @Nullable Boolean readOnly) {
+        @Nullable Boolean readOnly,
+        @Nullable Boolean mirror) {
     /** The internal topic of committed group offsets, which every backup includes. */
     public static final String GROUP_OFFSETS = "__consumer_offsets";
 
@@ -28,6 +30,18 @@ public record TopicSettings(
         configs = Collections.unmodifiableSortedMap(new TreeMap<>(configs));
         inheritedConfigs = Collections.unmodifiableSortedMap(new TreeMap<>(inheritedConfigs));
         readOnly = Boolean.TRUE.equals(readOnly) ? Boolean.TRUE : null;
+        mirror = Boolean.TRUE.equals(mirror) ? Boolean.TRUE : null;
+    }
+
+    /** A topic that is not a mirror. */
+    public TopicSettings(
+            String name,
+            int partitionCount,
+            int replicationFactor,
+            Map<String, String> configs,
+            Map<String, String> inheritedConfigs,
+            @Nullable Boolean readOnly) {
+        this(name, partitionCount, replicationFactor, configs, inheritedConfigs, readOnly, null);
     }
 
     /** A topic that is not read-only. */

@@ -122,7 +122,8 @@ public final class ClusterSource implements BackupSource {
                                 first.getReplicasCount() - first.getRemovingCount(),
                                 topic.getConfigsMap(),
                                 inherited,
-                                topic.getStatus().getState() == TopicState.TOPIC_STATE_READ_ONLY));
+                                topic.getStatus().getState() == TopicState.TOPIC_STATE_READ_ONLY,
+                                topic.getStatus().getState() == TopicState.TOPIC_STATE_MIRROR));
             }
         }
         // A node that is catching up must not make topics look deleted.

@@ -186,6 +186,33 @@ class RestoreTransactionsTest {
     }
 
     @Test
+    void thePlanSaysThatTheBackupsFilterMayHaveCutThroughATransaction() {
+        BackupOptions onlyDebits = BackupOptions.defaults().withTopics(Pattern.compile("debits"));
+        writePlain(0);
+        source.backUp(onlyDebits);
+        assertThat(warnings(RestoreOptions.defaults()))
+                .as("without transactions")
+                .isEmpty();
+
+        commit(begin(1), source.nowMs());
+        source.backUp(onlyDebits);
+        source.backUp(onlyDebits);
+
+        assertThat(warnings(RestoreOptions.defaults()))
+                .singleElement()
+                .asString()
+                .contains("restored in part", "topic filter");
+    }
+
+    @Test
+    void aFilterThatLeavesNothingOutCutsThroughNoTransaction() {
+        commit(begin(1), source.nowMs());
+        source.backUp(BackupOptions.defaults().withTopics(Pattern.compile("debits|credits")));
+
+        assertThat(warnings(RestoreOptions.defaults())).isEmpty();
+    }
+
+    @Test
     void aRestoreReportsTheTransactionsThatAClockHasPutAfterItsTime() {
         commit(begin(1), source.nowMs());
         long beforeMs = source.backUp();
@@ -243,6 +270,10 @@ class RestoreTransactionsTest {
                 .singleElement()
                 .asString()
                 .contains("__transaction_state", "restored in part");
+        assertThat(warnings(RestoreOptions.defaults().withTopics(Pattern.compile("debits|credits"))))
+                .singleElement()
+                .asString()
+                .contains("0.2.0", "restored in part");
     }
 
     private long writePlain(int number) {

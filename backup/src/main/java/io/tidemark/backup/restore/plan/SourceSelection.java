@@ -84,7 +84,7 @@ final class SourceSelection {
         for (long atMs : options.byRecordTime() ? List.of(timeMs, horizonMs) : List.of(timeMs)) {
             holders.at(atMs).forEach((name, holder) -> {
                 TopicHistory topic = holder.topic();
-                if (options.selects(name) && isTransactionState(topic)) {
+                if (isTransactionState(topic)) {
                     findings.warning(
                             "Topic " + name + " is left out, because a cluster creates its own."
                                     + " Release 0.2.0 has backed it up and does not track commits, so transactions may be restored in part.");

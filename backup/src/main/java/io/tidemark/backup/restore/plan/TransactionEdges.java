@@ -23,6 +23,11 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
     private static final long MIRRORING_MS = 60_000;
 
     void check(List<Source> sources, long timeMs) {
+        // A mirror of Kafka has no commit times, so this comes first.
+        if (sources.stream().anyMatch(source -> source.settings().mirror() != null)) {
+            findings.warning("The backed-up cluster was a mirror at that time. Records that its link had not copied, as"
+                    + " during a pause or an outage, are missing, so transactions may be restored in part.");
+        }
         List<Timeline> timelines = sources.stream()
                 .flatMap(source -> source.timelines().stream())
                 .filter(Timeline::hasTransactions)
@@ -31,6 +36,11 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
             return;
         }
         checkOtherTopics(sources, timeMs);
+        if (timelines.stream()
+                .anyMatch(timeline ->
+                        Objects.requireNonNull(timeline.resume().transactions()).filtered())) {
+            findings.warning(TORN + "the backup's topic filter left out topics to which they may also have written.");
+        }
         timelines.forEach(timeline -> checkCommitTimes(timeline, timeMs));
         if (options.byRecordTime() || !options.endOffsets().isEmpty()) {
             findings.warning(TORN + (options.byRecordTime() ? "--by record-time" : "--to-offset")
