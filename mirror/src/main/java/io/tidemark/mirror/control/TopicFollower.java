@@ -68,6 +68,12 @@ final class TopicFollower {
             target.submit(change);
             throw new LinkException(ERROR_CODE_INVALID_UPDATE_VERSION, "the mirror's holds have changed");
         });
+        for (List<TopicAlteration> chunk :
+                Tasks.chunks(sync.newlyChained(link, target.image().clusterId()), CHUNK)) {
+            ClusterCommand command = new TopicStateCommands.ChangeLink(
+                    Links.change(link).addAllTopics(chunk).build());
+            apply(link, link.getSpec().getName(), command).ifPresent(report::addProblems);
+        }
         for (TopicImage topic : sync.resumable()) {
             target.submit(Links.change(link)
                     .addTopics(TopicAlteration.newBuilder()

@@ -10,7 +10,7 @@ import io.tidemark.mirror.source.SourcePartition;
  * @param topic the local topic's name
  * @param owner the local topic's owner
  * @param tombstoneRetentionMs {@code delete.retention.ms} of a compacted topic; otherwise {@link Long#MAX_VALUE}
- * @param chained whether the source topic was itself a mirror when the copy began
+ * @param chained whether the source topic has itself been a mirror since the copy began
  */
 public record CopyTask(
         PartitionKey key,

@@ -143,6 +143,11 @@ public final class Cuts {
         MirrorLink link = mirror.getLink();
         MirrorSpec spec = link.getSpec();
         boolean isCut = MirrorCuts.isNeeded(image, spec.getName());
+        if (failover
+                && Links.topicsOf(image, link).stream()
+                        .anyMatch(topic -> topic.status().getOriginsCount() > 1)) {
+            explainChain(plan);
+        }
         if (!Links.controlsSource(link)) {
             if (failover) {
                 plan.addWarnings(
@@ -206,15 +211,18 @@ public final class Cuts {
             plan.addWarnings("Applications can skip input: transactions in " + named(misdated)
                     + " committed while a clock was more than a day ahead. They are dropped, and later ones are kept.");
         }
-        boolean chained = Links.topicsOf(image, mirror.getLink()).stream()
-                .anyMatch(topic -> topic.status().getOriginsCount() > 1);
-        if (chained) {
-            plan.addWarnings(
-                    TORN + "the source is itself a mirror, and may have been catching up after an outage or a pause.");
+        if (!cut.getOffsetsProblem().isEmpty()) {
+            plan.addWarnings(offsetsWarning(cut.getOffsetsProblem()));
         }
-        if (chained || !cut.getOffsetsProblem().isEmpty()) {
-            plan.addWarnings(offsetsWarning(chained ? "the source is itself a mirror" : cut.getOffsetsProblem()));
-        }
+    }
+
+    /** The first source may be Kafka, so this does not depend on whether the link has met commit times. */
+    private static void explainChain(MirrorPlan.Builder plan) {
+        String cause = "the source is or was itself a mirror";
+        plan.addWarnings("More records can be missing than the recovery point suggests: " + cause
+                + ", and the delay of its own link is not counted.");
+        plan.addWarnings(TORN + cause + ", and its own link may have been paused, catching up or copying from Kafka.");
+        plan.addWarnings(offsetsWarning(cause));
     }
 
     private static List<String> partitions(MirrorDescription mirror, Predicate<MirrorPartitionStatus> condition) {

@@ -14,6 +14,7 @@ import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
+import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,6 +115,23 @@ public record TopicSync(
         return problems.stream()
                 .filter(problem -> problem.getKind() == MIRROR_PROBLEM_KIND_SOURCE_DELETED)
                 .map(MirrorProblem::getSubject)
+                .toList();
+    }
+
+    /**
+     * Gives their further origins to the copies whose source topic has become a mirror, as a switchover makes it. They keep
+     * those, because what that mirror has delayed may be copied long after its promotion.
+     */
+    public List<TopicAlteration> newlyChained(MirrorLink link, String clusterId) {
+        return followed.stream()
+                .filter(pair -> pair.local().status().getOriginsCount() == 1
+                        && !pair.source().originClusterIds().isEmpty()
+                        // After a switchover from this cluster, a node that lags still lists its mirror topics.
+                        && !pair.source().originClusterIds().contains(clusterId))
+                .map(pair -> TopicAlteration.newBuilder()
+                        .setTopicId(Uuids.toBytes(pair.local().topicId()))
+                        .addAllOrigins(statusOf(link, pair.source()).getOriginsList())
+                        .build())
                 .toList();
     }
 

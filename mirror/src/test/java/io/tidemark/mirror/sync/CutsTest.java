@@ -41,6 +41,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A link's cut, from the decision to move it to what readers see before and after a failover. */
 class CutsTest {
@@ -223,15 +224,39 @@ class CutsTest {
                 .contains("torn", " u");
     }
 
-    @Test
-    void thePlanSaysThatAChainedMirrorCanTearTransactions() {
-        beginCut();
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void thePlanSaysThatAChainedMirrorCanTearTransactions(boolean hasCommitTimes) {
+        if (hasCommitTimes) {
+            beginCut();
+        }
         TopicStatus.Builder chained = west.topic("t").status().toBuilder()
                 .addOrigins(TopicOrigin.newBuilder().setClusterId("north"));
         west.create("u", chained.build());
 
         assertThat(warnings(spec -> {}, status("t", MIRROR_PARTITION_STATE_COPYING, 2 * CUT_MS)))
-                .anyMatch(line -> line.contains("torn: the source is itself a mirror"));
+                .anyMatch(line -> line.contains("torn") && line.contains("itself a mirror"));
+    }
+
+    @Test
+    void aCopyBecomesChainedOnceItsSourceMirrorsAThirdCluster() {
+        assertThat(newlyChained()).isEmpty();
+        assertThat(newlyChained("west"))
+                .as("a stale listing after a switchover")
+                .isEmpty();
+
+        west.apply(Links.change(west.link()).addAllTopics(newlyChained("north")));
+
+        assertThat(west.topic("t").status().getOriginsList())
+                .extracting(TopicOrigin::getClusterId)
+                .containsExactly("east", "north");
+        assertThat(west.follow(east).followed()).hasSize(1);
+        assertThat(newlyChained("north")).isEmpty();
+    }
+
+    private List<TopicAlteration> newlyChained(String... origins) {
+        SourceTopic source = new SourceTopic("t", east.topic("t").topicId(), 1, List.of(origins));
+        return TopicSync.of(west.image, west.link(), List.of(source)).newlyChained(west.link(), "west");
     }
 
     @Test
