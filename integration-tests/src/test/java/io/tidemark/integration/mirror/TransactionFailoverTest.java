@@ -22,8 +22,12 @@ import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.client.producer.TransactionalProducer;
 import io.tidemark.record.CommitTimes;
+import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorOffsetRange;
+import io.tidemark.v1.MirrorPartitionState;
+import io.tidemark.v1.MirrorSwitch;
+import io.tidemark.v1.SwitchMirrorRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,6 +108,89 @@ class TransactionFailoverTest {
         west.mirrors.failover("bank");
 
         assertThat(west.committed(GROUP, INPUT.topic())).isZero();
+    }
+
+    @Test
+    @Tag("full")
+    void aPlainCommitAfterADroppedTransactionSkipsNoInput() {
+        try (TransactionalProducer stuck = producer("stuck")) {
+            tear(stuck);
+            east.commit(GROUP, INPUT.topic(), 2);
+            // The link reads commits in order, so it then has the first one too.
+            east.commit("bank-later", INPUT.topic(), 1);
+            west.awaitCommitted("bank-later", INPUT.topic(), 1);
+
+            west.mirrors.failover("bank");
+        }
+
+        assertThat(read(west, DEBITS)).containsExactly("whole");
+        assertThat(west.committed(GROUP, INPUT.topic())).isOne();
+    }
+
+    @Test
+    @Tag("full")
+    void thePlanWarnsOnceASwitchoverHasMadeTheSourceAMirror() {
+        east.create(DEBITS.topic(), "first");
+        try (LinkSite north = new LinkSite(1, SETTINGS)) {
+            for (LinkSite site : List.of(west, north)) {
+                site.mirrors.create(east.spec("bank").build());
+                site.awaitRecords(DEBITS.topic(), "first");
+            }
+            assertThat(failoverWarnings(north)).noneMatch(line -> line.contains("itself a mirror"));
+
+            west.mirrors.switchover("bank");
+            west.write(DEBITS.topic(), "second");
+            north.awaitRecords(DEBITS.topic(), "first", "second");
+
+            eventually(() -> assertThat(failoverWarnings(north))
+                    .anyMatch(line -> line.contains("itself a mirror") && line.contains("torn"))
+                    .anyMatch(line -> line.contains("itself a mirror") && line.contains("recovery point")));
+            west.write(DEBITS.topic(), "third");
+            north.awaitRecords(DEBITS.topic(), "first", "second", "third");
+            assertThat(failoverWarnings(east)).noneMatch(line -> line.contains("itself a mirror"));
+        }
+    }
+
+    private static List<String> failoverWarnings(LinkSite site) {
+        return site.mirrors
+                .submit(SwitchMirrorRequest.newBuilder()
+                        .setName("bank")
+                        .setKind(MirrorSwitch.MIRROR_SWITCH_FAILOVER)
+                        .build())
+                .getWarningsList();
+    }
+
+    @Test
+    @Tag("full")
+    void aRestoreWarnsThatAPausedTopicOfAMirrorLacksItsPartOfATransaction() {
+        east.create(INPUT.topic(), "first", "second");
+        List.of(DEBITS, CREDITS).forEach(partition -> east.create(partition.topic()));
+        west.mirrors.create(east.spec("bank").clearGroups().setSkipGroups(true).build());
+        try (TransactionalProducer teller = producer("teller")) {
+            transfer(teller, "whole", 1);
+            eventually(() -> assertThat(read(west, CREDITS)).containsExactly("whole"));
+            west.mirrors.alter(AlterMirrorRequest.newBuilder()
+                    .setName("bank")
+                    .addPauseTopics(CREDITS.topic())
+                    .build());
+            eventually(() -> assertThat(west.mirrors.describe("bank").getPartitionsList())
+                    .anyMatch(copy -> copy.getState() == MirrorPartitionState.MIRROR_PARTITION_STATE_PAUSED));
+            transfer(teller, "torn", 2);
+        }
+        eventually(() -> assertThat(read(west, DEBITS)).containsExactly("whole", "torn"));
+
+        MemoryStore store = new MemoryStore();
+        try (Backup backup = Backup.create(west.cluster.clientConfig(), store, BackupOptions.defaults());
+                RestoreTarget target = RestoreTarget.connect(east.cluster.clientConfig())) {
+            backup.runOnce();
+            RestorePlan plan = Restore.prepare(
+                            Repository.open(store, null),
+                            target,
+                            RestoreOptions.defaults().withScratchPrefix("r."))
+                    .plan();
+
+            assertThat(plan.warnings()).anyMatch(line -> line.contains("a mirror") && line.contains("in part"));
+        }
     }
 
     @Test

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The source's group offsets as of a link's cut, built from the records of its offsets topic. An offset of a transaction waits
- * until the cut reaches its commit time; others apply at once. Not thread-safe.
+ * until the cut reaches its commit time, and so does a plain commit that continues from it. Not thread-safe.
  */
 public final class OffsetsAtCut {
     /** Limit on the offsets in effect, and on those that wait. */
@@ -41,6 +41,17 @@ public final class OffsetsAtCut {
      * @param mayReplaceUnread whether compaction may have removed the key's previous record before it was read
      */
     public void add(GroupOffsetKey key, @Nullable GroupOffsetValue value, boolean mayReplaceUnread) {
+        List<GroupOffsetValue> earlier = waiting.get(key);
+        if (earlier != null && value != null && value.getTransactionCommitMs() == 0 && !isRewind(key, value)) {
+            // It would skip the input of the transactions that a failover drops.
+            int last = earlier.size() - 1;
+            earlier.set(
+                    last,
+                    value.toBuilder()
+                            .setTransactionCommitMs(earlier.get(last).getTransactionCommitMs())
+                            .build());
+            return;
+        }
         if (value == null || value.getTransactionCommitMs() <= cutMs) {
             List<GroupOffsetValue> superseded = waiting.remove(key);
             waitingCount -= superseded == null ? 0 : superseded.size();
@@ -54,6 +65,12 @@ public final class OffsetsAtCut {
         if (++waitingCount > 2 * OFFSETS_MAX) {
             keepOnlyLatest();
         }
+    }
+
+    private boolean isRewind(GroupOffsetKey key, GroupOffsetValue value) {
+        GroupOffsetValue current =
+                groups.getOrDefault(key.getGroupId(), Collections.emptyMap()).get(key);
+        return value.getOffset() <= (current == null ? 0 : current.getOffset());
     }
 
     /** The cut then has to skip the times in between. */

@@ -35,9 +35,27 @@ class OffsetsAtCutTest {
     }
 
     @Test
-    void aPlainCommitOrADeletionAppliesAtOnceAndReplacesWhatWaits() {
-        offsets.add(KEY, value(2, 110), false);
+    void aPlainCommitDoesNotPassTheInputOfATransactionThatWaits() {
         offsets.add(KEY, value(1, 0), false);
+        offsets.add(KEY, value(2, 110), false);
+        offsets.add(KEY, value(3, 120), false);
+        offsets.add(KEY, value(4, 0), false);
+        assertThat(positions()).containsExactly(1L);
+
+        offsets.moveTo(119);
+        assertThat(positions()).containsExactly(2L);
+        offsets.moveTo(120);
+        assertThat(positions()).containsExactly(4L);
+        offsets.add(KEY, value(5, 0), false);
+        assertThat(positions()).containsExactly(5L);
+    }
+
+    @Test
+    void aRewindOrADeletionAppliesAtOnceAndReplacesWhatWaits() {
+        offsets.add(KEY, value(2, 100), false);
+        offsets.add(KEY, value(3, 110), false);
+        offsets.add(KEY, value(1, 0), false);
+        assertThat(positions()).containsExactly(1L);
         offsets.moveTo(200);
         assertThat(positions()).containsExactly(1L);
 
