@@ -122,6 +122,26 @@ class SecuredMirrorTest {
         }
     }
 
+    @Test
+    void thePlanWarnsOfOffsetsThatPassACutWhichCannotMove(@TempDir Path directory) throws IOException {
+        try (SecuredSite east = new SecuredSite(directory.resolve("east"), 1);
+                SecuredSite west = new SecuredSite(directory.resolve("west"), 1);
+                TransactionalProducer stuck = TransactionalProducer.create(east.cluster
+                        .clientConfig()
+                        .with("transactional.id", "shop")
+                        .with("transaction.timeout.ms", "600000"))) {
+            east.admin("topic create orders --partitions 1");
+            stuck.begin();
+            stuck.send(ProducerRecord.of("orders", null, new byte[1])).join();
+            east.addUser("link", COPYING);
+            west.addSource(east, "link");
+
+            west.admin("mirror create dr --sync-interval 200ms --source " + east.cluster.bootstrapServers());
+
+            west.await("mirror failover dr --dry-run -o json", plan -> plan.contains("needs Read on"));
+        }
+    }
+
     private static void assertAHiddenReaderPreventsTheTruncation(SecuredSite east, SecuredSite west, String failback) {
         east.admin("acl add --user link --deny --operation describe --group payroll");
         try (GroupConsumer reader = GroupConsumer.create(

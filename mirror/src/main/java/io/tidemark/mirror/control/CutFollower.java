@@ -168,6 +168,7 @@ final class CutFollower implements AutoCloseable {
         long timeMs = Math.min(copiedMs, readOffsets(link, copiedMs));
         OffsetsAtCut offsets = reading == null ? new OffsetsAtCut(0) : reading.offsets();
         Map<GroupOffsetKey, GroupOffsetValue> due = offsets.dueBy(timeMs);
+        storeProblem(link);
         MirrorCut stored = MirrorCuts.of(target.image(), name);
         // A cut is a metadata entry, so it stays while no transaction waits for it.
         boolean isAwaited = !due.isEmpty()
@@ -193,6 +194,24 @@ final class CutFollower implements AutoCloseable {
                             .setOffsetsProblem(problem)
                             .build(),
                     offsets);
+        }
+    }
+
+    /** Offsets are polled from now on, and pass a cut that cannot move. A failover's plan must know that. */
+    private void storeProblem(MirrorLink link) {
+        String name = link.getSpec().getName();
+        if (problem.isEmpty()
+                || !MirrorCuts.of(target.image(), name).getOffsetsProblem().isEmpty()) {
+            return;
+        }
+        copying.lock();
+        try {
+            target.submit(Links.change(link)
+                    .setCut(MirrorCuts.of(target.image(), name).toBuilder()
+                            .setName(name)
+                            .setOffsetsProblem(problem)));
+        } finally {
+            copying.unlock();
         }
     }
 
