@@ -22,6 +22,16 @@ import picocli.CommandLine.Option;
 final class LinkEdits {
     private LinkEdits() {}
 
+    /** A copy that leaves its link without a promotion is no longer subject to the cut. */
+    private static Optional<String> tornWarning(MirrorDescription mirror, List<String> leaving) {
+        return mirror.getPartitionsList().stream()
+                .filter(partition -> partition.getHasTransactions() && leaving.contains(partition.getTopic()))
+                .findFirst()
+                .map(partition -> "A transaction can be torn: outside the mirror, topics such as "
+                        + partition.getTopic()
+                        + " show all copied records. Only a failover or a switchover keeps transactions whole.");
+    }
+
     @Command(
             name = "alter",
             description =
@@ -72,14 +82,15 @@ final class LinkEdits {
                 throw CommandException.usage(
                         "nothing to change: pass --throttle or --source, or a filter such as --topic");
             }
-            List<String> dropped = new ArrayList<>(
-                    request.hasTopics() || request.hasExcludeTopics()
-                            ? mirrors.describe(name).getTopicsList()
-                            : List.of());
+            MirrorDescription before = request.hasTopics() || request.hasExcludeTopics()
+                    ? mirrors.describe(name)
+                    : MirrorDescription.getDefaultInstance();
+            List<String> dropped = new ArrayList<>(before.getTopicsList());
             MirrorDescription changed = mirrors.alter(request.setName(name).build());
             dropped.removeAll(changed.getTopicsList());
             dropped.forEach(
                     topic -> terminal.warn("Topic " + topic + " is no longer copied. It stays here, read-only."));
+            tornWarning(before, dropped).ifPresent(terminal::warn);
             return confirm(changed, "Changed mirror " + name + ".");
         }
 
@@ -190,6 +201,7 @@ final class LinkEdits {
                             ", which is needed to fence the old source and to fail back";
                         default -> "";
                     };
+            tornWarning(mirror, mirror.getTopicsList()).ifPresent(terminal::warn);
             boolean confirmed = consent.isGiven(terminal, "delete mirror " + name + consequence);
             if (confirmed) {
                 mirrors.delete(name);

@@ -9,6 +9,7 @@ import io.tidemark.cli.CommandRun;
 import io.tidemark.cli.NetworkClients;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.client.producer.TransactionalProducer;
 import io.tidemark.testkit.EmbeddedCluster;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -123,6 +124,26 @@ class MirrorCommandsTest {
 
         assertThat(run(west, 0, "mirror list")).doesNotContain("logs");
         assertThat(run(west, 0, "consume logs.diverged.1 --from earliest")).isEqualTo("first\n");
+    }
+
+    @Test
+    @Tag("full")
+    void aTopicThatLeavesItsLinkWithoutAFailoverCanShowPartsOfTransactions() {
+        link("ledger", "ledger");
+        assertThat(execute(west, "mirror delete ledger --dry-run").err()).doesNotContain("transaction");
+        try (TransactionalProducer producer =
+                TransactionalProducer.create(east.clientConfig().with("transactional.id", "teller"))) {
+            producer.begin();
+            producer.send(ProducerRecord.of("ledger", null, "debit".getBytes(StandardCharsets.UTF_8)))
+                    .join();
+            producer.commit();
+        }
+        awaitOutput(west, "consume ledger --from earliest", "debit");
+
+        assertThat(execute(west, "mirror delete ledger --dry-run").err()).contains("transaction can be torn");
+        assertThat(execute(west, "mirror alter ledger --exclude-topic ledger").err())
+                .contains("transaction can be torn");
+        run(west, 0, "mirror delete ledger --yes");
     }
 
     @ParameterizedTest
