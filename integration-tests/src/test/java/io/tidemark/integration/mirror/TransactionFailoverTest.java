@@ -127,6 +127,43 @@ class TransactionFailoverTest {
         assertThat(west.committed(GROUP, INPUT.topic())).isOne();
     }
 
+    /** Kafka Streams trims its repartition topics up to the offsets that it has committed. */
+    @Test
+    @Tag("full")
+    void aFailoverKeepsTheInputOfADroppedTransactionThatTheSourceHasTrimmed() {
+        try (TransactionalProducer stuck = producer("stuck")) {
+            tear(stuck);
+            east.admin.deleteRecords(Map.of(INPUT, 2L));
+            east.write(INPUT.topic(), "third");
+            eventually(() -> assertThat(west.mirrors.describe("bank").getPartitionsList())
+                    .anyMatch(copy -> copy.getTopic().equals(INPUT.topic()) && copy.getEndOffset() == 3));
+
+            west.mirrors.failover("bank");
+        }
+
+        assertThat(west.committed(GROUP, INPUT.topic())).isOne();
+        west.awaitRecords(INPUT.topic(), "first", "second", "third");
+    }
+
+    @Test
+    @Tag("full")
+    void aTrimIsCopiedAlthoughNoTransactionMovesTheCut() {
+        try (TransactionalProducer stuck = producer("stuck")) {
+            tear(stuck);
+            stuck.commit();
+        }
+        eventually(() -> assertThat(read(west, CREDITS)).contains("open"));
+
+        east.admin.deleteRecords(Map.of(INPUT, 2L));
+
+        try (Consumer consumer = Consumer.create(west.cluster.clientConfig())) {
+            eventually(
+                    () -> assertThat(consumer.beginningOffsets(List.of(INPUT))).containsEntry(INPUT, 2L));
+        }
+        east.admin.deleteRecords(Map.of(DEBITS, 1L));
+        west.mirrors.switchover("bank");
+    }
+
     @Test
     @Tag("full")
     void thePlanWarnsOnceASwitchoverHasMadeTheSourceAMirror() {

@@ -9,6 +9,9 @@ package io.tidemark.mirror.copy;
  * @param chunkBytes the size of an import and the least memory that a fetch reserves
  */
 public record CopyLimits(long bufferBytes, int batchMaxBytes, int chunkBytes) {
+    /** A trim waits no longer for the cut. A full disk stops the cut, and trims are what frees it. */
+    public static final long TRIM_DELAY_MAX_MS = 300_000;
+
     private static final int BATCH_LIMIT_BYTES = 16 << 20;
 
     /** The limits for a JVM. Responses pass through direct memory before they reach the heap. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.copy;
 
+import io.tidemark.engine.runtime.Clock;
 import io.tidemark.mirror.source.SourceRead;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.v1.MirrorPartitionRecordOrBuilder;
@@ -17,6 +18,7 @@ final class CutProgress {
     private static final long UNKNOWN_COMMITS_MS = 2_000;
 
     private final CommitsAhead ahead = new CommitsAhead();
+    private final HeldTrims trims = new HeldTrims();
     private final long startedMs;
     private boolean isPositioned;
 
@@ -69,10 +71,22 @@ final class CutProgress {
         }
     }
 
+    /** Takes the source's log start, after {@link #onFetched}. */
+    void onSourceStart(long offset, SourceRead.@Nullable History history, ImportQueue local, Clock clock) {
+        long seenMs = Math.max(clock.wallMs(), history == null ? 0 : history.completeUntilMs());
+        trims.release(cutMs() < 0 ? offset : local.logStartOffset());
+        trims.onSourceStart(offset, seenMs + CommitTimes.CLOCK_ERROR_MS, clock.monotonicMs());
+    }
+
+    HeldTrims trims() {
+        return trims;
+    }
+
     /** Takes the link's cut, as {@link CopyPorts#cutMs} returns it. */
     void onCut(long timeMs, long committedOffset) {
         cutMs = timeMs;
         ahead.onCut(timeMs);
+        trims.onCut(timeMs);
         if (committedOffset < 0) {
             return;
         }
@@ -109,7 +123,7 @@ final class CutProgress {
     }
 
     CopyStatus.Transactions status() {
-        if (isBeyondCut()) {
+        if (isBeyondCut() || trims.isWaiting()) {
             return ahead.areMisdated() ? CopyStatus.Transactions.MISDATED : CopyStatus.Transactions.BEYOND_CUT;
         }
         return hasTransactions ? CopyStatus.Transactions.VISIBLE : CopyStatus.Transactions.NONE;

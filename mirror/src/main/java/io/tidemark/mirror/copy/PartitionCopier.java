@@ -208,7 +208,8 @@ final class PartitionCopier {
                             clock.monotonicMs());
                 case UNKNOWN -> checkpoint.putUnverified(endOffset);
                 // The mirror deletes what its source has deleted, so none of its records outlives the first new one.
-                case DELETED, SAME, PENDING -> {}
+                case DELETED -> cut.trims().release(records.logStartOffset());
+                case SAME, PENDING -> {}
             }
         } else {
             continuity.onBeyondEnd();
@@ -274,6 +275,7 @@ final class PartitionCopier {
             checkpoint.putGap(from, startOffset);
         }
         sourceStartOffset = startOffset;
+        cut.trims().release(startOffset);
         continuity.resumeAfter(null);
         requiredSequence = checkpoint.row().getSequence();
         queue.add(ImportRequest.newBuilder().setEndOffset(startOffset), requiredSequence, answered.buffer());
@@ -299,6 +301,7 @@ final class PartitionCopier {
         long sequence = checkpoint.row().getSequence();
         List<ByteBuffer> accepted = batches.subList(0, accept(batches, history, answered.sentWallMs()));
         cut.onFetched(batches, history, queue.endOffset(), checkpoint, clock.wallMs());
+        cut.onSourceStart(sourceStartOffset, history, queue, clock);
         if (history != null && cut.cutMs() >= 0) {
             torn.onFetched(task, records, accepted, queue.endOffset(), recoveryPoint.completeUntilMs(), cut.cutMs());
         }
@@ -372,7 +375,7 @@ final class PartitionCopier {
         return target.isDue(nowMs)
                 ? queue.poll(
                         checkpoint,
-                        sourceStartOffset,
+                        Math.min(sourceStartOffset, cut.trims().released()),
                         isFinal(nowMs) ? clock.wallMs() : recoveryPoint.completeUntilMs())
                 : null;
     }

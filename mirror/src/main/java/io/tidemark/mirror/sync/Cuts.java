@@ -11,6 +11,7 @@ import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.mirror.copy.CopyLimits;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.v1.MirrorCut;
 import io.tidemark.v1.MirrorCutOffset;
@@ -210,6 +211,13 @@ public final class Cuts {
         if (!misdated.isEmpty()) {
             plan.addWarnings("Applications can skip input: transactions in " + named(misdated)
                     + " committed while a clock was more than a day ahead. They are dropped, and later ones are kept.");
+        }
+        if (mirror.getPartitionsList().stream().anyMatch(MirrorPartitionStatus::getBeyondCut)
+                && mirror.getPartitionsList().stream()
+                        .anyMatch(partition ->
+                                partition.getCopiedUntilMs() - cut.getTimeMs() >= CopyLimits.TRIM_DELAY_MAX_MS)) {
+            plan.addWarnings("Applications that delete their input, such as Kafka Streams, can lose that of the dropped"
+                    + " transactions: the mirror has not waited this long with the source's trims.");
         }
         if (!cut.getOffsetsProblem().isEmpty()) {
             plan.addWarnings(offsetsWarning(cut.getOffsetsProblem()));

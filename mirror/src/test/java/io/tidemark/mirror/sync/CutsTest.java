@@ -16,6 +16,7 @@ import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.Uuids;
+import io.tidemark.mirror.copy.CopyLimits;
 import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.v1.MirrorCut;
@@ -257,6 +258,21 @@ class CutsTest {
     private List<TopicAlteration> newlyChained(String... origins) {
         SourceTopic source = new SourceTopic("t", east.topic("t").topicId(), 1, List.of(origins));
         return TopicSync.of(west.image, west.link(), List.of(source)).newlyChained(west.link(), "west");
+    }
+
+    @Test
+    void thePlanSaysWhenTrimsHaveNotWaitedForTheCut() {
+        beginCut();
+        MirrorPartitionStatus ahead =
+                status("t", MIRROR_PARTITION_STATE_COPYING, CUT_MS + CopyLimits.TRIM_DELAY_MAX_MS);
+
+        assertThat(warnings(spec -> {}, ahead))
+                .as("while nothing would be dropped")
+                .isEmpty();
+        assertThat(warnings(spec -> {}, ahead.toBuilder().setBeyondCut(true).build()))
+                .singleElement()
+                .asString()
+                .contains("delete their input");
     }
 
     @Test
