@@ -29,6 +29,11 @@ public final class TransactionMutants {
                         "append",
                         new Change.ReplacesInt(-1, 1)),
                 mutant("delayed-end-runs-at-once", "transaction.TransactionCoordinator", "mayBeDelayed", NO),
+                mutant(
+                        "floor-ignores-grants",
+                        "transaction.FloorOffsets",
+                        "onGranted",
+                        new Change.CallReturns("endOffset", Long.MAX_VALUE)),
                 mutant("end-keeps-the-epoch", "transaction.TransactionRules", "raisesEpoch", NO),
                 mutant(
                         "timeouts-ignored",

@@ -345,8 +345,19 @@ public sealed interface Effect {
     }
 
     /** Ask a transaction's coordinator for a grant; the host responds with {@link PartitionReplica#onGrant}. */
-    record RequestGrant(long requestId, long producerId, short producerEpoch, ProduceInput.Transaction transaction)
+    record RequestGrant(
+            long requestId,
+            long producerId,
+            short producerEpoch,
+            ProduceInput.Transaction transaction,
+            GrantPosition position)
             implements Effect {
+        /** A request without a position. */
+        public RequestGrant(
+                long requestId, long producerId, short producerEpoch, ProduceInput.Transaction transaction) {
+            this(requestId, producerId, producerEpoch, transaction, GrantPosition.UNKNOWN);
+        }
+
         @Override
         public void dispatch(EffectHandler handler) {
             handler.requestGrant(this);

@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderTransactions {
     private static final long RETRY_WITHIN_MS = 60_000;
-    /** A transaction's own records can seem this much older than its number, which comes from other clocks. */
-    private static final long SKEW_MAX_MS = 5_000;
 
     private final Leadership leadership;
     private final ReplicaLog log;
@@ -69,11 +67,28 @@ final class LeaderTransactions {
     void onProduce(ProduceInput input, long nowMs, Effects out) {
         Parked waiting = parked.isEmpty() ? null : parked.get(RecordBatch.producerId(input.batch()));
         if (waiting == null) {
-            writes.onProduce(input, nowMs, out);
+            if (!mayFollowLostMarker(input) || mayAppend(input, out)) {
+                writes.onProduce(input, nowMs, out);
+            }
         } else {
             // The batches before it may still be refused, and it must not be written in their place.
             waiting.inputs.add(input.withoutResume());
         }
+    }
+
+    /**
+     * If so, even a duplicate needs a grant. A deposed leader may have appended the original to an earlier transaction, with
+     * which it would be aborted after this acknowledgement.
+     */
+    private boolean mayFollowLostMarker(ProduceInput input) {
+        ProduceInput.Transaction transaction = input.transaction();
+        if (transaction == null || transaction.addsPartition()) {
+            return false;
+        }
+        ProducerTransaction known = log.producers().transactionOf(RecordBatch.producerId(input.batch()));
+        return known.isOpen()
+                && log.epochs().leaderEpochAt(known.openOffset())
+                        < leadership.assignment().lastUncleanLeaderEpoch();
     }
 
     /** Whether a batch that passed all other checks is appended now. If not, it was parked or refused. */
@@ -95,7 +110,12 @@ final class LeaderTransactions {
         }
         long requestId = numbering.next();
         parked.put(producerId, new Parked(requestId, input.replyToken(), claim, new ArrayList<>(List.of(input))));
-        out.emit(new Effect.RequestGrant(requestId, producerId, claim.producerEpoch, transaction));
+        GrantPosition position = transaction.addsPartition()
+                ? GrantPosition.UNKNOWN
+                : new GrantPosition(
+                        log.logEndOffset(),
+                        log.producers().transactionOf(producerId).openOffset());
+        out.emit(new Effect.RequestGrant(requestId, producerId, claim.producerEpoch, transaction, position));
         return false;
     }
 
@@ -104,7 +124,7 @@ final class LeaderTransactions {
     }
 
     /** @param number the granted number; negative for a refusal */
-    void onGrant(Effect.RequestGrant request, long number, long nowMs, Effects out) {
+    void onGrant(Effect.RequestGrant request, long number, long floorOffset, long nowMs, Effects out) {
         long producerId = request.producerId();
         Parked waiting = parked.get(producerId);
         if (waiting == null || waiting.requestId != request.requestId()) {
@@ -119,8 +139,13 @@ final class LeaderTransactions {
                     nowMs,
                     out);
         } else if (isAboveLastMarker(producerId, number)) {
-            if (leadership.isWritable()) {
-                abortAbandoned(producerId, waiting.claim.producerEpoch, number, nowMs, out);
+            if (hasLostMarker(producerId, waiting.claim.producerEpoch, floorOffset)) {
+                if (!leadership.isWritable()) {
+                    // A grant would let the transaction join those records once the topic is writable again.
+                    refuse(producerId, input -> true, ReplicaError.TOPIC_NOT_WRITABLE, nowMs, out);
+                    return;
+                }
+                abortBefore(producerId, number, nowMs, out);
             }
             grants.put(producerId, waiting.claim);
             parked.remove(producerId);
@@ -142,35 +167,29 @@ final class LeaderTransactions {
     }
 
     /**
-     * Aborts open records that are older than the transaction with this number. They have lost their marker, so their outcome
-     * is unknown, and must not become that of the later transaction.
+     * Whether the producer has open records that are older than its current transaction.
      *
      * @param lowestEpoch the lowest producer epoch that the transaction's own records can have
+     * @param floorOffset the lowest offset that they can have, for version 1, whose transactions share an epoch
      */
-    private void abortAbandoned(long producerId, int lowestEpoch, long number, long nowMs, Effects out) {
+    private boolean hasLostMarker(long producerId, int lowestEpoch, long floorOffset) {
         ProducerTransaction known = log.producers().transactionOf(producerId);
-        short epoch = log.producers().epochOf(producerId);
-        if (known.isOpen() && number > 0 && (epoch < lowestEpoch || hasLostMarker(producerId, known, number))) {
-            long wallMs = log.arrivals().wallMs();
-            writes.append(
-                    new TransactionMarker(producerId, epoch, number - 1, false, wallMs).toBatch(known.openOffset()),
-                    nowMs,
-                    out);
-        }
+        return known.isOpen()
+                && (log.producers().epochOf(producerId) < lowestEpoch || known.openOffset() < floorOffset);
     }
 
-    /**
-     * In version 1 consecutive transactions share an epoch, and the log does not hold an open transaction's number. But a number
-     * is also a time, after the previous transaction's markers were acknowledged. That evidence depends on clocks, so it counts
-     * only where a marker can have been lost.
-     */
-    private boolean hasLostMarker(long producerId, ProducerTransaction open, long number) {
-        long arrivalMs = log.producers().lastArrivalMsOf(producerId);
-        return log.epochs().leaderEpochAt(open.openOffset())
-                        < leadership.assignment().lastUncleanLeaderEpoch()
-                && log.transactions().lastEndedNumber(producerId) < number - 1
-                && arrivalMs >= 0
-                && arrivalMs < number - SKEW_MAX_MS;
+    /** The outcome of the open records is unknown, and must not become that of the transaction with this number. */
+    private void abortBefore(long producerId, long number, long nowMs, Effects out) {
+        if (number > 0) {
+            TransactionMarker abort = new TransactionMarker(
+                    producerId,
+                    log.producers().epochOf(producerId),
+                    number - 1,
+                    false,
+                    log.arrivals().wallMs());
+            writes.append(
+                    abort.toBatch(log.producers().transactionOf(producerId).openOffset()), nowMs, out);
+        }
     }
 
     private boolean isAboveLastMarker(long producerId, long number) {
@@ -217,9 +236,10 @@ final class LeaderTransactions {
             leadership.reject(input.replyToken(), ReplicaError.NOT_ENOUGH_REPLICAS, false, out);
         } else {
             grants.remove(marker.producerId());
-            if (marker.isCommit()) {
-                // In version 2 the marker's epoch is one above that of its records.
-                abortAbandoned(marker.producerId(), marker.producerEpoch() - 1, marker.number(), nowMs, out);
+            // In version 2 the marker's epoch is one above that of its records.
+            if (marker.isCommit()
+                    && hasLostMarker(marker.producerId(), marker.producerEpoch() - 1, input.floorOffset())) {
+                abortBefore(marker.producerId(), marker.number(), nowMs, out);
             }
             writes.append(writeOf(input), nowMs, out);
             refuseOvertaken(marker, nowMs, out);

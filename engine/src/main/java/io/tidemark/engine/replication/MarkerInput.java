@@ -10,9 +10,21 @@ import java.util.OptionalInt;
  * @param leaderEpoch the leader epoch that the sender has addressed, if any
  * @param deadlineMs when waiting for replicas ends, in the shard's clock
  * @param hasRoom false if the marker would add a producer for which there is no memory
+ * @param floorOffset records below it belong to earlier transactions; 0 if unknown
  */
 public record MarkerInput(
-        long replyToken, TransactionMarker marker, OptionalInt leaderEpoch, long deadlineMs, boolean hasRoom) {
+        long replyToken,
+        TransactionMarker marker,
+        OptionalInt leaderEpoch,
+        long deadlineMs,
+        boolean hasRoom,
+        long floorOffset) {
+
+    /** A marker without a floor. */
+    public MarkerInput(
+            long replyToken, TransactionMarker marker, OptionalInt leaderEpoch, long deadlineMs, boolean hasRoom) {
+        this(replyToken, marker, leaderEpoch, deadlineMs, hasRoom, 0);
+    }
 
     /** A marker for any leader epoch, for which there is room. */
     public MarkerInput(long replyToken, TransactionMarker marker, long deadlineMs) {

@@ -76,9 +76,14 @@ public final class PartitionReplica {
 
     /** A coordinator granted the transaction's number, or refused it with a negative one. */
     public void onGrant(Effect.RequestGrant request, long number, long nowMs, Effects out) {
+        onGrant(request, number, 0, nowMs, out);
+    }
+
+    /** The same, where records below {@code floorOffset} belong to earlier transactions. */
+    public void onGrant(Effect.RequestGrant request, long number, long floorOffset, long nowMs, Effects out) {
         if (leader != null) {
             LeaderTransactions transactions = leader.transactions();
-            guarded(out, () -> transactions.onGrant(request, number, nowMs, out));
+            guarded(out, () -> transactions.onGrant(request, number, floorOffset, nowMs, out));
         }
     }
 
@@ -387,10 +392,7 @@ public final class PartitionReplica {
         }
     }
 
-    /**
-     * Every higher leader epoch ends the role, whoever leads before and after: images may skip versions in which
-     * another broker led (guard G5).
-     */
+    /** Every higher leader epoch ends the role, whoever leads: images may skip another broker's leadership (guard G5). */
     private static boolean endsRole(PartitionAssignment before, PartitionAssignment next) {
         return next.leaderEpoch() > before.leaderEpoch();
     }

@@ -193,12 +193,6 @@ public final class ProducerStates {
         return window == null ? -1 : window.producerEpoch;
     }
 
-    /** When the producer's last batch arrived, in epoch milliseconds; negative if unknown. */
-    long lastArrivalMsOf(long producerId) {
-        ProducerWindow window = windows.get(producerId);
-        return window == null ? UNKNOWN_TIME : window.arrivalMs;
-    }
-
     ProducerTransaction transactionOf(long producerId) {
         ProducerWindow window = windows.get(producerId);
         return window == null ? ProducerTransaction.NONE : window.transaction;

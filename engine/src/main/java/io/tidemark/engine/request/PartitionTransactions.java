@@ -53,6 +53,17 @@ public final class PartitionTransactions implements LedPartitions {
             OptionalInt leaderEpoch,
             int timeoutMs,
             Consumer<ErrorCode> answer) {
+        writeMarker(key, marker, leaderEpoch, 0, timeoutMs, answer);
+    }
+
+    @Override
+    public void writeMarker(
+            PartitionKey key,
+            TransactionMarker marker,
+            OptionalInt leaderEpoch,
+            long floorOffset,
+            int timeoutMs,
+            Consumer<ErrorCode> answer) {
         ProduceReply reply = new ProduceReply() {
             @Override
             public void completed(Effect.CompleteProduce result) {
@@ -68,7 +79,9 @@ public final class PartitionTransactions implements LedPartitions {
         shard.deliver(key, reply, (host, nowMs) -> {
             boolean hasRoom = shard.producerQuota().admitsMarker(host, marker.producerId(), limits, nowMs);
             host.writeMarker(
-                    reply, token -> new MarkerInput(token, marker, leaderEpoch, nowMs + timeoutMs, hasRoom), nowMs);
+                    reply,
+                    token -> new MarkerInput(token, marker, leaderEpoch, nowMs + timeoutMs, hasRoom, floorOffset),
+                    nowMs);
         });
     }
 

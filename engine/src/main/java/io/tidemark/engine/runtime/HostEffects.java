@@ -177,13 +177,16 @@ abstract sealed class HostEffects implements EffectHandler permits PartitionHost
                 effect.producerId(),
                 effect.producerEpoch(),
                 effect.transaction().addsPartition(),
-                effect.transaction().user());
+                effect.transaction().user(),
+                effect.position());
         shard.grants()
                 .request(
                         request,
                         answer -> log.deliver((host, nowMs) -> {
                             refusedGrant = answer.number() < 0 ? answer : null;
-                            host.accept((r, now, out) -> r.onGrant(effect, answer.number(), now, out), nowMs);
+                            host.accept(
+                                    (r, now, out) -> r.onGrant(effect, answer.number(), answer.floorOffset(), now, out),
+                                    nowMs);
                             refusedGrant = null;
                         }));
     }

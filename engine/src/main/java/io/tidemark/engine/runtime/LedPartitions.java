@@ -21,6 +21,17 @@ public interface LedPartitions {
             int timeoutMs,
             Consumer<ErrorCode> done);
 
+    /** The same, where records below {@code floorOffset} belong to earlier transactions. */
+    default void writeMarker(
+            PartitionKey key,
+            TransactionMarker marker,
+            OptionalInt leaderEpoch,
+            long floorOffset,
+            int timeoutMs,
+            Consumer<ErrorCode> done) {
+        writeMarker(key, marker, leaderEpoch, timeoutMs, done);
+    }
+
     /** The open transactions of each partition. */
     CompletionStage<Map<PartitionKey, List<OpenTransaction>>> open();
 }

@@ -67,6 +67,7 @@ record LocalParticipants(LedPartitions partitions, GroupHost groups, Supplier<Cl
                     key,
                     stored,
                     leaderEpoch,
+                    marker.getFloorOffset(),
                     TransactionCoordinator.WAIT_MS,
                     error -> done.accept(Results.failed(error, "")));
         }

@@ -113,7 +113,7 @@ public final class TransactionCaller implements TransactionGrants {
 
     @Override
     public void request(Request request, Consumer<Answer> answer) {
-        TransactionGrant grant = TransactionGrant.newBuilder()
+        TransactionGrant.Builder grant = TransactionGrant.newBuilder()
                 .setTransactionalId(request.transactionalId())
                 .setProducer(ProducerEpoch.newBuilder()
                         .setProducerId(request.producerId())
@@ -121,13 +121,16 @@ public final class TransactionCaller implements TransactionGrants {
                 .setParticipant(Participants.of(request.partition()))
                 .setVerifyOnly(!request.addsPartition())
                 .setUser(request.user())
-                .build();
+                .setEndOffset(request.position().endOffset());
+        if (request.position().openOffset() >= 0) {
+            grant.setOpenOffset(request.position().openOffset());
+        }
         // Producers retry NOT_ENOUGH_REPLICAS, and would take a coordinator's error for fatal.
         grant(
-                grant,
+                grant.build(),
                 result -> answer.accept(
                         Results.isOk(result)
-                                ? Answer.granted(result.getNumber())
+                                ? new Answer(result.getNumber(), result.getError(), "", result.getFloorOffset())
                                 : Answer.refused(
                                         Results.isRetriable(result)
                                                 ? ERROR_CODE_NOT_ENOUGH_REPLICAS

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.engine.replication.GrantPosition;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.security.FairShare;
 import io.tidemark.v1.ErrorCode;
@@ -35,7 +36,19 @@ public interface TransactionGrants {
             long producerId,
             short producerEpoch,
             boolean addsPartition,
-            String user) {
+            String user,
+            GrantPosition position) {
+        /** A request without a position. */
+        public Request(
+                PartitionKey partition,
+                String transactionalId,
+                long producerId,
+                short producerEpoch,
+                boolean addsPartition,
+                String user) {
+            this(partition, transactionalId, producerId, producerEpoch, addsPartition, user, GrantPosition.UNKNOWN);
+        }
+
         /** For a caller that has no share. */
         public Request(
                 PartitionKey partition,
@@ -51,8 +64,14 @@ public interface TransactionGrants {
      * The coordinator's response. The producer gets a refusal's error and message unchanged.
      *
      * @param number the transaction's number; -1 for a refusal
+     * @param floorOffset records below it belong to earlier transactions; 0 if unknown
      */
-    record Answer(long number, ErrorCode error, String message) {
+    record Answer(long number, ErrorCode error, String message, long floorOffset) {
+        /** A response without a floor. */
+        public Answer(long number, ErrorCode error, String message) {
+            this(number, error, message, 0);
+        }
+
         /** A grant of a number, which is not negative. */
         public static Answer granted(long number) {
             return new Answer(number, ErrorCode.ERROR_CODE_UNSPECIFIED, "");

@@ -346,7 +346,12 @@ public final class TransactionHost implements ImageListener {
 
     private static TransactionRequest toRequest(TransactionGrant grant) {
         return grant.getVerifyOnly()
-                ? new TransactionRequest.Verify(grant.getTransactionalId(), grant.getProducer(), grant.getParticipant())
+                ? new TransactionRequest.Verify(
+                        grant.getTransactionalId(),
+                        grant.getProducer(),
+                        grant.getParticipant(),
+                        grant.getEndOffset(),
+                        grant.hasOpenOffset() ? grant.getOpenOffset() : -1)
                 : new TransactionRequest.Add(
                         grant.getTransactionalId(), grant.getProducer(), List.of(grant.getParticipant()), "");
     }

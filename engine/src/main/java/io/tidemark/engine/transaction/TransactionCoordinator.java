@@ -43,6 +43,7 @@ public final class TransactionCoordinator {
     private final TransactionRules rules;
     private final TransactionWrites writes;
     private final OpenTransactions open = new OpenTransactions();
+    private final FloorOffsets floors = new FloorOffsets();
     private final Map<Outcome, Delivery> deliveries = new LinkedHashMap<>();
     private final Map<String, List<Parked>> parked = new LinkedHashMap<>();
     private boolean isLoaded;
@@ -77,6 +78,7 @@ public final class TransactionCoordinator {
     /** The committed state was read, but the partition accepts no writes. Markers need none. */
     public void onReadable(Transactions read, Consumer<TransactionEffect> out) {
         writes.restart(read);
+        floors.clear();
         isLoaded = true;
         read.byId().forEach((id, record) -> Transactions.undelivered(record)
                 .forEach(outcome -> sendMarkers(id, outcome, out)));
@@ -107,7 +109,7 @@ public final class TransactionCoordinator {
         }
         Step step = isLoaded ? step(request, wallMs) : Step.WAIT;
         TransactionRecord changed = step.record();
-        TransactionResult result = step.result();
+        TransactionResult result = followFloors(request, step);
         if (changed != null) {
             put(id, changed, nowMs, wallMs);
             writes.hurry();
@@ -119,9 +121,29 @@ public final class TransactionCoordinator {
         if (Results.isOk(result) && request instanceof TransactionRequest.Add add && !isGrant(request)) {
             open.onAdded(id, add.connection());
         }
-        // A grant from a deposed coordinator is harmless: its number has a marker, or will get one.
-        boolean isProven = changed != null || Results.isRetriable(result) || (Results.isOk(result) && isGrant(request));
+        // A grant from a deposed coordinator is harmless: its number has a marker, or will get one. Its floor is not,
+        // because it has missed its successor's grants.
+        boolean isHarmless = Results.isOk(result) && isGrant(request) && result.getFloorOffset() == 0;
+        boolean isProven = changed != null || Results.isRetriable(result) || isHarmless;
         writes.answer(id, new Answer(asked.token(), result, !isProven), out);
+    }
+
+    /** Returns the step's result. Must precede the step's change. */
+    private @Nullable TransactionResult followFloors(TransactionRequest request, Step step) {
+        TransactionResult result = step.result();
+        if (result == null || !Results.isOk(result)) {
+            return result;
+        }
+        if (request instanceof TransactionRequest.Add add) {
+            TransactionRecord before = writes.latest(add.transactionalId());
+            List<TransactionParticipant> fresh = List.of();
+            if (step.record() != null) {
+                List<TransactionParticipant> all = step.record().getParticipantsList();
+                fresh = all.subList(before == null ? 0 : before.getParticipantsCount(), all.size());
+            }
+            floors.onAdded(add, fresh);
+        }
+        return request instanceof TransactionRequest.Verify verify ? floors.onGranted(verify, result) : result;
     }
 
     private Step step(TransactionRequest request, long wallMs) {
@@ -208,7 +230,9 @@ public final class TransactionCoordinator {
                 .setNumber(record.getNumber())
                 .setCommit(TransactionRules.isCommitted(record))
                 .setCommitTimeMs(record.getCommitTimeMs());
+        Map<TransactionParticipant, Long> known = floors.remove(id);
         for (TransactionParticipant participant : record.getParticipantsList()) {
+            marker.setFloorOffset(known.getOrDefault(participant, 0L));
             out.accept(new TransactionEffect.SendMarker(
                     id, marker.setParticipant(participant).build()));
         }

@@ -33,9 +33,24 @@ public sealed interface TransactionRequest {
             String connection)
             implements TransactionRequest {}
 
-    /** A grant of protocol version 1. The result has the transaction's number if the participant was added before. */
-    record Verify(String transactionalId, ProducerEpoch producer, TransactionParticipant participant)
-            implements TransactionRequest {}
+    /**
+     * A grant of protocol version 1. The result has the transaction's number if the participant was added before.
+     *
+     * @param endOffset the partition's leader writes nothing below it under this grant
+     * @param openOffset the producer's first record there that has no marker; -1 if there is none
+     */
+    record Verify(
+            String transactionalId,
+            ProducerEpoch producer,
+            TransactionParticipant participant,
+            long endOffset,
+            long openOffset)
+            implements TransactionRequest {
+        /** For records at any offset. */
+        public Verify(String transactionalId, ProducerEpoch producer, TransactionParticipant participant) {
+            this(transactionalId, producer, participant, 0, -1);
+        }
+    }
 
     /**
      * Decides the outcome. The result has the id and epoch for the next transaction.

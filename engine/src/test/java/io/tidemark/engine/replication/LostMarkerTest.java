@@ -9,20 +9,21 @@ import io.tidemark.record.RecordBatch;
 import io.tidemark.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 /** A leader of epoch 3 inherits one transactional record from epoch 1, without a marker. */
 class LostMarkerTest {
     private static final long PRODUCER = 7;
-    private static final long ARRIVAL_MS = 5_000;
-    private static final long LATER_MS = ARRIVAL_MS + 5_001;
+    private static final long NUMBER = 1_000_000;
     private static final int CLEAN = -1;
+    private static final ProduceInput.Transaction VERSION_1 = new ProduceInput.Transaction("id", false);
 
     private static ReplicaFixture leader(int lastUncleanEpoch) {
         ByteBuffer data = Batches.at(Batches.ofProducer(1, PRODUCER, 0, 0), 0, 1);
         RecordBatch.setTransactional(data, true);
         ProducerStates producers = new ProducerStates();
-        producers.replay(data, ARRIVAL_MS);
+        producers.replay(data, 5_000);
         EpochHistory epochs = new EpochHistory();
         epochs.assign(1, 0);
         ReplicaFixture leader = ReplicaFixture.over(new RecoveredLog(0, 1, 1, 1, epochs, producers));
@@ -30,14 +31,20 @@ class LostMarkerTest {
         return leader;
     }
 
-    private static List<String> write(ReplicaFixture leader, long number) {
-        List<Effect> asked =
-                leader.produce(1, Batches.ofProducer(1, PRODUCER, 0, 1), new ProduceInput.Transaction("id", false));
-        return appended(leader.grant((Effect.RequestGrant) asked.get(0), number));
+    private static Effect.RequestGrant send(ReplicaFixture leader, int sequence) {
+        List<Effect> effects = leader.produce(1, Batches.ofProducer(1, PRODUCER, 0, sequence), VERSION_1);
+        assertThat(effects).singleElement().isInstanceOf(Effect.RequestGrant.class);
+        return (Effect.RequestGrant) effects.get(0);
     }
 
-    private static List<String> commit(ReplicaFixture leader, int epoch, long number) {
-        return appended(leader.marker(90, new TransactionMarker(PRODUCER, (short) epoch, number, true, 9_000)));
+    private static List<String> write(ReplicaFixture leader, long number, long floorOffset) {
+        return appended(leader.grant(send(leader, 1), number, floorOffset));
+    }
+
+    private static List<String> commit(ReplicaFixture leader, int epoch, long number, long floorOffset) {
+        TransactionMarker marker = new TransactionMarker(PRODUCER, (short) epoch, number, true, 9_000);
+        return appended(
+                leader.marker(new MarkerInput(90, marker, OptionalInt.empty(), Long.MAX_VALUE, true, floorOffset)));
     }
 
     private static List<String> appended(List<Effect> effects) {
@@ -56,51 +63,78 @@ class LostMarkerTest {
     }
 
     @Test
-    void recordsFromBeforeATransactionDoNotJoinItAfterAnUncleanElection() {
-        for (int uncleanEpoch : List.of(2, 3)) {
-            ReplicaFixture leader = leader(uncleanEpoch);
+    void aGrantRequestSaysWhereTheLogEndsAndWhereTheOpenRecordsBegin() {
+        assertThat(send(leader(3), 1).position()).isEqualTo(new GrantPosition(1, 0));
+    }
 
-            assertThat(write(leader, LATER_MS)).containsExactly("abort from 0", "data");
-            assertThat(commit(leader, 0, LATER_MS)).containsExactly("commit from 2");
+    @Test
+    void recordsBelowTheFloorDoNotJoinTheTransactionWhateverTheClocksSay() {
+        for (long number : List.of(10L, 5_001L, NUMBER)) {
+            ReplicaFixture leader = leader(3);
+
+            assertThat(write(leader, number, 1)).containsExactly("abort from 0", "data");
+            assertThat(commit(leader, 0, number, 1)).containsExactly("commit from 2");
         }
     }
 
     @Test
     void theCommitOfALaterTransactionWithoutRecordsHereAbortsThem() {
         for (int epoch : List.of(0, 1)) {
-            assertThat(commit(leader(3), epoch, LATER_MS)).containsExactly("abort from 0", "commit from -1");
+            assertThat(commit(leader(3), epoch, NUMBER, 1)).containsExactly("abort from 0", "commit from -1");
         }
     }
 
     @Test
-    void aCommitTwoProducerEpochsLaterAbortsThemWhateverTheClocksSay() {
-        assertThat(commit(leader(CLEAN), 2, 10)).containsExactly("abort from 0", "commit from -1");
+    void aCommitTwoProducerEpochsLaterAbortsThemWithoutAFloor() {
+        assertThat(commit(leader(CLEAN), 2, 10, 0)).containsExactly("abort from 0", "commit from -1");
     }
 
     @Test
-    void aTransactionKeepsItsOwnRecordsThroughAnUncleanElection() {
-        assertThat(commit(leader(3), 0, ARRIVAL_MS)).containsExactly("commit from 0");
+    void aTransactionKeepsItsOwnRecordsWhateverTheClocksSay() {
+        for (int uncleanEpoch : List.of(CLEAN, 1, 2, 3)) {
+            for (long number : List.of(10L, 5_001L, NUMBER)) {
+                assertThat(write(leader(uncleanEpoch), number, 0)).containsExactly("data");
+                assertThat(commit(leader(uncleanEpoch), 0, number, 0)).containsExactly("commit from 0");
+                assertThat(commit(leader(uncleanEpoch), 1, number, 0)).containsExactly("commit from 0");
+            }
+        }
+    }
 
+    @Test
+    void aDuplicateIsNotAcknowledgedIfItsOriginalIsBelowTheFloor() {
         ReplicaFixture leader = leader(3);
-        leader.replica.onWallClock(ARRIVAL_MS - 1_000);
-        assertThat(write(leader, ARRIVAL_MS)).containsExactly("data");
-        assertThat(commit(leader, 0, ARRIVAL_MS)).containsExactly("commit from 0");
+
+        List<Effect> effects = leader.grant(send(leader, 0), NUMBER, 1);
+
+        assertThat(appended(effects)).containsExactly("abort from 0");
+        assertThat(effects).hasAtLeastOneElementOfType(Effect.RejectRequest.class);
+        assertThat(effects).doesNotHaveAnyElementsOfTypes(Effect.CompleteProduce.class);
     }
 
     @Test
-    void aTransactionKeepsItsOwnRecordsIfTheLeadersClockWasBehind() {
-        for (long behindMs : List.of(1L, 1_000L, 5_000L)) {
-            assertThat(write(leader(3), ARRIVAL_MS + behindMs)).containsExactly("data");
-            assertThat(commit(leader(3), 0, ARRIVAL_MS + behindMs)).containsExactly("commit from 0");
-            assertThat(commit(leader(3), 1, ARRIVAL_MS + behindMs)).containsExactly("commit from 0");
-        }
+    void aDuplicateOfTheTransactionsOwnRecordIsAcknowledged() {
+        ReplicaFixture leader = leader(3);
+
+        assertThat(leader.grant(send(leader, 0), NUMBER, 0)).singleElement().isInstanceOf(Effect.CompleteProduce.class);
     }
 
     @Test
-    void clocksDecideNothingWithoutAnUncleanElectionSinceTheFirstRecord() {
-        for (int uncleanEpoch : List.of(CLEAN, 1)) {
-            assertThat(write(leader(uncleanEpoch), LATER_MS)).containsExactly("data");
-            assertThat(commit(leader(uncleanEpoch), 0, LATER_MS)).containsExactly("commit from 0");
-        }
+    void theAbortIsRepeatedIfTheDiskRefusedIt() {
+        ReplicaFixture leader = leader(3);
+        write(leader, NUMBER, 1);
+        leader.refused(1);
+
+        assertThat(write(leader, NUMBER, 1)).containsExactly("abort from 0", "data");
+    }
+
+    @Test
+    void theAbortWaitsUntilTheTopicIsWritable() {
+        ReplicaFixture leader = leader(3);
+        Effect.RequestGrant request = send(leader, 1);
+        leader.assign(assigned().epochs(3, 4).lastUnclean(3).mode(WriteAccess.Mode.SEALED));
+        assertThat(appended(leader.grant(request, NUMBER, 1))).isEmpty();
+        leader.assign(assigned().epochs(3, 5).lastUnclean(3));
+
+        assertThat(write(leader, NUMBER, 1)).containsExactly("abort from 0", "data");
     }
 }

@@ -105,6 +105,14 @@ final class ReplicaFixture {
         return take(() -> replica.onGrant(request, number, nowMs, effects::add));
     }
 
+    List<Effect> grant(Effect.RequestGrant request, long number, long floorOffset) {
+        return take(() -> replica.onGrant(request, number, floorOffset, nowMs, effects::add));
+    }
+
+    List<Effect> marker(MarkerInput input) {
+        return take(() -> replica.onMarker(input, nowMs, effects::add));
+    }
+
     List<Effect> marker(long token, TransactionMarker marker) {
         return take(() -> replica.onMarker(new MarkerInput(token, marker, FAR), nowMs, effects::add));
     }
