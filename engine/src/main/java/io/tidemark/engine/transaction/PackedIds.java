@@ -17,12 +17,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps idle transactional ids in a tenth of the memory. They cannot expire early: Flink uses an id for each checkpoint, repeats
+ * Keeps idle transactional ids in an eighth of the memory. They cannot expire early: Flink uses an id for each checkpoint, repeats
  * its commit whenever it restores that checkpoint, and fails if the id is unknown.
  */
 final class PackedIds {
-    /** An upper bound of one id's size, on the heap and in a batch. */
-    static final int ID_BYTES = 44;
+    /** An upper bound of one id's size, on the heap with its index entry, and in a batch. */
+    static final int ID_BYTES = 56;
 
     private static final int IDS_MAX = 500;
 
@@ -119,7 +119,7 @@ final class PackedIds {
         return record.build();
     }
 
-    private static long fingerprint(String id) {
+    static long fingerprint(String id) {
         try {
             return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(id.getBytes(StandardCharsets.UTF_8)))
                     .getLong();

@@ -46,9 +46,10 @@ public final class TransactionBudget {
         return usedBytes;
     }
 
-    boolean allows(String id, @Nullable TransactionRecord before, TransactionRecord after) {
+    /** @param isKnown whether the id has a record or is packed */
+    boolean allows(String id, boolean isKnown, @Nullable TransactionRecord before, TransactionRecord after) {
         long growth = sizeOf(id, after) - (before == null ? 0 : sizeOf(id, before));
-        long limit = before == null ? limitBytes : limitBytes + limitBytes / 2;
+        long limit = isKnown ? limitBytes + limitBytes / 2 : limitBytes;
         String user = after.getUser();
         return growth <= 0
                 || (user.equals(FairShare.EXEMPT)

@@ -160,7 +160,7 @@ public final class TransactionCoordinator {
                     ERROR_CODE_CONCURRENT_TRANSACTIONS,
                     "the transaction began on another connection; repeat the request");
         }
-        return budget.allows(id, before, after) ? step : Step.reply(TransactionBudget.FULL);
+        return budget.allows(id, known != null, before, after) ? step : Step.reply(TransactionBudget.FULL);
     }
 
     private boolean mayBeDelayed(TransactionRequest.End end) {

@@ -28,6 +28,7 @@ final class TransactionWrites {
     private final Deque<StateRecord.Pack> waitingPacks = new ArrayDeque<>();
 
     private final List<StateRecord.Pack> packsInFlight = new ArrayList<>();
+    private final PackIndex index = new PackIndex();
     private Transactions committed = Transactions.NONE;
     private boolean isUrgent;
 
@@ -55,7 +56,7 @@ final class TransactionWrites {
         Stream<PackedTransactionalIds> uncommitted = Stream.concat(packsInFlight.stream(), waitingPacks.stream())
                 .flatMap(pack -> Stream.ofNullable(pack.value()));
         return PackedIds.find(
-                Stream.concat(committed.packs().values().stream(), uncommitted).toList(), id, sinceMs);
+                Stream.concat(index.candidates(id).stream(), uncommitted).toList(), id, sinceMs);
     }
 
     private @Nullable Change uncommitted(String id) {
@@ -134,6 +135,7 @@ final class TransactionWrites {
             budget.add(committed.packs().get(pack.number()), -1);
             budget.add(pack.value(), 1);
             committed = committed.with(pack);
+            index.follow(committed.packs(), pack.number());
         }
         packsInFlight.clear();
         List<StateRecord.Id> records = new ArrayList<>();
@@ -169,5 +171,6 @@ final class TransactionWrites {
         committed.packs().values().forEach(pack -> budget.add(pack, -1));
         read.packs().values().forEach(pack -> budget.add(pack, 1));
         committed = read;
+        index.rebuild(read.packs());
     }
 }

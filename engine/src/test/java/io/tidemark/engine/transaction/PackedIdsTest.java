@@ -26,6 +26,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.pcollections.TreePMap;
 
 class PackedIdsTest {
     private final CoordinatorDriver driver = new CoordinatorDriver(40_000);
@@ -154,6 +155,50 @@ class PackedIdsTest {
         assertThat(PackedIds.find(packs.values(), "id0", 0)).returns(2L, TransactionRecord::getUpdateTimeMs);
         assertThat(PackedIds.find(packs.values(), "id9", 0)).returns(pair(9, 0), TransactionRecord::getProducer);
         assertThat(PackedIds.find(packs.values(), "id9", 2)).isNull();
+    }
+
+    @Test
+    void aLookupSearchesFewPacksAndMissesNoIdWhilePacksGrowAndExpire() {
+        PackIndex index = new PackIndex();
+        TreePMap<Long, PackedTransactionalIds> packs = TreePMap.empty();
+        int count = 3_000;
+        for (int from = 0; from < count; from += 15) {
+            for (var changed : PackedIds.add(packs, "", ids(from, from + 15, 1), 20 * PackedIds.ID_BYTES)
+                    .entrySet()) {
+                packs = packs.plus(changed.getKey(), changed.getValue());
+                index.follow(packs, changed.getKey());
+            }
+        }
+
+        assertThat(packs).hasSize(300);
+        assertThat(IntStream.range(0, 100)
+                        .map(number -> index.candidates("unknown" + number).size())
+                        .sum())
+                .isLessThan(1_000);
+        for (int number = 0; number < count; number++) {
+            assertThat(PackedIds.find(index.candidates("id" + number), "id" + number, 0))
+                    .isNotNull();
+            if (number % 10 == 9) {
+                packs = packs.minus(packs.firstKey());
+                index.follow(packs, number / 10);
+                assertThat(PackedIds.find(index.candidates("id" + number), "id" + number, 0))
+                        .isNull();
+            }
+        }
+    }
+
+    @Test
+    void aPackedIdBeginsAndEndsTransactionsWhileNewIdsAreRefused() {
+        commit();
+        packAndFailOver();
+        int number = 0;
+        while (Results.isOk(start(number))) {
+            number++;
+        }
+
+        assertThat(driver.errorOf(end(pair(100, 1), false))).isEqualTo(ERROR_CODE_UNSPECIFIED);
+        assertThat(driver.errorOf(grant(pair(100, 2), partition(0)))).isEqualTo(ERROR_CODE_UNSPECIFIED);
+        assertThat(start(number)).isEqualTo(TransactionBudget.FULL);
     }
 
     private static List<Map.Entry<String, TransactionRecord>> ids(int from, int to, long timeMs) {
