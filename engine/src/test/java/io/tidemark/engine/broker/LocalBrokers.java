@@ -31,6 +31,7 @@ final class LocalBrokers {
     private static final int COUNT = 3;
 
     private final LocalQuorum quorum;
+    private final Clock clock;
     private final Map<Integer, Running> running = new TreeMap<>();
     private final Map<Integer, Integer> ports = new TreeMap<>();
     private final List<String> faults = new CopyOnWriteArrayList<>();
@@ -39,7 +40,12 @@ final class LocalBrokers {
     private record Running(BrokerRole role, GrpcServer server, EventLoops loops, MetadataClient metadata) {}
 
     LocalBrokers(int leaseMs) {
-        quorum = new LocalQuorum(leaseMs);
+        this(new LocalQuorum(leaseMs), Clock.system());
+    }
+
+    LocalBrokers(LocalQuorum quorum, Clock clock) {
+        this.quorum = quorum;
+        this.clock = clock;
     }
 
     void useDirectory(Path dataDirectories) throws IOException {
@@ -85,7 +91,7 @@ final class LocalBrokers {
                         store,
                         loops,
                         new EngineMetrics(new SimpleMeterRegistry()),
-                        Clock.system(),
+                        clock,
                         (reason, cause) -> faults.add(id + ": " + reason)));
         GrpcServer server = GrpcServer.start(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), portOf(id)),

@@ -17,6 +17,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.engine.runtime.TransactionTopic;
+import io.tidemark.engine.transaction.Participants;
+import io.tidemark.engine.transaction.TransactionRequest;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -41,6 +43,7 @@ import io.tidemark.v1.ProduceRequest;
 import io.tidemark.v1.ProduceResponse;
 import io.tidemark.v1.ProduceServiceGrpc;
 import io.tidemark.v1.ProducerEpoch;
+import io.tidemark.v1.TransactionResult;
 import io.tidemark.v1.TransactionServiceGrpc;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -49,6 +52,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -104,6 +109,39 @@ final class TransactionClient {
 
     /** Writes to partition 0. */
     void write(String topic, String value) {
+        write(topic, value, false);
+    }
+
+    /** Adds partition 0 and writes to it, in protocol version 1. */
+    void addAndWrite(String topic, String value) {
+        add(topic);
+        write(topic, value, true);
+    }
+
+    void add(String topic) {
+        UUID topicId =
+                Objects.requireNonNull(brokers.quorum().image().topic(topic)).topicId();
+        succeed(new TransactionRequest.Add(
+                id, producer, List.of(Participants.of(new PartitionKey(topicId, 0))), "connection"));
+    }
+
+    void endKeepingEpoch(boolean commit) {
+        succeed(new TransactionRequest.End(id, producer, commit, "connection"));
+    }
+
+    void succeed(TransactionRequest request) {
+        TransactionResult result =
+                ask(this::coordinator, node -> submit(brokers, node, request).join(), TransactionResult::getError);
+        assertThat(result.getError()).as(result.getErrorMessage()).isEqualTo(ERROR_CODE_UNSPECIFIED);
+    }
+
+    static CompletableFuture<TransactionResult> submit(LocalBrokers brokers, int node, TransactionRequest request) {
+        CompletableFuture<TransactionResult> result = new CompletableFuture<>();
+        brokers.role(node).transactions().host().request("", request, result::complete);
+        return result;
+    }
+
+    private void write(String topic, String value, boolean isAdded) {
         BatchBuilder builder = new BatchBuilder(Compression.NONE);
         builder.producer(
                 producer.getProducerId(), (short) producer.getEpoch(), sequences.merge(topic, 1, Integer::sum) - 1);
@@ -113,6 +151,7 @@ final class TransactionClient {
         ProduceRequest request = ProduceRequest.newBuilder()
                 .setTopic(topic)
                 .setTransactionalId(id)
+                .setPartitionAdded(isAdded)
                 .setAcks(Acks.ACKS_ALL)
                 .setTimeoutMs(10_000)
                 .setBatch(ByteString.copyFrom(batch))
