@@ -241,7 +241,7 @@ final class HostReads {
         TimestampedOffset found;
         try {
             found = effect.timestampMs() == Effect.LookUpTime.LARGEST
-                    ? LargestTimestamp.of(log, effect.upperOffset())
+                    ? largestTimestamp(effect.upperOffset())
                     : log.offsetForTime(effect.timestampMs(), effect.upperOffset());
         } catch (IOException | RuntimeException | InternalError fault) {
             faults.refuse(fault, reply, effect.leaderEpoch());
@@ -252,5 +252,11 @@ final class HostReads {
         } else {
             reply.found(found.offset(), found.timestampMs(), effect.leaderEpoch());
         }
+    }
+
+    /** If no record has a timestamp, Kafka returns the first one. */
+    private @Nullable TimestampedOffset largestTimestamp(long upperOffset) throws IOException {
+        TimestampedOffset largest = LargestTimestamp.of(log, upperOffset);
+        return largest == null ? log.offsetForTime(-1, upperOffset) : largest;
     }
 }

@@ -225,6 +225,14 @@ class KafkaDataTest {
     }
 
     @Test
+    void theFirstRecordHasTheLargestTimestampIfNoRecordHasOne() throws IOException {
+        assertThat(errorOf(batch(-1, -1))).isEqualTo(Errors.NONE);
+        assertThat(broker.list(7, topic, -3))
+                .extracting(found -> found.offset(), found -> found.timestamp())
+                .containsExactly(0L, -1L);
+    }
+
+    @Test
     void specialTimestampsNeedTheirVersionAndTheTieredOnesHaveNoOffset() throws IOException {
         assertThat(errorOf(batch(10))).isEqualTo(Errors.NONE);
         for (var special : Map.of(-3, 7, -4, 8, -5, 9, -6, 11).entrySet()) {
