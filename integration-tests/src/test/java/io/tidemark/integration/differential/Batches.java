@@ -13,6 +13,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -110,11 +111,18 @@ final class Batches {
         StringBuilder headers = new StringBuilder();
         StringBuilder records = new StringBuilder();
         for (RecordBatch batch : batches) {
+            if (batch.isControlBatch()) {
+                // Clients read only the type of a marker.
+                records.append(List.of(
+                        batch.baseOffset(),
+                        ControlRecordType.parse(batch.iterator().next().key())));
+                continue;
+            }
             headers.append(List.of(
                     batch.baseOffset(),
                     batch.isValid(),
                     batch.partitionLeaderEpoch(),
-                    batch.producerId(),
+                    batch.isTransactional() ? "assigned" : batch.producerId(),
                     batch.producerEpoch(),
                     batch.baseSequence(),
                     batch.compressionType(),

@@ -39,7 +39,6 @@ import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -49,7 +48,7 @@ final class DataSteps {
     private static final int MIB = 1 << 20;
 
     private final Client client;
-    /** The acknowledged batches of each producer and partition. */
+    /** The stored batches of each producer and partition. */
     private final Map<String, List<MemoryRecords>> written = new HashMap<>();
 
     /** The batches that were sent under each range of sequences, acknowledged or not. */
@@ -112,18 +111,22 @@ final class DataSteps {
             return;
         }
 
+        Map<Integer, Long> ends = new HashMap<>();
+        if (client.hasTag("reused-sequences")) {
+            batches.keySet()
+                    .forEach(partition ->
+                            ends.put(partition, offset(client, topic, partition, ListOffsetsRequest.LATEST_TIMESTAMP)));
+        }
         ProduceResponseData response = client.call(request);
         response.responses().forEach(results -> results.partitionResponses().forEach(result -> {
             List<MemoryRecords> history = history(topic, result.index(), producer);
             MemoryRecords batch = batches.get(result.index());
             if (result.errorCode() == 0) {
                 refused.remove(topic + "/" + result.index() + "/" + producer);
-            }
-            if (!history.contains(batch)
-                    && (result.errorCode() == 0
-                            || (result.errorCode() == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER.code()
-                                    && repeatsKnownSequences(topic, result.index(), batch)))) {
-                history.add(batch);
+                // Kafka acknowledges a batch that it takes for a retry. Both runs must continue from the stored ones.
+                if (!history.contains(batch) && result.baseOffset() >= ends.getOrDefault(result.index(), 0L)) {
+                    history.add(batch);
+                }
             }
         }));
     }
@@ -153,16 +156,6 @@ final class DataSteps {
         Writer writer = new Writer(-1, dice.any(0, 0, -1, 7), dice.any(0, 0, -1, 5));
         client.call(
                 produceRequest(client, client.topic(), Map.of(dice.below(2), Batches.generate(client, dice, writer))));
-    }
-
-    /** Whether the broker acknowledges an earlier batch with these sequences. Kafka then acknowledges this one too. */
-    private boolean repeatsKnownSequences(String topic, int partition, MemoryRecords batch) {
-        return sentLike(topic, partition, batch).stream()
-                .filter(earlier -> !earlier.equals(batch))
-                .map(earlier -> client.<ProduceResponseData>ask(
-                        client.caller(), produceRequest(client, topic, Map.of(partition, earlier))))
-                .flatMap(response -> response.responses().stream())
-                .anyMatch(results -> results.partitionResponses().get(0).errorCode() == 0);
     }
 
     static ProduceRequestData produceRequest(Client client, String topic, Map<Integer, MemoryRecords> batches) {
