@@ -50,6 +50,11 @@ final class Ledger {
                 List.of());
     }
 
+    /** The applications filter out every third input. */
+    static boolean hasOutput(long offset) {
+        return offset % 3 != 2;
+    }
+
     Attempt begin(String group, long position) {
         Attempt attempt = new Attempt("t" + attempts.size(), group, position);
         attempts.put(attempt.id, attempt);
@@ -105,9 +110,22 @@ final class Ledger {
                             .map(attempt -> attempt.input))
                     .as("%s: the inputs in the output of %s", subject, group)
                     .containsExactlyElementsOf(LongStream.range(0, positions.applyAsLong(group))
+                            .filter(Ledger::hasOutput)
                             .boxed()
                             .toList());
         }
         return missing;
+    }
+
+    /**
+     * A copy has the input that its groups have yet to transform.
+     *
+     * @param trimmedBefore the input that was trimmed before the copy is known to have read it
+     */
+    void checkInput(String subject, long startOffset, ToLongFunction<String> positions, long trimmedBefore) {
+        long slowest = groups.stream().mapToLong(positions).min().orElseThrow();
+        assertThat(startOffset)
+                .as("%s: the start of the input, in which a group is at %d", subject, slowest)
+                .isLessThanOrEqualTo(Math.max(trimmedBefore, hasOutput(slowest) ? slowest : slowest + 1));
     }
 }

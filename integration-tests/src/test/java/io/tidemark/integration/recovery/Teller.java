@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Teller implements AutoCloseable {
     private final String group;
     private final Ledger ledger;
+    private final Cluster cluster;
     private final TransactionalProducer producer;
     private long position;
     private @Nullable Attempt open;
@@ -24,6 +25,7 @@ final class Teller implements AutoCloseable {
     Teller(String group, Ledger ledger, Cluster cluster) {
         this.group = group;
         this.ledger = ledger;
+        this.cluster = cluster;
         this.producer = TransactionalProducer.create(
                 cluster.config().with("transactional.id", group).with("transaction.timeout.ms", "600000"));
         this.position = ledger.committed(cluster, group);
@@ -32,7 +34,9 @@ final class Teller implements AutoCloseable {
     void step(SplittableRandom random) {
         Attempt attempt = open;
         int choice = random.nextInt(10);
-        if (attempt == null) {
+        if (attempt == null && !Ledger.hasOutput(position)) {
+            skip();
+        } else if (attempt == null) {
             producer.begin();
             open = ledger.begin(group, position);
             sentOffsets = false;
@@ -43,6 +47,18 @@ final class Teller implements AutoCloseable {
             sendOffsets();
         } else {
             end(choice < 9);
+        }
+    }
+
+    /** The input below this offset has been processed. */
+    long position() {
+        return position;
+    }
+
+    /** Commits without a transaction, but not ahead of the last one's marker, whose offset would then never be written. */
+    private void skip() {
+        if (ledger.committed(cluster, group) == position) {
+            cluster.groups().alterGroupOffsets(group, Map.of(ledger.input, new OffsetAndMetadata(++position)));
         }
     }
 

@@ -34,6 +34,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -61,6 +62,11 @@ final class TransactionHistory implements AutoCloseable {
     private Cluster source;
     private Cluster target;
     private List<Attempt> dropped = List.of();
+
+    /** The highest trim of the input on either cluster, now and before the last {@link #play}. */
+    private long trimmed;
+
+    private long trimmedBefore;
 
     TransactionHistory(long seed, Cluster source, Cluster target, Tally tally) {
         this.seed = seed;
@@ -189,7 +195,15 @@ final class TransactionHistory implements AutoCloseable {
                 .as("records that were read before %s and are gone", subject)
                 .filteredOn(value -> !values.contains(value))
                 .isEmpty();
-        return ledger.check(subject, values, group -> ledger.committed(target, group), completeMs, Long.MAX_VALUE);
+        Map<String, Long> positions = ledger.groups.stream()
+                .collect(Collectors.toMap(group -> group, group -> ledger.committed(target, group)));
+        List<Attempt> missing = ledger.check(subject, values, positions::get, completeMs, Long.MAX_VALUE);
+        try (Consumer consumer = Consumer.create(target.config())) {
+            long start = consumer.beginningOffsets(List.of(ledger.input)).get(ledger.input);
+            ledger.checkInput(subject, start, positions::get, trimmedBefore);
+            tally.add(start < trimmed ? "switch before a trim" : "switch after all trims");
+        }
+        return missing;
     }
 
     private void swap() {
@@ -205,8 +219,21 @@ final class TransactionHistory implements AutoCloseable {
     }
 
     private void play() {
+        trimmedBefore = trimmed;
         for (int step = 0; step < STEPS; step++) {
             tellers.get(random.nextInt(tellers.size())).step(random);
+            if (random.nextInt(3) == 0) {
+                trimInput();
+            }
+        }
+    }
+
+    /** Deletes what all applications have processed, as Kafka Streams does. */
+    private void trimInput() {
+        long processed = tellers.stream().mapToLong(Teller::position).min().orElseThrow();
+        if (processed > trimmed) {
+            source.admin().deleteRecords(Map.of(ledger.input, processed));
+            trimmed = processed;
         }
     }
 
@@ -243,14 +270,15 @@ final class TransactionHistory implements AutoCloseable {
                 .flatMap(reading -> reading.records().values().stream())
                 .map(Entry.Content::key)
                 .toList();
-        ledger.check(
-                "the restore to " + timeMs,
-                values,
-                group -> memory.committed(group)
-                        .getOrDefault(ledger.input, new OffsetAndMetadata(0))
-                        .offset(),
-                timeMs,
-                timeMs);
+        String subject = "the restore to " + timeMs;
+        ToLongFunction<String> positions = group -> memory.committed(group)
+                .getOrDefault(ledger.input, new OffsetAndMetadata(0))
+                .offset();
+        ledger.check(subject, values, positions, timeMs, timeMs);
+        plan.topics().stream()
+                .filter(topic -> topic.sourceName().equals(ledger.input.topic()))
+                .forEach(topic ->
+                        ledger.checkInput(subject, memory.read(topic, "").get(0).start(), positions, trimmedBefore));
         tally.add("restore");
     }
 
