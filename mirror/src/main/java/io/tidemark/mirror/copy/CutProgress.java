@@ -78,6 +78,18 @@ final class CutProgress {
         trims.onSourceStart(offset, seenMs + CommitTimes.CLOCK_ERROR_MS, clock.monotonicMs());
     }
 
+    /**
+     * The source has deleted the offsets below {@code endOffset}, so they could not be compared. Without a cut, none of them
+     * outlives the first new record. With one, a failover may need them.
+     */
+    void onAllDeleted(long endOffset, Checkpoint checkpoint) {
+        if (cutMs() < 0) {
+            trims.release(endOffset);
+        } else {
+            checkpoint.putUnverified(endOffset);
+        }
+    }
+
     HeldTrims trims() {
         return trims;
     }

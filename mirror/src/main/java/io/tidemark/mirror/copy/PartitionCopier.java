@@ -207,8 +207,7 @@ final class PartitionCopier {
                                     : "",
                             clock.monotonicMs());
                 case UNKNOWN -> checkpoint.putUnverified(endOffset);
-                // The mirror deletes what its source has deleted, so none of its records outlives the first new one.
-                case DELETED -> cut.trims().release(records.logStartOffset());
+                case DELETED -> cut.onAllDeleted(endOffset, checkpoint);
                 case SAME, PENDING -> {}
             }
         } else {
@@ -465,7 +464,8 @@ final class PartitionCopier {
         }
         Retry side = source.message().isEmpty() && !target.message().isEmpty() ? target : source;
         long unverified = checkpoint.row().getUnverifiedEndOffset();
-        if (side.message().isEmpty() && unverified > sourceStartOffset) {
+        if (side.message().isEmpty()
+                && unverified > Math.min(sourceStartOffset, cut.trims().released())) {
             return status(link, side.state(), StopReasons.unverified(unverified));
         }
         String delay = cut.describe().isEmpty() ? standstill.describe(clock.monotonicMs()) : cut.describe();

@@ -43,6 +43,22 @@ class HeldTrimsTest {
     }
 
     @Test
+    void aTrimOfEveryRecordWaitsAlthoughTheSourceHasRestarted() {
+        source.start = 10;
+        source.restarts++;
+        rig.run(2_000);
+        assertThat(target.start).isZero();
+        assertThat(rig.status().message()).contains("below offset 10 could not be compared");
+
+        rig.cutMs = rig.wallMs();
+        rig.run(2_000);
+        rig.cutMs = rig.wallMs();
+        rig.run(2_000);
+        assertThat(target.start).isEqualTo(10);
+        assertThat(rig.status().message()).isEmpty();
+    }
+
+    @Test
     void aLongDelayEndsOnlyOnceTheSourceResponds() {
         rig.frozenBroker = rig.sourceLeader;
         rig.run(CopyLimits.TRIM_DELAY_MAX_MS);
