@@ -11,6 +11,7 @@ import io.tidemark.v1.GroupPendingValue;
 import io.tidemark.v1.GroupProducerKey;
 import io.tidemark.v1.GroupRecordKey;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -65,8 +66,20 @@ public final class OffsetsLog {
 
     /** Group ids can be long, and a backup stores these names in every commit. */
     private static String nameOf(GroupProducerKey key) {
-        return key.getProducerId() + "/"
-                + UUID.nameUUIDFromBytes(key.getGroupIdBytes().toByteArray());
+        return key.getProducerId() + suffixOf(key.getGroupId());
+    }
+
+    private static String suffixOf(String groupId) {
+        return "/" + UUID.nameUUIDFromBytes(groupId.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Whether a transaction has sent offsets to a group, and its marker has not been read yet. */
+    public boolean hasPending(String groupId) {
+        if (pendingSinceMs.isEmpty()) {
+            return false;
+        }
+        String suffix = suffixOf(groupId);
+        return pendingSinceMs.keySet().stream().anyMatch(name -> name.endsWith(suffix));
     }
 
     /** When each open transaction sent its first offsets, in epoch milliseconds, by an opaque name. */

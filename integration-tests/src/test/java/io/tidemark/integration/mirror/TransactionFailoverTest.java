@@ -38,6 +38,8 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -125,6 +127,38 @@ class TransactionFailoverTest {
 
         assertThat(read(west, DEBITS)).containsExactly("whole");
         assertThat(west.committed(GROUP, INPUT.topic())).isOne();
+    }
+
+    /** A plain commit can overtake the marker. Kafka's producer sends offsets at once, which makes that order certain. */
+    @Test
+    @Tag("full")
+    @SuppressWarnings("removal")
+    void aPlainCommitThatSupersedesThePendingOffsetOfADroppedTransactionSkipsNoInput() {
+        try (TransactionalProducer stuck = producer("stuck");
+                var late = new KafkaProducer<>(
+                        Map.<String, Object>of(
+                                "bootstrap.servers", east.cluster.kafkaBootstrap(), "transactional.id", "late"),
+                        new ByteArraySerializer(),
+                        new ByteArraySerializer())) {
+            tear(stuck);
+            late.initTransactions();
+            late.beginTransaction();
+            late.sendOffsetsToTransaction(
+                    Map.of(
+                            new org.apache.kafka.common.TopicPartition(INPUT.topic(), 0),
+                            new org.apache.kafka.clients.consumer.OffsetAndMetadata(1)),
+                    new org.apache.kafka.clients.consumer.ConsumerGroupMetadata("bank-late"));
+            east.commit("bank-late", INPUT.topic(), 2);
+            late.commitTransaction();
+            // The link reads commits in order, so it then has the first one too.
+            east.commit("bank-later", INPUT.topic(), 1);
+            west.awaitCommitted("bank-later", INPUT.topic(), 1);
+
+            west.mirrors.failover("bank");
+        }
+
+        assertThat(west.groups.listGroups())
+                .noneMatch(group -> group.getGroupId().equals("bank-late"));
     }
 
     /** Kafka Streams trims its repartition topics up to the offsets that it has committed. */

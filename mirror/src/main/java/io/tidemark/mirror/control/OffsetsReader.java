@@ -120,9 +120,11 @@ final class OffsetsReader {
                 Links.require(
                         !partition.loaded || !CompactedBatches.hasExpiredTombstones(batch),
                         "tombstones have expired unread");
-                partition.log.read(batch, arrivalsMs.next(), (key, value) -> {
+                long arrivalMs = arrivalsMs.next();
+                partition.log.read(batch, arrivalMs, (key, value) -> {
                     if (groups.test(key.getGroupId())) {
-                        offsets.add(key, value, afterCompaction);
+                        boolean mayHideTransaction = afterCompaction || partition.log.hasPending(key.getGroupId());
+                        offsets.add(key, value, afterCompaction, mayHideTransaction ? arrivalMs : 0);
                     }
                 });
             }

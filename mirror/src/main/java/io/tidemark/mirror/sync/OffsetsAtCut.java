@@ -35,6 +35,28 @@ public final class OffsetsAtCut {
     }
 
     /**
+     * Takes the next record of a key, which may be a plain commit in place of a transaction's offset: compaction has removed
+     * that, or the commit has overtaken its marker.
+     *
+     * @param hiddenUntilMs such a transaction had committed by this time; 0 if there is none
+     */
+    public void add(
+            GroupOffsetKey key, @Nullable GroupOffsetValue value, boolean mayReplaceUnread, long hiddenUntilMs) {
+        if (value == null || value.getTransactionCommitMs() != 0 || hiddenUntilMs <= cutMs || isRewind(key, value)) {
+            add(key, value, mayReplaceUnread);
+            return;
+        }
+        List<GroupOffsetValue> earlier = waiting.get(key);
+        long earlierMs = earlier == null ? 0 : earlier.get(earlier.size() - 1).getTransactionCommitMs();
+        add(
+                key,
+                value.toBuilder()
+                        .setTransactionCommitMs(Math.max(earlierMs, hiddenUntilMs))
+                        .build(),
+                mayReplaceUnread);
+    }
+
+    /**
      * Takes the next record of a key.
      *
      * @param value null for a deletion

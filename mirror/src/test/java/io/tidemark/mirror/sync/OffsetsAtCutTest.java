@@ -51,6 +51,30 @@ class OffsetsAtCutTest {
     }
 
     @Test
+    void aPlainCommitThatOvertookAMarkerWaitsForItsOwnTimeUnlessItRewinds() {
+        offsets.add(KEY, value(2, 0), false, 100);
+        offsets.add(KEY, value(3, 110), false, 0);
+        offsets.add(KEY, value(5, 0), false, 120);
+        offsets.moveTo(119);
+        assertThat(positions()).containsExactly(3L);
+        offsets.moveTo(120);
+        assertThat(positions()).containsExactly(5L);
+
+        offsets.add(KEY, value(1, 0), false, 130);
+        assertThat(positions()).containsExactly(1L);
+    }
+
+    @Test
+    void theCutSkipsToAPlainCommitThatMayHaveReplacedATransactionsOffset() {
+        offsets.add(KEY, value(5, 0), true, 150);
+
+        assertThat(positions()).isEmpty();
+        assertThat(offsets.canMoveTo(149)).isFalse();
+        offsets.moveTo(150);
+        assertThat(positions()).containsExactly(5L);
+    }
+
+    @Test
     void aRewindOrADeletionAppliesAtOnceAndReplacesWhatWaits() {
         offsets.add(KEY, value(2, 100), false);
         offsets.add(KEY, value(3, 110), false);
