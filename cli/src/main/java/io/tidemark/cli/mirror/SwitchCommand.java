@@ -8,6 +8,7 @@ import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Units;
 import io.tidemark.client.admin.MirrorAdmin;
 import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPlan;
 import io.tidemark.v1.MirrorSwitch;
 import io.tidemark.v1.SwitchMirrorRequest;
@@ -91,8 +92,18 @@ abstract class SwitchCommand extends LinkCommand {
                 MirrorText.tails(terminal, LinkStatus.of(after).tails());
             }
         }
-        if (request.getKind() == MirrorSwitch.MIRROR_SWITCH_SWITCHOVER
-                && after.getLink().getTailsCount() > 0) {
+        return exitCode(request.getKind(), after.getLink());
+    }
+
+    /** Says what a completed switch has left out. */
+    private int exitCode(MirrorSwitch kind, MirrorLink link) {
+        if (kind == MirrorSwitch.MIRROR_SWITCH_FAILOVER && link.getUncommittedGroupsCount() > 0) {
+            terminal.warn("The last offsets of these groups, and perhaps of others, were not committed: "
+                    + String.join(", ", link.getUncommittedGroupsList())
+                    + ". Check them with 'tidemark group describe' before you start their applications.");
+            return ExitCode.UNHEALTHY;
+        }
+        if (kind == MirrorSwitch.MIRROR_SWITCH_SWITCHOVER && link.getTailsCount() > 0) {
             terminal.warn("The old source took writes during the switchover. The listed records were not moved.");
             return ExitCode.UNHEALTHY;
         }

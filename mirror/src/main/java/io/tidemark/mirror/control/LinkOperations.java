@@ -29,6 +29,7 @@ import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.DescribeMirrorRequest;
+import io.tidemark.v1.MirrorCutOffset;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPhase;
@@ -49,6 +50,7 @@ final class LinkOperations {
     private static final long SETTLE_MS = 3_000;
     private static final long SETTLE_POLL_MS = 50;
     private static final int PARALLEL_COMMITS = 50;
+    private static final int LISTED_GROUPS_MAX = 10;
 
     /** Shorter than the other cluster waits for the response. */
     private static final String REACH_TIMEOUT_MS = "3000";
@@ -199,7 +201,7 @@ final class LinkOperations {
         if (request.getExecute()) {
             boolean promotes = next == MIRROR_PHASE_FAILING_OVER && MirrorLinks.isFollowing(mirror.getLink());
             if (promotes && MirrorCuts.isNeeded(image, request.getName())) {
-                change.setExpectedVersion(freezeCut(mirror.getLink(), plan));
+                change.setExpectedVersion(freezeCut(mirror.getLink(), plan, change.getLinkBuilder()));
             }
             target.submit(change);
         }
@@ -207,7 +209,7 @@ final class LinkOperations {
     }
 
     /** Pauses a link, which stops its cut, and gives the groups the offsets of that cut. Returns the link's new version. */
-    private long freezeCut(MirrorLink link, MirrorPlan.Builder plan) {
+    private long freezeCut(MirrorLink link, MirrorPlan.Builder plan, MirrorLink.Builder promoted) {
         // A new version would make an earlier attempt fail, which may still be waiting for a group coordinator.
         target.submit(
                 link.getPaused()
@@ -221,15 +223,21 @@ final class LinkOperations {
         }
         ExecutorService pool = Tasks.elasticPool("mirror-cut", PARALLEL_COMMITS);
         try {
-            new CutCommits(target, pool)
-                            .commit(
-                                    paused,
-                                    MirrorCuts.of(image, link.getSpec().getName())
-                                            .getOffsetsList())
-                            .stream()
-                            .findFirst()
-                            .ifPresent(failed -> plan.addWarnings(Cuts.offsetsWarning("the coordinator of group "
-                                    + failed.getGroupId() + ", and perhaps of others, did not take the last offsets")));
+            List<MirrorCutOffset> offsets =
+                    MirrorCuts.of(image, link.getSpec().getName()).getOffsetsList();
+            List<String> failed = new CutCommits(target, pool)
+                    .commit(paused, offsets).stream()
+                            .map(MirrorCutOffset::getGroupId)
+                            .distinct()
+                            .sorted()
+                            .limit(LISTED_GROUPS_MAX)
+                            .toList();
+            if (!failed.isEmpty()) {
+                String warning = Cuts.offsetsWarning("the coordinator of group " + failed.get(0)
+                        + ", and perhaps of others, did not take the last offsets");
+                plan.addWarnings(warning);
+                promoted.addFailoverWarnings(warning).addAllUncommittedGroups(failed);
+            }
         } finally {
             Tasks.stop(pool);
         }

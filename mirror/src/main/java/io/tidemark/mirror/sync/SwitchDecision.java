@@ -40,6 +40,8 @@ import java.util.TreeSet;
 
 /** Validates a requested switch, explains it, and derives the command that starts it. */
 public final class SwitchDecision {
+    private static final int KEPT_WARNINGS_MAX = 30;
+
     private final MirrorDescription mirror;
     private final MirrorLink link;
     private final SwitchMirrorRequest request;
@@ -160,6 +162,7 @@ public final class SwitchDecision {
 
     private void failover(ClusterImage image) {
         if (hasStarted(MIRROR_PHASE_FAILING_OVER, MIRROR_PHASE_FAILED_OVER)) {
+            plan.addAllWarnings(link.getFailoverWarningsList());
             return;
         }
         Links.require(
@@ -197,6 +200,10 @@ public final class SwitchDecision {
         plan.addAllWarnings(transactions.getWarningsList());
         warnOfProblems();
         enter(MIRROR_PHASE_FAILING_OVER);
+        // The response may be lost, and a repeated request could not derive them again.
+        change.getLinkBuilder()
+                .addAllFailoverWarnings(
+                        plan.getWarningsList().stream().limit(KEPT_WARNINGS_MAX).toList());
     }
 
     private void failback(ClusterImage image) {
@@ -319,6 +326,8 @@ public final class SwitchDecision {
                         .clearReadOnlyTopics()
                         .clearTails()
                         .clearFullCopies()
+                        .clearFailoverWarnings()
+                        .clearUncommittedGroups()
                         .setOptions(request.getOptions()))
                 .setReport(MirrorReport.getDefaultInstance());
     }

@@ -49,6 +49,25 @@ class SwitchStepsTest {
     }
 
     @Test
+    void aRepeatedFailoverHasTheWarningsOfTheFirstRequest() {
+        List<String> first = failoverWarnings();
+        west.start(MIRROR_SWITCH_FAILOVER);
+
+        assertThat(failoverWarnings()).isNotEmpty().isEqualTo(first);
+    }
+
+    private List<String> failoverWarnings() {
+        return new SwitchDecision(
+                        west.image,
+                        MirrorDescription.newBuilder().setLink(west.link()).build(),
+                        SwitchMirrorRequest.newBuilder()
+                                .setKind(MIRROR_SWITCH_FAILOVER)
+                                .build())
+                .plan()
+                .getWarningsList();
+    }
+
+    @Test
     void theReversedCopierGetsTheEpochBeforeTheFirstWritableOne() {
         switchOver(west, east, 7);
         int writable = west.topic("t").partitions().get(0).leaderEpoch();
