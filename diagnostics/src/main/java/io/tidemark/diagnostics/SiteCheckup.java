@@ -70,7 +70,7 @@ final class SiteCheckup {
             return List.of();
         }
         Finding finding = topic.getStatus().getState() == TopicState.TOPIC_STATE_MIRROR
-                ? asTarget(topic.getName())
+                ? asTarget(topic.getName(), topic.getStatus().getOriginsCount() > 1)
                 : asSource(topic);
         String blocked = clashes.get(topic.getName());
         return blocked == null
@@ -83,7 +83,7 @@ final class SiteCheckup {
                                 "rename it, or give the mirror a prefix"));
     }
 
-    private Finding asTarget(String topic) {
+    private Finding asTarget(String topic, boolean isChained) {
         MirrorLink link = links.get(topic);
         if (link == null) {
             return behind(topic, "is a mirror topic whose link could not be described", "run 'tidemark mirror list'");
@@ -93,7 +93,8 @@ final class SiteCheckup {
                 .addAllPartitions(partitions.getOrDefault(topic, List.of()))
                 .build());
         long ageMs = progress.recoveryPointMs();
-        String source = "source cluster " + link.getSourceClusterId();
+        String source = "source cluster " + link.getSourceClusterId()
+                + (isChained ? " (which is or was itself a mirror, whose own delay is not counted)" : "");
         if (progress.isHealthy() && ageMs >= 0 && ageMs <= BEHIND_MS) {
             return survives(topic, source + ", except for the last " + seconds(ageMs) + " of writes");
         }

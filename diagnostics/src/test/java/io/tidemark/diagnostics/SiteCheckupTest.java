@@ -60,6 +60,17 @@ class SiteCheckupTest {
     }
 
     @Test
+    void theRecoveryPointOfAChainIsSaidToCoverOnlyItsLastLink() {
+        topic.getStatusBuilder().setState(TopicState.TOPIC_STATE_MIRROR).addOriginsBuilder();
+        mirror.addPartitionsBuilder().setTopic("orders").setState(MIRROR_PARTITION_STATE_COPYING);
+        SiteCheckup checkup = new SiteCheckup(recorded.build(), List.of(mirror.build()));
+        assertThat(checkup.run(topic.build())).singleElement().asString().doesNotContain("itself a mirror");
+
+        topic.getStatusBuilder().addOriginsBuilder();
+        assertThat(checkup.run(topic.build())).singleElement().asString().contains("itself a mirror");
+    }
+
+    @Test
     void aLocalTopicThatBlocksALinkIsReported() {
         mirror.getReportBuilder()
                 .addProblemsBuilder()

@@ -47,6 +47,12 @@ final class MirrorText {
             field(terminal, "Coordinator", cell(link.coordinator()));
         }
         recoveryPoint(terminal, link);
+        if (link.chained()) {
+            field(
+                    terminal,
+                    "Chain",
+                    "the source is or was itself a mirror, and the recovery point does not count its link");
+        }
         field(terminal, "Waiting for", link.waitingFor());
         field(terminal, "Error", link.error());
         link.problems().forEach(problem -> field(terminal, "Problem", problem.subject() + ": " + problem.message()));

@@ -216,6 +216,8 @@ class TransactionFailoverTest {
             eventually(() -> assertThat(failoverWarnings(north))
                     .anyMatch(line -> line.contains("itself a mirror") && line.contains("torn"))
                     .anyMatch(line -> line.contains("itself a mirror") && line.contains("recovery point")));
+            assertThat(north.mirrors.describe("bank").getChained()).isTrue();
+            assertThat(east.mirrors.describe("bank").getChained()).isFalse();
             west.write(DEBITS.topic(), "third");
             north.awaitRecords(DEBITS.topic(), "first", "second", "third");
             assertThat(failoverWarnings(east)).noneMatch(line -> line.contains("itself a mirror"));

@@ -51,6 +51,7 @@ final class LinkDescriptions {
         return MirrorDescription.newBuilder()
                 .setLink(link)
                 .setReport(image.rows(MirrorLinks.REPORTS).getOrDefault(name, MirrorReport.getDefaultInstance()))
+                .setChained(Cuts.isChained(image, link))
                 .setCoordinatorId(Links.coordinator(image, name))
                 .addAllTopics(Links.topicsOf(image, link).stream()
                         .map(TopicImage::name)

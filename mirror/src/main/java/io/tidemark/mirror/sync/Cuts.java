@@ -139,14 +139,18 @@ public final class Cuts {
         }
     }
 
+    /** Whether one of a link's source topics is or was itself a mirror. */
+    public static boolean isChained(ClusterImage image, MirrorLink link) {
+        return Links.topicsOf(image, link).stream()
+                .anyMatch(topic -> topic.status().getOriginsCount() > 1);
+    }
+
     /** Adds to a plan what happens to transactions, and where they may not stay whole. */
     static void explain(ClusterImage image, MirrorDescription mirror, boolean failover, MirrorPlan.Builder plan) {
         MirrorLink link = mirror.getLink();
         MirrorSpec spec = link.getSpec();
         boolean isCut = MirrorCuts.isNeeded(image, spec.getName());
-        if (failover
-                && Links.topicsOf(image, link).stream()
-                        .anyMatch(topic -> topic.status().getOriginsCount() > 1)) {
+        if (failover && isChained(image, link)) {
             explainChain(plan);
         }
         if (!Links.controlsSource(link)) {
