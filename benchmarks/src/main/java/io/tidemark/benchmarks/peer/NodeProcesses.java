@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.benchmarks.peer;
 
+import io.tidemark.cli.cluster.NodeProcess;
 import io.tidemark.cli.terminal.TemporaryDirectory;
 import java.io.File;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The node processes of one system in one directory. None outlives this process unless that is killed outright, and the
@@ -21,7 +21,7 @@ final class NodeProcesses implements AutoCloseable {
     private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
 
     private final Path directory;
-    private final SortedMap<Integer, Process> running = new TreeMap<>();
+    private final SortedMap<Integer, NodeProcess> running = new TreeMap<>();
     private final Thread hook = new Thread(this::killAll, "end-nodes");
 
     NodeProcesses(Path directory) throws IOException {
@@ -40,12 +40,13 @@ final class NodeProcesses implements AutoCloseable {
 
     /** Starts a node; its output goes to {@code output.log} in its directory. */
     synchronized void start(int nodeId, List<String> command, Map<String, String> environment) throws IOException {
+        // Not NodeLaunch.process: Kafka must not get Tidemark's environment, and a distribution's script sets its own.
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.directory(directory(nodeId).toFile());
         builder.environment().putAll(environment);
         File log = directory(nodeId).resolve("output.log").toFile();
         builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log));
-        running.put(nodeId, builder.start());
+        running.put(nodeId, NodeProcess.start(builder));
     }
 
     /** Starts a Tidemark node through the launcher of a distribution, as an operator would. */
@@ -72,9 +73,9 @@ final class NodeProcesses implements AutoCloseable {
     }
 
     synchronized boolean isRunning(int nodeId) {
-        Process process = running.get(nodeId);
+        NodeProcess process = running.get(nodeId);
         // The handle notices an exit before the Process does.
-        return process != null && process.toHandle().isAlive();
+        return process != null && process.handle().isAlive();
     }
 
     /** Runs a command to its end. */
@@ -89,17 +90,17 @@ final class NodeProcesses implements AutoCloseable {
     }
 
     synchronized ProcessHandle node(int nodeId) {
-        Process process = running.get(nodeId);
+        NodeProcess process = running.get(nodeId);
         if (process == null) {
             throw new IllegalStateException("node " + nodeId + " does not run");
         }
-        return process.toHandle();
+        return process.handle();
     }
 
     synchronized List<ProcessHandle> alive() {
         return running.values().stream()
-                .filter(Process::isAlive)
-                .map(Process::toHandle)
+                .filter(NodeProcess::isAlive)
+                .map(NodeProcess::handle)
                 .toList();
     }
 
@@ -115,18 +116,15 @@ final class NodeProcesses implements AutoCloseable {
 
     /** Stops all gracefully; those that do not leave in time are killed. */
     synchronized void stopAll() throws InterruptedException {
-        running.values().forEach(Process::destroy);
-        long deadlineNanos = System.nanoTime() + STOP_LIMIT.toNanos();
-        for (Process process : running.values()) {
-            if (!process.waitFor(Math.max(0, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS)) {
-                process.destroyForcibly().waitFor();
-            }
-        }
+        NodeProcess.stopAll(running.values(), STOP_LIMIT);
         running.clear();
+        if (Thread.interrupted()) {
+            throw new InterruptedException("interrupted while the nodes were stopping");
+        }
     }
 
     private synchronized void killAll() {
-        running.values().forEach(Process::destroyForcibly);
+        running.values().forEach(NodeProcess::kill);
     }
 
     @Override
@@ -134,7 +132,6 @@ final class NodeProcesses implements AutoCloseable {
         try {
             stopAll();
         } catch (InterruptedException e) {
-            killAll();
             Thread.currentThread().interrupt();
         }
         TemporaryDirectory.delete(directory);

@@ -4,6 +4,8 @@ package io.tidemark.chaos.process;
 import com.google.gson.JsonObject;
 import io.tidemark.chaos.seam.SeamAgent;
 import io.tidemark.chaos.seam.SeamSettings;
+import io.tidemark.cli.cluster.NodeProcess;
+import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
@@ -41,7 +43,7 @@ public final class ProcessCluster implements AutoCloseable {
     private final ClusterSettings settings;
     private final Network network;
     private final SortedMap<Integer, NodePlan> plans = new TreeMap<>();
-    private final SortedMap<Integer, NodeProcess> processes = new TreeMap<>();
+    private final SortedMap<Integer, SupervisedNode> processes = new TreeMap<>();
     private final SortedMap<Integer, NodeStorage> storages = new TreeMap<>();
     private final SortedSet<Integer> frozen = new TreeSet<>();
     private final List<String> selfExits = new ArrayList<>();
@@ -96,8 +98,8 @@ public final class ProcessCluster implements AutoCloseable {
             List<String> command = new ArrayList<>(Remains.endsWithHarness());
             command.addAll(storage.prefix());
             command.addAll(network.prefix(node.nodeId()));
-            command.addAll(NodeProcess.command(setup.home(), node.configFile(), options));
-            processes.put(node.nodeId(), new NodeProcess(node, command));
+            command.addAll(SupervisedNode.command(setup.home(), node.configFile(), options));
+            processes.put(node.nodeId(), new SupervisedNode(node, command));
         }
     }
 
@@ -191,10 +193,16 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** {@code kill -9} of some nodes at once; returns when they are gone. */
     public void kill(Collection<Integer> nodeIds) {
-        killCount += (int) nodeIds.stream().filter(this::isAlive).count();
-        nodeIds.forEach(nodeId -> process(nodeId).kill());
-        nodeIds.forEach(nodeId -> process(nodeId).awaitEnd());
+        Collection<NodeProcess> running = toEnd(nodeIds).values();
+        killCount += running.size();
+        NodeProcess.killAll(running);
         frozen.removeAll(nodeIds);
+    }
+
+    private SortedMap<Integer, NodeProcess> toEnd(Collection<Integer> nodeIds) {
+        SortedMap<Integer, NodeProcess> running = new TreeMap<>();
+        nodeIds.forEach(nodeId -> process(nodeId).toEnd().ifPresent(process -> running.put(nodeId, process)));
+        return running;
     }
 
     /** Number of processes ended by force so far. */
@@ -205,16 +213,15 @@ public final class ProcessCluster implements AutoCloseable {
     /** Stops nodes with SIGTERM, all at once, and kills those that take too long. Returns whether all shut down gracefully. */
     public boolean stop(Collection<Integer> nodeIds) {
         thaw(nodeIds);
-        List<Integer> running =
-                nodeIds.stream().filter(nodeId -> process(nodeId).isAlive()).toList();
-        nodeIds.forEach(nodeId -> process(nodeId).terminate());
-        boolean isOrderly = true;
-        long deadlineNanos = System.nanoTime() + STOP_LIMIT.toNanos();
-        for (int nodeId : running) {
-            Duration left = Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
-            if (!process(nodeId).hasEndedWithin(left) || !process(nodeId).hasExitedGracefully()) {
+        SortedMap<Integer, NodeProcess> running = toEnd(nodeIds);
+        int killed = NodeProcess.stopAll(running.values(), STOP_LIMIT);
+        killCount += killed;
+        boolean isOrderly = killed == 0;
+        for (Map.Entry<Integer, NodeProcess> node : running.entrySet()) {
+            int nodeId = node.getKey();
+            if (!node.getValue().hasExitedGracefully()) {
                 isOrderly = false;
-                kill(List.of(nodeId));
+                NodeProcess.killAll(List.of(node.getValue()));
                 forcedStops.add(
                         "node " + nodeId + " did not shut down gracefully within " + STOP_LIMIT.toSeconds() + " s");
             }
@@ -245,7 +252,10 @@ public final class ProcessCluster implements AutoCloseable {
     private void signal(int nodeId, String signal) {
         try {
             process(nodeId).signal(signal);
-        } catch (IOException e) {
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        } catch (IOException | CommandException e) {
             throw new IllegalStateException(e);
         }
     }
@@ -260,8 +270,8 @@ public final class ProcessCluster implements AutoCloseable {
         return process(nodeId).isAlive();
     }
 
-    private NodeProcess process(int nodeId) {
-        NodeProcess process = processes.get(nodeId);
+    private SupervisedNode process(int nodeId) {
+        SupervisedNode process = processes.get(nodeId);
         if (process == null) {
             throw new IllegalArgumentException("no node " + nodeId);
         }
@@ -278,7 +288,7 @@ public final class ProcessCluster implements AutoCloseable {
         if (ended) {
             throw new IllegalStateException("the cluster has ended");
         }
-        NodeProcess process = process(nodeId);
+        SupervisedNode process = process(nodeId);
         if (process.hasEndedByItself()) {
             selfExits.add("node " + nodeId + " ended by itself");
         }

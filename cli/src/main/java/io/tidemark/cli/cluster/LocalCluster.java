@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 public final class LocalCluster {
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
-    private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
     private static final Duration POLL = Duration.ofMillis(50);
     /** When and how often a long wait is reported to the user. */
     private static final Duration NEWS_INTERVAL = Duration.ofSeconds(5);
@@ -179,11 +178,10 @@ public final class LocalCluster {
         for (LocalNode node : nodes) {
             process(node).ifPresentOrElse(running::add, () -> absent.add(node));
         }
-        running.forEach(NodeProcess::kill);
-        for (NodeProcess process : running) {
-            if (!process.hasEndedWithin(KILL_LIMIT)) {
-                throw CommandException.failed("process " + process.pid() + " did not exit");
-            }
+        try {
+            NodeProcess.killAll(running);
+        } catch (IllegalStateException stuck) {
+            throw CommandException.failed(String.valueOf(stuck.getMessage()));
         }
         return absent;
     }
@@ -212,15 +210,7 @@ public final class LocalCluster {
     public void stop(List<LocalNode> nodes, Duration limit) {
         List<NodeProcess> running = new ArrayList<>();
         nodes.forEach(node -> process(node).ifPresent(running::add));
-        running.forEach(NodeProcess::terminate);
-        long deadlineNanos = System.nanoTime() + limit.toNanos();
-        for (NodeProcess process : running) {
-            Duration left = Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
-            if (!process.hasEndedWithin(left)) {
-                process.kill();
-                process.hasEndedWithin(KILL_LIMIT);
-            }
-        }
+        NodeProcess.stopAll(running, limit);
     }
 
     /** Kills every node permanently, and returns when all have exited. */

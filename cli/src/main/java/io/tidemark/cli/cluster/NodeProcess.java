@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -17,14 +18,18 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process of a local node. A file records its id and start time, so that a later process with the same id is not
- * mistaken for it. Thread-safe.
+ * One run of a node's process, for local clusters, demos, chaos tests and benchmarks. For a local cluster, a file records the
+ * process id and start time, so that a later process with the same id is not mistaken for it. Thread-safe.
  */
-final class NodeProcess {
+public final class NodeProcess {
     /** Place of a process's birth among what follows its name in Linux' {@code /proc/PID/stat}, in ticks since the boot. */
     private static final int LINUX_BIRTH = 20;
 
     private static final String UNKNOWN = "unknown";
+    private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
+
+    /** The exit code of a JVM that has run its shutdown hooks after SIGTERM. */
+    private static final int TERMINATED = 128 + 15;
 
     private final ProcessHandle handle;
     /**
@@ -38,14 +43,19 @@ final class NodeProcess {
         this.child = child;
     }
 
+    /** Starts a process, usually one of {@link NodeLaunch#process}. Keep the result referenced while the node runs. */
+    public static NodeProcess start(ProcessBuilder builder) throws IOException {
+        Process child = builder.start();
+        return new NodeProcess(child.toHandle(), child);
+    }
+
     /** Starts a node with its output appended to its log file. */
     static NodeProcess start(LocalNode node, NodeCommandLine commandLine) throws IOException {
         ProcessBuilder builder = NodeLaunch.process(commandLine.of(node), node.directory(), node.logFile());
         if (commandLine.isDetached()) {
             builder.redirectInput(Path.of("/dev/null").toFile());
         }
-        Process child = builder.start();
-        NodeProcess process = new NodeProcess(child.toHandle(), child);
+        NodeProcess process = start(builder);
         Files.writeString(node.processFile(), process.pid() + "\n" + birthOf(process.handle) + "\n");
         return process;
     }
@@ -68,7 +78,13 @@ final class NodeProcess {
         }
     }
 
-    long pid() {
+    /** The operating system's view of the process. */
+    public ProcessHandle handle() {
+        return handle;
+    }
+
+    /** The process id. */
+    public long pid() {
         return handle.pid();
     }
 
@@ -88,18 +104,48 @@ final class NodeProcess {
         return BootId.current() + "+" + fields[LINUX_BIRTH];
     }
 
-    /** Ends it as {@code kill -9} does, without any chance to write or say anything. */
-    void kill() {
+    /** Sends SIGKILL and returns at once. */
+    public void kill() {
         handle.destroyForcibly();
     }
 
-    /** Asks it to leave gracefully. */
-    void terminate() {
-        handle.destroy();
+    /**
+     * Sends SIGKILL to all at once, and returns when they have exited.
+     *
+     * @throws IllegalStateException if one does not exit
+     */
+    public static void killAll(Collection<NodeProcess> processes) {
+        processes.forEach(NodeProcess::kill);
+        for (NodeProcess process : processes) {
+            if (!process.hasEndedWithin(KILL_LIMIT)) {
+                throw new IllegalStateException("process " + process.pid() + " did not exit");
+            }
+        }
+    }
+
+    /** Sends SIGTERM to all at once, and kills those that still run after {@code limit}. Returns how many it killed. */
+    public static int stopAll(Collection<NodeProcess> processes, Duration limit) {
+        // Process.destroy would also close the standard input, which halts an attached node.
+        processes.forEach(process -> process.handle.destroy());
+        long deadlineNanos = System.nanoTime() + limit.toNanos();
+        int killed = 0;
+        for (NodeProcess process : processes) {
+            if (!process.hasEndedWithin(Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime())))) {
+                process.kill();
+                process.hasEndedWithin(KILL_LIMIT);
+                killed++;
+            }
+        }
+        return killed;
+    }
+
+    /** Whether it was started by this JVM and has exited with the code of a graceful shutdown. */
+    public boolean hasExitedGracefully() {
+        return child != null && !child.isAlive() && (child.exitValue() == 0 || child.exitValue() == TERMINATED);
     }
 
     /** Sends any signal by number or name. */
-    void signal(String signal) throws IOException, InterruptedException {
+    public void signal(String signal) throws IOException, InterruptedException {
         Process shell = new ProcessBuilder(
                         "sh", "-c", "kill -s \"$0\" \"$1\"", signalName(signal), String.valueOf(pid()))
                 .redirectErrorStream(true)
@@ -124,12 +170,12 @@ final class NodeProcess {
         };
     }
 
-    boolean isAlive() {
-        return handle.isAlive();
+    /** Whether it runs, frozen or not. */
+    public boolean isAlive() {
+        return child == null ? handle.isAlive() : child.isAlive();
     }
 
-    /** Whether it has ended within a time. */
-    boolean hasEndedWithin(Duration limit) {
+    private boolean hasEndedWithin(Duration limit) {
         try {
             if (child != null) {
                 return child.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);

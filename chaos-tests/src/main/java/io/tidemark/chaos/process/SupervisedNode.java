@@ -2,28 +2,27 @@
 package io.tidemark.chaos.process;
 
 import io.tidemark.cli.cluster.NodeLaunch;
+import io.tidemark.cli.cluster.NodeProcess;
 import io.tidemark.cli.terminal.Home;
 import io.tidemark.cli.terminal.JavaCommandLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The process of one node, across restarts. It ends when the harness does. Not thread-safe but for reading. */
-final class NodeProcess {
-    private static final Duration END_LIMIT = Duration.ofSeconds(10);
-
+/** One node across restarts, and whether it may exit. It ends when the harness does. Not thread-safe but for reading. */
+final class SupervisedNode {
     private final NodePlan node;
     private final List<String> command;
-    private volatile @Nullable Process process;
+    private volatile @Nullable NodeProcess process;
     private volatile boolean isEndExpected = true;
 
-    NodeProcess(NodePlan node, List<String> command) {
+    SupervisedNode(NodePlan node, List<String> command) {
         this.node = node;
         this.command = List.copyOf(command);
     }
@@ -33,7 +32,7 @@ final class NodeProcess {
         if (isAlive()) {
             return false;
         }
-        process = NodeLaunch.process(command, node.directory(), node.logFile()).start();
+        process = NodeProcess.start(NodeLaunch.process(command, node.directory(), node.logFile()));
         isEndExpected = false;
         return true;
     }
@@ -44,7 +43,7 @@ final class NodeProcess {
     }
 
     boolean isAlive() {
-        Process current = process;
+        NodeProcess current = process;
         return current != null && current.isAlive();
     }
 
@@ -54,7 +53,7 @@ final class NodeProcess {
     }
 
     long pid() {
-        Process current = process;
+        NodeProcess current = process;
         return current == null ? -1 : current.pid();
     }
 
@@ -71,48 +70,14 @@ final class NodeProcess {
         }
     }
 
-    /** Ends it as {@code kill -9} does; returns at once. */
-    void kill() {
+    /** Notes that the harness is about to end the node, and returns its process if that runs. */
+    Optional<NodeProcess> toEnd() {
         isEndExpected = true;
-        Process current = process;
-        if (current != null) {
-            current.destroyForcibly();
-        }
+        return Optional.ofNullable(process).filter(NodeProcess::isAlive);
     }
 
-    /** Sends SIGTERM. {@link Process#destroy} would also close its input, which halts the node. */
-    void terminate() {
-        isEndExpected = true;
-        Process current = process;
-        if (current != null) {
-            current.toHandle().destroy();
-        }
-    }
-
-    /** Whether it has exited with the code of a graceful shutdown after SIGTERM. */
-    boolean hasExitedGracefully() {
-        Process current = process;
-        return current != null && !current.isAlive() && (current.exitValue() == 0 || current.exitValue() == 128 + 15);
-    }
-
-    void awaitEnd() {
-        if (!hasEndedWithin(END_LIMIT)) {
-            throw new IllegalStateException("node " + node.nodeId() + " does not end");
-        }
-    }
-
-    boolean hasEndedWithin(Duration limit) {
-        Process current = process;
-        try {
-            return current == null || current.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return !isAlive();
-        }
-    }
-
-    void signal(String signal) throws IOException {
-        Shell.run("kill", "-" + signal, String.valueOf(pid()));
+    void signal(String signal) throws IOException, InterruptedException {
+        Objects.requireNonNull(process, "the node was never started").signal(signal);
     }
 
     /** The command line of a node. It has the small memory profile unless {@code jvmOptions} names an options file. */
