@@ -6,7 +6,9 @@ import io.tidemark.engine.broker.ConfigException;
 import io.tidemark.engine.broker.KafkaSettings;
 import io.tidemark.engine.broker.Node;
 import io.tidemark.engine.broker.NodeConfig;
+import io.tidemark.engine.broker.NodeLayout;
 import io.tidemark.engine.broker.StartupException;
+import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import io.tidemark.metadata.ratis.FreePorts;
 import java.io.IOException;
@@ -217,10 +219,10 @@ public final class EmbeddedCluster implements AutoCloseable {
     private void format(Builder plan) {
         int nodes = plan.size();
         List<Integer> ports = FreePorts.take(3 * nodes);
-        List<String> voters = new ArrayList<>();
+        List<VoterAddress> voters = new ArrayList<>();
         for (int id = 1; id <= nodes; id++) {
             if (plan.isVoter(id)) {
-                voters.add(id + "@127.0.0.1:" + ports.get(2 * id - 2) + ":" + ports.get(2 * id - 1));
+                voters.add(NodeLayout.voter(id, "127.0.0.1", ports.get(2 * id - 2), ports.get(2 * id - 1)));
             }
         }
         for (int id = 1; id <= nodes; id++) {
@@ -228,12 +230,12 @@ public final class EmbeddedCluster implements AutoCloseable {
             if (security != null) {
                 security.nodeSettings(id).forEach(all::putIfAbsent);
             }
-            all.put("node.id", String.valueOf(id));
-            all.put("log.dirs", directory.resolve("node-" + id).toString());
-            all.put("listeners", "127.0.0.1:" + ports.get(2 * id - 1));
-            all.put("controller.quorum.voters", String.join(",", voters));
-            if (id > plan.nodes) {
-                all.put("process.roles", plan.isBroker(id) ? "broker" : "quorum");
+            String listener = "127.0.0.1:" + ports.get(2 * id - 1);
+            all.putAll(new NodeLayout(id, listener, directory.resolve("node-" + id), voters).settings());
+            if (!plan.isBroker(id)) {
+                all.put("process.roles", "quorum");
+            } else if (plan.isVoter(id) && plan.shared.containsKey("process.roles")) {
+                all.put("process.roles", plan.shared.get("process.roles"));
             }
             // The nodes share the JVM, so none should size itself for the whole machine.
             all.putIfAbsent("num.shards", "2");

@@ -4,12 +4,15 @@ package io.tidemark.benchmarks.peer;
 import io.tidemark.benchmarks.load.LoadProducer;
 import io.tidemark.benchmarks.load.MirrorPair;
 import io.tidemark.benchmarks.load.ProducerSettings;
+import io.tidemark.cli.terminal.PropertiesText;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.engine.broker.NodeLayout;
+import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import io.tidemark.metadata.ratis.FreePorts;
 import io.tidemark.v1.AlterMirrorRequest;
@@ -73,17 +76,14 @@ public final class TidemarkMirrorPair implements MirrorPair {
     private void startNode(int side, String advertised) throws IOException {
         Path data = processes.directory(side).resolve("data");
         DirectoryFormat.format(data, "side-" + side, 1);
-        Path config = Files.write(
-                processes.directory(side).resolve("node.properties"),
-                List.of(
-                        "node.id=1",
-                        "cluster.id=side-" + side,
-                        "process.roles=broker,quorum",
-                        "listeners=" + address(side, 0),
-                        "advertised.listeners=" + advertised,
-                        "controller.quorum.voters=1@" + address(side, 1) + ":" + ports.get(3 * side),
-                        "metrics.listener=" + address(side, 2),
-                        "log.dirs=" + data));
+        VoterAddress voter = NodeLayout.voter(1, "127.0.0.1", ports.get(3 * side + 1), ports.get(3 * side));
+        Map<String, String> settings = new NodeLayout(1, address(side, 0), data, List.of(voter))
+                .clusterId("side-" + side)
+                .metricsListener(address(side, 2))
+                .settings();
+        settings.put("advertised.listeners", advertised);
+        Path config =
+                Files.writeString(processes.directory(side).resolve("node.properties"), PropertiesText.of(settings));
         processes.startTidemark(side, TidemarkHome.installed(), config, options.tidemarkJvmOptions());
     }
 

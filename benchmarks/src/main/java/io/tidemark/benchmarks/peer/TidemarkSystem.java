@@ -13,6 +13,8 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.Producer;
+import io.tidemark.engine.broker.NodeLayout;
+import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import io.tidemark.metadata.ratis.FreePorts;
 import io.tidemark.v1.PartitionRecord;
@@ -297,20 +299,21 @@ public final class TidemarkSystem implements LogSystem {
     }
 
     private String properties(int nodeId) throws IOException {
-        String voters = IntStream.rangeClosed(1, nodeCount)
-                .mapToObj(each -> each + "@" + address(each, 1) + ":" + port(each, 0))
-                .collect(Collectors.joining(","));
-        return String.join(
-                "\n",
-                "node.id=" + nodeId,
-                "cluster.id=" + clusterId,
-                "process.roles=broker,quorum",
-                "listeners=" + address(nodeId, 0),
-                "controller.quorum.voters=" + voters,
-                "metrics.listener=" + address(nodeId, 2),
-                "log.dirs=" + processes.directory(nodeId).resolve("data"),
-                kafkaClients ? "kafka.listener=" + address(nodeId, KAFKA_PORT) : "",
-                PropertiesText.of(encryption.tidemarkNode(nodeId)),
-                Systems.isRelease(name) ? "" : PropertiesText.of(options.setup().tidemarkSettings()));
+        List<VoterAddress> voters = IntStream.rangeClosed(1, nodeCount)
+                .mapToObj(each -> NodeLayout.voter(each, "127.0.0.1", port(each, 1), port(each, 0)))
+                .toList();
+        Path data = processes.directory(nodeId).resolve("data");
+        Map<String, String> settings = new NodeLayout(nodeId, address(nodeId, 0), data, voters)
+                .clusterId(clusterId)
+                .metricsListener(address(nodeId, 2))
+                .settings();
+        if (kafkaClients) {
+            settings.put("kafka.listener", address(nodeId, KAFKA_PORT));
+        }
+        settings.putAll(encryption.tidemarkNode(nodeId));
+        if (!Systems.isRelease(name)) {
+            settings.putAll(options.setup().tidemarkSettings());
+        }
+        return PropertiesText.of(settings);
     }
 }

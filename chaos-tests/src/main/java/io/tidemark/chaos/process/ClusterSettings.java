@@ -29,19 +29,14 @@ record ClusterSettings(
 
     String properties(NodePlan node, String clusterId) {
         Map<String, String> values = new TreeMap<>(setup.config());
-        values.put("node.id", String.valueOf(node.nodeId()));
-        values.put("cluster.id", clusterId);
-        values.put("process.roles", setup.isVoter(node.nodeId()) ? "broker,quorum" : "broker");
-        values.putAll(node.listeners(setup));
-        values.put(
-                "controller.quorum.voters",
-                nodes.stream()
+        values.putAll(node.layout(nodes.stream()
                         .filter(plan -> setup.isVoter(plan.nodeId()))
                         .map(NodePlan::voter)
-                        .collect(Collectors.joining(",")));
-        values.put("metrics.listener", node.host() + ":" + node.ports().metrics());
+                        .toList())
+                .clusterId(clusterId)
+                .settings());
+        values.putAll(node.listeners(setup));
         values.put("broker.rack", node.rack());
-        values.put("log.dirs", node.dataDirectory().toString());
         if (credentials != null) {
             values.putAll(credentials.nodeSettings(node.nodeId()));
         }

@@ -2,6 +2,8 @@
 package io.tidemark.chaos.process;
 
 import io.tidemark.cli.cluster.PortPlan;
+import io.tidemark.engine.broker.NodeLayout;
+import io.tidemark.metadata.client.VoterAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -91,14 +93,18 @@ public record NodePlan(
         return reachedHost + ":" + reachedPorts.kafka();
     }
 
-    String voter() {
-        return nodeId + "@" + reachedHost + ":" + reachedPorts.quorum() + ":" + reachedPorts.broker();
+    VoterAddress voter() {
+        return NodeLayout.voter(nodeId, reachedHost, reachedPorts.quorum(), reachedPorts.broker());
     }
 
-    /** The settings of its client and quorum listeners. */
+    NodeLayout layout(List<VoterAddress> voters) {
+        return new NodeLayout(nodeId, host + ":" + ports.broker(), dataDirectory(), voters)
+                .metricsListener(host + ":" + ports.metrics());
+    }
+
+    /** Its further listeners, and the addresses at which the network forwards to it. */
     Map<String, String> listeners(ClusterSetup setup) {
         Map<String, String> values = new TreeMap<>();
-        values.put("listeners", host + ":" + ports.broker());
         values.put("advertised.listeners", address());
         if (setup.hasKafka()) {
             values.put("kafka.listener", host + ":" + ports.kafka());

@@ -6,6 +6,9 @@ import com.google.gson.JsonObject;
 import io.tidemark.cli.terminal.ClusterDirectory;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.Json;
+import io.tidemark.cli.terminal.PropertiesText;
+import io.tidemark.engine.broker.NodeLayout;
+import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  * @param isSecure whether it was created with TLS and ACLs
  */
 public record ClusterLayout(Path directory, String clusterId, List<LocalNode> nodes, boolean isSecure) {
-    private static final String VOTERS = "controller.quorum.voters";
-
     /** Plans a new cluster; nothing is written yet. */
     static ClusterLayout plan(Path directory, String clusterId, PortPlan ports) {
         Path absolute = directory.toAbsolutePath().normalize();
@@ -138,23 +139,19 @@ public record ClusterLayout(Path directory, String clusterId, List<LocalNode> no
     private record Stored(String clusterId, String bootstrap, boolean secure, List<LocalNode.Stored> nodes) {}
 
     private String properties(LocalNode node) {
-        String voters = nodes.stream()
-                .map(each -> each.nodeId() + "@" + each.quorumAddress() + ":" + each.clientPort())
-                .collect(Collectors.joining(","));
-        return String.join(
-                "\n",
-                "# Written by `tidemark cluster start`. Changes take effect when the node restarts.",
-                "node.id=" + node.nodeId(),
-                "cluster.id=" + clusterId,
-                "process.roles=broker,quorum",
-                "listeners=" + node.address(),
-                VOTERS + "=" + voters,
-                "metrics.listener=" + node.metricsAddress(),
-                "log.dirs=" + node.dataDirectory(),
-                "auto.create.topics.enable=true",
-                "group.initial.rebalance.delay.ms=0",
-                node.kafkaPort() == 0 || node.kafkaPort() == node.clientPort()
-                        ? ""
-                        : "kafka.listener=" + LocalNode.HOST + ":" + node.kafkaPort() + "\n");
+        List<VoterAddress> voters = nodes.stream()
+                .map(each -> NodeLayout.voter(each.nodeId(), LocalNode.HOST, each.quorumPort(), each.clientPort()))
+                .toList();
+        Map<String, String> settings = new NodeLayout(node.nodeId(), node.address(), node.dataDirectory(), voters)
+                .clusterId(clusterId)
+                .metricsListener(node.metricsAddress())
+                .settings();
+        settings.put("auto.create.topics.enable", "true");
+        settings.put("group.initial.rebalance.delay.ms", "0");
+        if (node.kafkaPort() != 0 && node.kafkaPort() != node.clientPort()) {
+            settings.put("kafka.listener", LocalNode.HOST + ":" + node.kafkaPort());
+        }
+        return "# Written by `tidemark cluster start`. Changes take effect when the node restarts.\n"
+                + PropertiesText.of(settings);
     }
 }

@@ -12,8 +12,11 @@ import io.grpc.health.v1.HealthGrpc;
 import io.tidemark.cli.CommandRun;
 import io.tidemark.cli.NetworkClients;
 import io.tidemark.cli.Polling;
+import io.tidemark.cli.terminal.PropertiesText;
 import io.tidemark.engine.broker.Node;
 import io.tidemark.engine.broker.NodeConfig;
+import io.tidemark.engine.broker.NodeLayout;
+import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import io.tidemark.metadata.ratis.FreePorts;
 import java.io.IOException;
@@ -27,7 +30,6 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -45,20 +47,14 @@ final class TestNodes implements AutoCloseable {
 
     /** Gives each node a new, empty data directory. */
     void format(int... ids) throws IOException {
-        String voters = IntStream.rangeClosed(1, 3)
-                .mapToObj(id -> id + "@127.0.0.1:" + ports.get(id + 3) + ":" + ports.get(id - 1))
-                .collect(Collectors.joining(","));
+        List<VoterAddress> voters = IntStream.rangeClosed(1, 3)
+                .mapToObj(id -> NodeLayout.voter(id, "127.0.0.1", ports.get(id + 3), ports.get(id - 1)))
+                .toList();
         for (int id : ids) {
             disks.put(id, Files.createTempDirectory(root, "data"));
             DirectoryFormat.format(disk(id), "test", id);
-            Files.write(
-                    config(id),
-                    List.of(
-                            "node.id=" + id,
-                            "log.dirs=" + disk(id),
-                            "listeners=" + address(id),
-                            "process.roles=" + (id == 4 ? "broker" : "broker,quorum"),
-                            "controller.quorum.voters=" + voters));
+            Files.writeString(
+                    config(id), PropertiesText.of(new NodeLayout(id, address(id), disk(id), voters).settings()));
         }
     }
 

@@ -9,6 +9,8 @@ import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.engine.broker.ConfigException;
 import io.tidemark.engine.broker.Node;
 import io.tidemark.engine.broker.NodeConfig;
+import io.tidemark.engine.broker.NodeLayout;
+import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import io.tidemark.metadata.ratis.FreePorts;
 import io.tidemark.v1.PartitionRecord;
@@ -27,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
@@ -76,17 +77,13 @@ final class Nodes implements AutoCloseable {
 
     private NodeConfig config(int id) throws ConfigException {
         Map<String, String> all = new HashMap<>(settings);
-        all.put("node.id", String.valueOf(id));
-        all.put("process.roles", id <= 3 ? "broker,quorum" : "broker");
-        all.put("log.dirs", volume(id).toString());
+        List<VoterAddress> voters = IntStream.rangeClosed(1, 3)
+                .mapToObj(voter -> NodeLayout.voter(voter, "127.0.0.1", port(voter, 2), port(voter, 0)))
+                .toList();
+        all.putAll(new NodeLayout(id, address(id, 0), volume(id), voters)
+                .metricsListener(address(id, 1))
+                .settings());
         all.put("num.shards", "1");
-        all.put("listeners", address(id, 0));
-        all.put("metrics.listener", address(id, 1));
-        all.put(
-                "controller.quorum.voters",
-                IntStream.rangeClosed(1, 3)
-                        .mapToObj(voter -> voter + "@" + address(voter, 2) + ":" + port(voter, 0))
-                        .collect(Collectors.joining(",")));
         return NodeConfig.load(null, Map.of(), all);
     }
 

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.engine.broker.ConfigException;
 import io.tidemark.engine.broker.Node;
 import io.tidemark.engine.broker.NodeConfig;
+import io.tidemark.engine.broker.NodeLayout;
 import io.tidemark.engine.broker.StartupException;
+import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import io.tidemark.metadata.ratis.FreePorts;
 import java.io.IOException;
@@ -49,16 +51,11 @@ final class RollingCluster implements AutoCloseable {
 
     NodeConfig config(int id, Map<String, String> settings) throws ConfigException {
         Map<String, String> all = new TreeMap<>(settings);
-        all.put("node.id", Integer.toString(id));
-        all.put("process.roles", id <= VOTERS ? "broker,quorum" : "broker");
-        all.put("log.dirs", directory.resolve("node-" + id).toString());
-        all.put("listeners", "127.0.0.1:" + port(id));
-        all.put(
-                "controller.quorum.voters",
-                IDS.stream()
-                        .limit(VOTERS)
-                        .map(voter -> voter + "@127.0.0.1:" + raftPort(voter) + ":" + port(voter))
-                        .collect(Collectors.joining(",")));
+        List<VoterAddress> voters = IDS.stream()
+                .limit(VOTERS)
+                .map(voter -> NodeLayout.voter(voter, "127.0.0.1", raftPort(voter), port(voter)))
+                .toList();
+        all.putAll(new NodeLayout(id, "127.0.0.1:" + port(id), directory.resolve("node-" + id), voters).settings());
         return NodeConfig.load(null, Map.of(), all);
     }
 

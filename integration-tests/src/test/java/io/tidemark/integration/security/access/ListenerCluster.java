@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.engine.broker.Node;
 import io.tidemark.engine.broker.NodeConfig;
+import io.tidemark.engine.broker.NodeLayout;
+import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import io.tidemark.metadata.ratis.FreePorts;
 import io.tidemark.pki.CertificateAuthority;
@@ -84,25 +86,20 @@ final class ListenerCluster implements AutoCloseable {
         Map<String, String> all = secure ? files.nodeSettings(id) : new TreeMap<>();
         List<Port> named =
                 secure ? List.of(Port.PASSWORDS, Port.CERTIFICATES, Port.OPEN, Port.SCRAM) : List.of(Port.OPEN);
-        all.put("node.id", Integer.toString(id));
-        all.put("log.dirs", directory.resolve("node-" + id).toString());
+        List<VoterAddress> voters = ids.stream()
+                .map(voter -> NodeLayout.voter(voter, INSIDE, port(voter, Port.RAFT), port(voter, Port.NODES)))
+                .toList();
+        String listeners = inside(id, Port.NODES)
+                + named.stream()
+                        .map(name -> "," + name + "://" + inside(id, name))
+                        .collect(Collectors.joining());
+        all.putAll(new NodeLayout(id, listeners, directory.resolve("node-" + id), voters).settings());
         all.put("num.shards", "1");
         // A pause of the test machine must not fence a sole broker.
         all.put("broker.session.timeout.ms", ids.size() == 1 ? "2m" : "1500");
         all.put("offsets.topic.num.partitions", "1");
         all.put("group.initial.rebalance.delay.ms", "0");
         all.put("kafka.client.port.enable", Boolean.toString(secure));
-        all.put(
-                "controller.quorum.voters",
-                ids.stream()
-                        .map(voter -> voter + "@" + inside(voter, Port.RAFT) + ":" + port(voter, Port.NODES))
-                        .collect(Collectors.joining(",")));
-        all.put(
-                "listeners",
-                inside(id, Port.NODES)
-                        + named.stream()
-                                .map(name -> "," + name + "://" + inside(id, name))
-                                .collect(Collectors.joining()));
         all.put(
                 "advertised.listeners",
                 named.stream().map(name -> name + "://" + outside(id, name)).collect(Collectors.joining(",")));
