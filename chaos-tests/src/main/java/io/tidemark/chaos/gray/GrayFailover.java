@@ -7,6 +7,10 @@ import io.tidemark.chaos.process.NodePlan;
 import io.tidemark.chaos.process.ProcessCluster;
 import io.tidemark.chaos.process.ProxyNetwork;
 import io.tidemark.chaos.process.Storage;
+import io.tidemark.cli.verify.DeliveryProof;
+import io.tidemark.cli.verify.Ledger;
+import io.tidemark.cli.verify.PacedWriter;
+import io.tidemark.cli.verify.ProofReader;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metadata.ClientConfig;
@@ -24,7 +28,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import picocli.CommandLine;
@@ -40,7 +43,8 @@ import picocli.CommandLine.Option;
 public final class GrayFailover implements Callable<Integer> {
     private static final int NODES = 3;
     private static final int ARRANGE_ATTEMPTS = 5;
-    private static final Duration SEND_INTERVAL = Duration.ofMillis(50);
+    private static final int RECORDS_PER_PARTITION_PER_SECOND = 20;
+    private static final Duration READ_LIMIT = Duration.ofMinutes(3);
     private static final Duration SETTLE = Duration.ofSeconds(4);
     private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(90);
 
@@ -114,35 +118,40 @@ public final class GrayFailover implements Callable<Integer> {
 
     private boolean measure(ProcessCluster cluster, String topic, GrayFault fault, Victim victim) throws IOException {
         cluster.createTopic(topic, NODES, Map.of());
-        List<PartitionWriter> writers = IntStream.range(0, NODES)
-                .mapToObj(partition -> new PartitionWriter(new TopicPartition(topic, partition), fault.recordBytes))
+        List<TopicPartition> partitions = IntStream.range(0, NODES)
+                .mapToObj(partition -> new TopicPartition(topic, partition))
                 .toList();
+        GrayLoad load = new GrayLoad(partitions, fault.recordBytes);
+        Ledger ledger = new Ledger(0);
         ClientConfig defaults = new ClientConfig(Map.of(
                 "bootstrap.servers",
                 cluster.nodes().stream().map(NodePlan::address).collect(Collectors.joining(","))));
         try (Producer producer = Producer.create(defaults);
                 Consumer consumer = Consumer.create(defaults)) {
+            PacedWriter writer =
+                    new PacedWriter(producer, NODES * RECORDS_PER_PARTITION_PER_SECOND, ledger.recording(load));
             List<PartitionRecord> before = arrange(cluster, topic, victim, () -> {
-                write(producer, writers, SETTLE);
-                producer.flush();
+                writer.sendFor(SETTLE);
+                writer.flush();
             });
             int nodeId = before.get(0).getLeader();
-            long startNanos = System.nanoTime();
+            load.startMeasuring();
             Closeable injected = fault.inject(cluster, nodeId);
             String readiness;
             try (injected) {
-                write(producer, writers, Duration.ofSeconds(seconds));
+                writer.sendFor(Duration.ofSeconds(seconds));
                 readiness = NodePages.readiness(cluster.plan(nodeId));
             }
-            write(producer, writers, SETTLE);
-            producer.flush();
+            writer.sendFor(SETTLE);
+            writer.requireAllAcknowledged();
             cluster.awaitWhole(topic, RECOVERY_LIMIT);
-            Map<Boolean, Long> pauses = writers.stream()
+            Map<Boolean, Long> pauses = IntStream.range(0, NODES)
+                    .boxed()
                     .collect(Collectors.toMap(
-                            writer -> before.get(writer.partition()).getLeader() == nodeId,
-                            writer -> writer.longestPauseMs(startNanos),
-                            Math::max));
-            boolean intact = writers.stream().allMatch(writer -> writer.isIntact(consumer));
+                            partition -> before.get(partition).getLeader() == nodeId, load::longestPauseMs, Math::max));
+            boolean intact = new ProofReader(consumer, partitions, new DeliveryProof(ledger))
+                    .readToEnd(READ_LIMIT)
+                    .isProven();
             out.printf(
                     Locale.ROOT,
                     "| %s | %s %d | %s | %s | %s | %s |%n",
@@ -172,13 +181,5 @@ public final class GrayFailover implements Callable<Integer> {
             }
         }
         throw new IllegalStateException("leaders keep moving without a fault; run this on a less loaded machine");
-    }
-
-    private static void write(Producer producer, List<PartitionWriter> writers, Duration duration) {
-        long endNanos = System.nanoTime() + duration.toNanos();
-        while (System.nanoTime() - endNanos < 0) {
-            writers.forEach(writer -> writer.send(producer));
-            LockSupport.parkNanos(SEND_INTERVAL.toNanos());
-        }
     }
 }

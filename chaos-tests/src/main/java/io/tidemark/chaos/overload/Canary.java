@@ -1,39 +1,44 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.overload;
 
+import io.tidemark.cli.verify.PacedWriter;
+import io.tidemark.cli.verify.WriteLoad;
 import io.tidemark.client.producer.Producer;
+import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.client.producer.RecordMetadata;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 
-/** A bystander that writes ten records a second to its own topic while a load runs. */
-final class Canary implements AutoCloseable {
-    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+/** A bystander that writes ten records a second to its own topic while a load runs, one at a time. */
+final class Canary implements WriteLoad, AutoCloseable {
+    private static final int RECORDS_PER_SECOND = 10;
 
     private final Target target;
-    private final CompletableFuture<Long> written;
     private final AtomicLong slowestNanos = new AtomicLong();
-    private volatile boolean stopped;
+    private final PacedWriter writer;
+    private final CompletableFuture<Long> written;
 
     Canary(Target target) {
         this.target = target;
         target.createTopic(1);
-        written = CompletableFuture.supplyAsync(this::write, task -> new Thread(task, "canary").start());
+        Producer producer = Producer.create(target.config());
+        writer = new PacedWriter(producer, RECORDS_PER_SECOND, this).withWindow(1);
+        written = writer.start("canary", Long.MAX_VALUE).thenApply(stopped -> {
+            try (producer) {
+                return writer.requireAllAcknowledged();
+            }
+        });
     }
 
-    private long write() {
-        try (Producer producer = Producer.create(target.config())) {
-            long count = 0;
-            do {
-                long startNanos = System.nanoTime();
-                producer.send(target.record(0, count++, 100)).join();
-                slowestNanos.accumulateAndGet(System.nanoTime() - startNanos, Math::max);
-                LockSupport.parkNanos(INTERVAL_NANOS);
-            } while (!stopped);
-            return count;
-        }
+    @Override
+    public ProducerRecord next(long number) {
+        return target.record(0, number, 100);
+    }
+
+    @Override
+    public void onAcknowledged(long number, long sentNanos, RecordMetadata metadata) {
+        slowestNanos.accumulateAndGet(System.nanoTime() - sentNanos, Math::max);
     }
 
     /** Stops, checks that every write succeeded and can be read, and returns the duration of the slowest. */
@@ -45,6 +50,6 @@ final class Canary implements AutoCloseable {
 
     @Override
     public void close() {
-        stopped = true;
+        writer.stop();
     }
 }

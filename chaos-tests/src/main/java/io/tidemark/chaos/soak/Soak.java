@@ -6,6 +6,7 @@ import io.tidemark.chaos.process.LoopbackNetwork;
 import io.tidemark.chaos.process.MetadataStreams;
 import io.tidemark.chaos.process.ProcessCluster;
 import io.tidemark.chaos.process.Storage;
+import io.tidemark.cli.verify.PacedWriter;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.metadata.remote.RemoteMetadataClient;
@@ -79,17 +80,23 @@ public final class Soak implements Callable<Integer> {
             metadata.addListener(fencings);
             metadata.addListener(demotions);
             long firstTerm = admin.describeQuorum().getTerm();
-            SteadyWriter writer = new SteadyWriter(producer, TOPIC);
+            SoakLoad records = new SoakLoad(TOPIC);
+            PacedWriter writer = new PacedWriter(producer, recordsPerS, records);
             try (Burners load = new Burners(burners)) {
                 out.println("load: " + load.count() + " busy threads, " + recordsPerS + " records/s, " + minutes
                         + " minutes");
-                writer.run((long) (minutes * 60_000), recordsPerS);
+                writer.sendFor(Duration.ofMillis((long) (minutes * 60_000)));
+                writer.flush();
+            }
+            PacedWriter.Totals written = writer.totals();
+            if (written.firstFailure() != null) {
+                out.println("the first failed write: " + written.firstFailure());
             }
             long elections = admin.describeQuorum().getTerm() - firstTerm;
             return new SoakFigures(
-                    writer.acknowledged(),
-                    writer.failed(),
-                    writer.largestGapMs(),
+                    written.acknowledged(),
+                    written.failed(),
+                    records.largestGapMs(),
                     fencings.count(),
                     demotions.count(),
                     elections,

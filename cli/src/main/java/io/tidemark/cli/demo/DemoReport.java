@@ -2,6 +2,8 @@
 package io.tidemark.cli.demo;
 
 import io.tidemark.cli.terminal.Json;
+import io.tidemark.cli.verify.DeliveryProof;
+import io.tidemark.cli.verify.PacedWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -12,13 +14,13 @@ import org.jspecify.annotations.Nullable;
  * What a demo came to.
  *
  * @param failovers each kill and what followed, at least one
- * @param written the writer's books
+ * @param written the writer's counts
  * @param whileWriting what the reader saw that read along
  * @param afterwards what a reader saw that read everything at the end
  */
 record DemoReport(
         List<Failover> failovers,
-        WrittenLines written,
+        PacedWriter.Totals written,
         DeliveryProof.Verdict whileWriting,
         DeliveryProof.Verdict afterwards) {
     DemoReport {
@@ -26,8 +28,8 @@ record DemoReport(
     }
 
     boolean isProven() {
-        return written.refusedCount() == 0
-                && written.acknowledgedCount() == written.sentCount()
+        return written.failed() == 0
+                && written.acknowledged() == written.sent()
                 && whileWriting.isProven()
                 && afterwards.isProven();
     }
@@ -40,16 +42,15 @@ record DemoReport(
         List<String> lines = new ArrayList<>();
         lines.add(line(
                 "records",
-                number(written.acknowledgedCount()) + " acknowledged, " + number(afterwards.distinct())
-                        + " read back"));
+                number(written.acknowledged()) + " acknowledged, " + number(afterwards.distinct()) + " read back"));
         lines.add(line("lost", number(afterwards.lost())));
         lines.add(line("duplicates", number(afterwards.duplicates())));
         lines.add(line("disorder", number(afterwards.outOfOrder()) + " out of order within their key"));
         if (afterwards.wrong() > 0) {
             lines.add(line("wrong", number(afterwards.wrong()) + " altered or misplaced"));
         }
-        if (written.refusedCount() > 0) {
-            lines.add(line("refused", number(written.refusedCount()) + " writes failed"));
+        if (written.failed() > 0) {
+            lines.add(line("refused", number(written.failed()) + " writes failed"));
         }
         failovers.forEach(failover -> lines.add(line("failover", failover.line())));
         if (failovers.size() > 1) {
@@ -99,8 +100,8 @@ record DemoReport(
     Result toJson() {
         return new Result(
                 isProven(),
-                written.acknowledgedCount(),
-                written.refusedCount(),
+                (int) written.acknowledged(),
+                (int) written.failed(),
                 afterwards.distinct(),
                 afterwards.lost(),
                 afterwards.duplicates(),

@@ -4,6 +4,9 @@ package io.tidemark.cli.demo;
 import io.tidemark.cli.cluster.LocalCluster;
 import io.tidemark.cli.cluster.LocalNode;
 import io.tidemark.cli.terminal.Session;
+import io.tidemark.cli.verify.DeliveryProof;
+import io.tidemark.cli.verify.Ledger;
+import io.tidemark.cli.verify.ProofReader;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metadata.ClientConfig;
@@ -17,7 +20,7 @@ import java.util.stream.Collectors;
 
 /** The demo from the first process to the proof. */
 final class DemoRun {
-    private static final Duration STREAM_LIMIT = Duration.ofMinutes(30);
+    static final Duration STREAM_LIMIT = Duration.ofMinutes(30);
     private static final int LINES_BETWEEN_FAILOVERS = 5_000;
 
     private final DemoPlan plan;
@@ -69,28 +72,23 @@ final class DemoRun {
         List<Failover> failovers = new ArrayList<>();
         int lines = plan.failoverCount() == 1 ? plan.recordCount() / 2 : LINES_BETWEEN_FAILOVERS;
         while (failovers.size() < plan.failoverCount()) {
-            int next = streams.written().acknowledgedCount() + lines;
-            streams.await(
-                    "stream",
-                    "acknowledged lines",
-                    STREAM_LIMIT,
-                    () -> streams.written().acknowledgedCount() >= next);
+            long next = streams.acknowledged() + lines;
+            streams.await("stream", "acknowledged lines", STREAM_LIMIT, () -> streams.acknowledged() >= next);
             failovers.add(loss.carryOut());
         }
         if (plan.failoverCount() > 1) {
-            streams.writer().finish();
+            streams.writer().stop();
         }
         streams.awaitEnd(STREAM_LIMIT);
-        DeliveryProof.Verdict afterwards = readBack(streams.written());
-        return new DemoReport(failovers, streams.written(), streams.readerVerdict(), afterwards);
+        DeliveryProof.Verdict afterwards = readBack(streams.ledger());
+        return new DemoReport(failovers, streams.writer().totals(), streams.readerVerdict(), afterwards);
     }
 
-    private DeliveryProof.Verdict readBack(WrittenLines written) {
+    private DeliveryProof.Verdict readBack(Ledger written) {
         narrator.tell("proof", "reading everything back from the start");
         try (Consumer consumer = session.clients().consumer(clientConfig)) {
-            LineCheck check = new LineCheck(consumer, new DeliveryProof(written, plan.recordCount()));
-            check.readAll();
-            return check.verdict();
+            return new ProofReader(consumer, consumer.partitionsFor(DemoPlan.TOPIC), new DeliveryProof(written))
+                    .readToEnd(STREAM_LIMIT);
         }
     }
 

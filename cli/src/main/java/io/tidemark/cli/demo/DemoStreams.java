@@ -3,13 +3,17 @@ package io.tidemark.cli.demo;
 
 import io.tidemark.cli.terminal.Clients;
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.verify.DeliveryProof;
+import io.tidemark.cli.verify.Ledger;
+import io.tidemark.cli.verify.PacedWriter;
+import io.tidemark.cli.verify.ProofReader;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.Producer;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -21,36 +25,52 @@ import java.util.function.BooleanSupplier;
 final class DemoStreams implements AutoCloseable {
     private static final long POLL_NANOS = 50_000_000L;
 
+    /** Limits the lines in flight to a fraction of the input, so that the stream does not end before the node is killed. */
+    private static final int WINDOW_PARTS = 8;
+
+    private static final int WINDOW_LIMIT = 10_000;
+
     private final DemoPlan plan;
     private final Narrator narrator;
-    private final WrittenLines written;
+    private final Ledger ledger;
     private final FailoverClock failover = new FailoverClock();
     private final Producer producer;
     private final Consumer consumer;
-    private final LineWriter writer;
-    private final LineCheck reader;
+    private final DemoLines lines;
+    private final PacedWriter writer;
+    private final DeliveryProof proof;
     private final ExecutorService threads = Executors.newFixedThreadPool(2, DemoStreams::daemon);
     private final Future<?> writing;
     private final Future<?> reading;
 
-    DemoStreams(DemoPlan plan, Clients clients, String bootstrap, Narrator narrator) {
+    DemoStreams(DemoPlan plan, Clients clients, String bootstrap, Narrator narrator) throws IOException {
         this.plan = plan;
         this.narrator = narrator;
-        this.written = new WrittenLines(plan.recordCount());
+        this.lines = new DemoLines(plan, failover);
+        this.ledger = new Ledger(plan.recordCount());
         this.producer = clients.producer(new ClientConfig(Map.of("bootstrap.servers", bootstrap, "acks", "all")));
         this.consumer = clients.consumer(new ClientConfig(Map.of("bootstrap.servers", bootstrap)));
-        this.writer = new LineWriter(plan, producer, written, failover);
-        this.reader = new LineCheck(consumer, new DeliveryProof(written, plan.recordCount()));
-        CountDownLatch written = new CountDownLatch(1);
-        this.writing = threads.submit(() -> {
-            try {
-                writer.run();
-                return true;
-            } finally {
-                written.countDown();
-            }
-        });
-        this.reading = threads.submit(() -> reader.follow(() -> written.getCount() == 0));
+        this.writer = new PacedWriter(producer, plan.linesPerSecond(), ledger.recording(lines))
+                .withWindow(Math.min(plan.recordCount() / WINDOW_PARTS, WINDOW_LIMIT));
+        this.proof = new DeliveryProof(ledger);
+        this.writing = threads.submit(this::write);
+        this.reading = threads.submit(this::read);
+    }
+
+    private boolean write() throws IOException {
+        try (lines) {
+            writer.send(plan.recordCount());
+            writer.flush();
+            return true;
+        }
+    }
+
+    private void read() {
+        ProofReader reader = new ProofReader(consumer, consumer.partitionsFor(DemoPlan.TOPIC), proof);
+        while (!writing.isDone()) {
+            reader.poll();
+        }
+        reader.readToEnd(DemoRun.STREAM_LIMIT);
     }
 
     private static Thread daemon(Runnable work) {
@@ -59,12 +79,20 @@ final class DemoStreams implements AutoCloseable {
         return thread;
     }
 
-    LineWriter writer() {
+    PacedWriter writer() {
         return writer;
     }
 
-    WrittenLines written() {
-        return written;
+    DemoLines lines() {
+        return lines;
+    }
+
+    Ledger ledger() {
+        return ledger;
+    }
+
+    long acknowledged() {
+        return writer.totals().acknowledged();
     }
 
     FailoverClock failover() {
@@ -73,7 +101,7 @@ final class DemoStreams implements AutoCloseable {
 
     /** What the reader that read along saw; after {@link #awaitEnd}. */
     DeliveryProof.Verdict readerVerdict() {
-        return reader.verdict();
+        return proof.verdict();
     }
 
     /** Waits for a condition while telling how far the streams are; a stream that broke ends the wait. */
@@ -108,9 +136,9 @@ final class DemoStreams implements AutoCloseable {
                 String.format(
                         Locale.ROOT,
                         "%,d of %,d lines acknowledged, %,d read",
-                        written.acknowledgedCount(),
+                        acknowledged(),
                         plan.recordCount(),
-                        reader.readCount()));
+                        proof.readCount()));
     }
 
     private static void requireUnbroken(Future<?> stream, String who) {

@@ -55,7 +55,7 @@ final class NodeLoss {
         while (true) {
             TopicDescription before = topic.describe();
             int controllerId = topic.controllerId();
-            int nodeId = DemoTopic.victim(before, plan.victim(), controllerId, partition -> streams.writer()
+            int nodeId = DemoTopic.victim(before, plan.victim(), controllerId, partition -> streams.lines()
                     .acknowledgedOf(partition));
             List<Integer> led = DemoTopic.partitionsLedBy(before, nodeId);
             if (!led.isEmpty()) {
@@ -69,7 +69,7 @@ final class NodeLoss {
     }
 
     private void kill(Victim victim) {
-        narrator.tell("before", streams.written().acknowledgedCount() + " lines are acknowledged");
+        narrator.tell("before", streams.acknowledged() + " lines are acknowledged");
         narrator.detail(TopicText.lines(victim.before()));
         streams.failover().onKill(System.nanoTime(), victim.partitions());
         nodes.kill(List.of(nodes.layout().node(victim.nodeId())));

@@ -1,27 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.drill;
 
-import java.util.BitSet;
+import io.tidemark.cli.verify.DeliveryProof;
+import io.tidemark.cli.verify.Ledger;
+import io.tidemark.cli.verify.WriteLoad;
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.consumer.ConsumerRecord;
+import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.client.producer.RecordMetadata;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares what a canary wrote with what it read. Each round writes one record to every partition, and records are numbered
- * across partitions from 0. Thread-safe.
+ * A canary's load, and what became of it. Record {@code n} goes to partition {@code n % partitions}, and its value is the time at
+ * which it was sent. Thread-safe.
  */
-final class CanaryLedger {
-    private final int partitions;
-    private final BitSet acknowledged = new BitSet();
-    private final BitSet delivered = new BitSet();
-    private final BitSet stored = new BitSet();
-    private final int[] lastDelivered;
-    private int sent;
+final class CanaryLedger implements WriteLoad {
+    private final List<TopicPartition> partitions;
+    private final Ledger written = new Ledger(0);
+    private final DeliveryProof delivered = new DeliveryProof(written);
+    private final DeliveryProof stored = new DeliveryProof(written);
     private int measuredFrom = Integer.MAX_VALUE;
     private long writePauseMs;
     private long readPauseMs;
     private int errors;
-    private int duplicated;
-    private int reordered;
     private @Nullable String firstError;
 
     /**
@@ -50,47 +59,69 @@ final class CanaryLedger {
         }
     }
 
-    CanaryLedger(int partitions) {
+    CanaryLedger(List<TopicPartition> partitions) {
         this.partitions = partitions;
-        this.lastDelivered = new int[partitions];
     }
 
-    synchronized int nextNumber() {
-        return sent++;
+    /** The load for the writer. */
+    WriteLoad load() {
+        return written.recording(this);
     }
 
-    synchronized int sent() {
-        return sent;
+    /** What the consumer read while the writer ran. */
+    DeliveryProof delivered() {
+        return delivered;
+    }
+
+    /** What the final pass over the log found. */
+    DeliveryProof stored() {
+        return stored;
+    }
+
+    int sent() {
+        return written.sentCount();
     }
 
     /** Earlier records waited for connections and logs to open, which is no pause. */
     synchronized void startMeasuring() {
-        measuredFrom = sent;
+        measuredFrom = sent();
     }
 
-    synchronized void onAcknowledged(int number, long delayMs) {
-        acknowledged.set(number);
+    @Override
+    public ProducerRecord next(long number) {
+        TopicPartition target = partitions.get((int) (number % partitions.size()));
+        byte[] value =
+                ByteBuffer.allocate(Long.BYTES).putLong(MonotonicClock.nowMs()).array();
+        return new ProducerRecord(
+                target.topic(), OptionalInt.of(target.partition()), OptionalLong.empty(), null, value, List.of());
+    }
+
+    @Override
+    public synchronized void onAcknowledged(long number, long sentNanos, RecordMetadata metadata) {
         if (number >= measuredFrom) {
-            writePauseMs = Math.max(writePauseMs, delayMs);
+            writePauseMs = Math.max(writePauseMs, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos));
         }
     }
 
-    synchronized void onDelivered(int number, long delayMs) {
-        if (delivered.get(number)) {
-            duplicated++;
-        } else if (number < lastDelivered[number % partitions]) {
-            reordered++;
-        }
-        delivered.set(number);
-        lastDelivered[number % partitions] = number;
+    @Override
+    public void onFailed(Throwable failure) {
+        onError(String.valueOf(failure.getMessage()));
+    }
+
+    /** {@code number} is negative for a record that the canary did not write. */
+    synchronized void onDelivered(ConsumerRecord record, int number, long nowMs) {
+        onRead(record, number);
         if (number >= measuredFrom) {
-            readPauseMs = Math.max(readPauseMs, delayMs);
+            long sentMs =
+                    ByteBuffer.wrap(Objects.requireNonNull(record.value())).getLong();
+            readPauseMs = Math.max(readPauseMs, nowMs - sentMs);
         }
     }
 
-    /** The final pass over the log found the record. */
-    synchronized void onStored(int number) {
-        stored.set(number);
+    void onRead(ConsumerRecord record, int number) {
+        if (number < 0) {
+            onError("the canary topic has a foreign record at offset " + record.offset());
+        }
     }
 
     synchronized void onError(String message) {
@@ -100,20 +131,31 @@ final class CanaryLedger {
     }
 
     /** Whether every partition has acknowledged and delivered a record, from this number on. */
-    synchronized boolean flowsSince(int number) {
-        return IntStream.range(number, sent)
-                        .filter(later -> acknowledged.get(later) && delivered.get(later))
-                        .map(later -> later % partitions)
+    boolean flowsSince(int number) {
+        return IntStream.range(number, sent())
+                        .filter(later -> written.isAcknowledged(later) && delivered.hasRead(later))
+                        .map(later -> later % partitions.size())
                         .distinct()
                         .count()
-                == partitions;
+                == partitions.size();
     }
 
     synchronized Result result() {
-        int lost = (int) IntStream.range(0, sent)
-                .filter(number -> delivered.get(number) ? !stored.get(number) : acknowledged.get(number))
+        long acknowledged =
+                IntStream.range(0, sent()).filter(written::isAcknowledged).count();
+        long lost = IntStream.range(0, sent())
+                .filter(number -> delivered.hasRead(number) ? !stored.hasRead(number) : written.isAcknowledged(number))
                 .count();
+        DeliveryProof.Verdict live = delivered.verdict();
+        DeliveryProof.Verdict last = stored.verdict();
         return new Result(
-                writePauseMs, readPauseMs, acknowledged.cardinality(), errors, firstError, lost, duplicated, reordered);
+                writePauseMs,
+                readPauseMs,
+                (int) acknowledged,
+                errors,
+                firstError,
+                (int) lost,
+                (int) Math.max(live.duplicates(), last.duplicates()),
+                (int) Math.max(live.outOfOrder(), last.outOfOrder()));
     }
 }

@@ -106,7 +106,7 @@ public final class FailoverTrial {
     private void load(TrialReader group, TrialReader copy, Runnable loseSource) {
         try (GroupConsumer offsets = clients.groupConsumer(target)) {
             // The first commit may create the target's offsets topic, which must not count as mirroring delay.
-            try (TrialWriter writer = writer(source, plan.partitions())) {
+            try (TrialLoad writer = writer(source, plan.partitions())) {
                 await("the group's first offsets to be mirrored", copy::count, () -> {
                     group.poll();
                     copy.poll();
@@ -114,7 +114,7 @@ public final class FailoverTrial {
                 });
             }
             events.accept("load", "a producer and a consumer group run on the source");
-            try (TrialWriter writer = writer(source, plan.recordsBefore() + plan.recordsAfter() / 2)) {
+            try (TrialLoad writer = writer(source, plan.recordsBefore() + plan.recordsAfter() / 2)) {
                 await("writes to the source", writer::acknowledged, () -> {
                     group.poll();
                     copy.poll();
@@ -174,7 +174,7 @@ public final class FailoverTrial {
     private TrialResult resume(Promotion promotion, TrialReader before, TrialReader copy, int unsent) {
         events.accept("resume", "the producer and the group continue on the target");
         try (GroupConsumer consumer = clients.groupConsumer(target);
-                TrialWriter writer = writer(target, unsent)) {
+                TrialLoad writer = writer(target, unsent)) {
             consumer.subscribe(List.of(plan.name()));
             TrialReader after = new TrialReader(consumer, ledgers);
             await("the group to read new records on the target", after::count, () -> {
@@ -248,8 +248,8 @@ public final class FailoverTrial {
         }
     }
 
-    private TrialWriter writer(ClientConfig cluster, int count) {
-        return new TrialWriter(clients.producer(cluster), plan, ledgers, this::nowMs, count);
+    private TrialLoad writer(ClientConfig cluster, int count) {
+        return new TrialLoad(clients.producer(cluster), plan, ledgers, this::nowMs, count);
     }
 
     private IntStream partitions() {

@@ -46,12 +46,4 @@ class DemoInputTest {
                 .isInstanceOf(CommandException.class)
                 .hasMessageContaining("is empty");
     }
-
-    @Test
-    void tellsLinesApartByTheirFingerprint() {
-        assertThat(Fingerprint.of("ab".getBytes(UTF_8)))
-                .isEqualTo(Fingerprint.of("ab".getBytes(UTF_8)))
-                .isNotEqualTo(Fingerprint.of("ba".getBytes(UTF_8)))
-                .isNotEqualTo(Fingerprint.of("a".getBytes(UTF_8)));
-    }
 }

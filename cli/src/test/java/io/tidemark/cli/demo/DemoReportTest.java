@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tidemark.cli.terminal.Json;
+import io.tidemark.cli.verify.DeliveryProof;
+import io.tidemark.cli.verify.PacedWriter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -17,13 +19,7 @@ class DemoReportTest {
     }
 
     private static DemoReport report(boolean refused, DeliveryProof.Verdict afterwards) {
-        WrittenLines written = new WrittenLines(2);
-        written.sent(1);
-        written.acknowledged(0, 0, 0);
-        if (refused) {
-            written.sent(2);
-            written.refused();
-        }
+        PacedWriter.Totals written = new PacedWriter.Totals(refused ? 2 : 1, 1, refused ? 1 : 0, null);
         return new DemoReport(List.of(failover(true, 640)), written, GOOD, afterwards);
     }
 
@@ -43,7 +39,7 @@ class DemoReportTest {
 
     @Test
     void saysHowTheTimesOfSeveralFailoversSpreadForEachKindOfVictim() {
-        WrittenLines written = new WrittenLines(0);
+        PacedWriter.Totals written = new PacedWriter.Totals(0, 0, 0, null);
         DemoReport report = new DemoReport(
                 List.of(failover(false, 300), failover(true, 1_200), failover(false, 200), failover(false, 250)),
                 written,

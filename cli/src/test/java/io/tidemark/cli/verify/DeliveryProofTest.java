@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.cli.demo;
+package io.tidemark.cli.verify;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class DeliveryProofTest {
     private static final int LINES = 6;
 
-    private final WrittenLines written = new WrittenLines(100);
+    private final Ledger written = new Ledger(0);
 
     private record Read(String key, int line, long fingerprint, int partition, long recordOffset) {}
 
@@ -22,7 +23,7 @@ class DeliveryProofTest {
     private List<Read> goodHistory() {
         List<Read> reads = new ArrayList<>();
         for (int line = 0; line < LINES; line++) {
-            written.sent(1_000 + line);
+            written.sent(1_000 + line, -1);
             written.acknowledged(line, 0, line);
             reads.add(new Read(line % 2 == 0 ? "a" : "b", line, 1_000 + line, 0, line));
         }
@@ -30,7 +31,7 @@ class DeliveryProofTest {
     }
 
     private DeliveryProof.Verdict verdict(List<Read> reads) {
-        DeliveryProof proof = new DeliveryProof(written, 100);
+        DeliveryProof proof = new DeliveryProof(written);
         reads.forEach(
                 read -> proof.read(read.key(), read.line(), read.fingerprint(), read.partition(), read.recordOffset()));
         return proof.verdict();
@@ -115,8 +116,7 @@ class DeliveryProofTest {
     @Test
     void allowsALineOfUnknownFateToBeThereOrNot() {
         List<Read> reads = goodHistory();
-        written.sent(1_006);
-        written.refused();
+        written.sent(1_006, -1);
 
         assertThat(verdict(reads).isProven()).isTrue();
         reads.add(new Read("a", 6, 1_006, 3, 17));
@@ -128,11 +128,26 @@ class DeliveryProofTest {
     @Test
     void allowsAnyOffsetForALineAcknowledgedWithoutOne() {
         List<Read> reads = goodHistory();
-        written.sent(1_006);
+        written.sent(1_006, -1);
         written.acknowledged(6, 0, -1);
         reads.add(new Read("a", 6, 1_006, 0, 6));
 
         assertThat(verdict(reads).isProven()).isTrue();
+    }
+
+    @Test
+    void findsALineInAnotherPartitionThanItWasSentTo() {
+        written.acknowledged(written.sent(1_000, 1), 0, 0);
+
+        assertThat(verdict(List.of(new Read("a", 0, 1_000, 0, 0))).wrong()).isEqualTo(1);
+    }
+
+    @Test
+    void tellsLinesApartByTheirFingerprint() {
+        assertThat(Fingerprint.of("ab".getBytes(UTF_8)))
+                .isEqualTo(Fingerprint.of("ab".getBytes(UTF_8)))
+                .isNotEqualTo(Fingerprint.of("ba".getBytes(UTF_8)))
+                .isNotEqualTo(Fingerprint.of("a".getBytes(UTF_8)));
     }
 
     @Property(tries = 200)
@@ -140,12 +155,12 @@ class DeliveryProofTest {
             @ForAll Random random,
             @ForAll @IntRange(min = 2, max = 100) int lines,
             @ForAll @IntRange(max = 2) int fault) {
-        WrittenLines books = new WrittenLines(lines);
-        DeliveryProof good = new DeliveryProof(books, lines);
-        DeliveryProof bad = new DeliveryProof(books, lines);
+        Ledger books = new Ledger(lines);
+        DeliveryProof good = new DeliveryProof(books);
+        DeliveryProof bad = new DeliveryProof(books);
         int faulty = random.nextInt(lines);
         for (int line = 0; line < lines; line++) {
-            books.sent(line * 31L);
+            books.sent(line * 31L, -1);
             books.acknowledged(line, line % 4, line);
             good.read("k" + line % 8, line, line * 31L, line % 4, line);
             boolean isFaulty = line == faulty;
