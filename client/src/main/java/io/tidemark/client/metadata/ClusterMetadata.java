@@ -90,8 +90,11 @@ public final class ClusterMetadata implements AutoCloseable {
     public void requestUpdate(String topic) {
         synchronized (lock) {
             watched.add(topic);
-            demanded.add(topic);
-            lock.notifyAll();
+            // Waiters call this in a loop. If each call woke the others, they would keep responses from getting the
+            // lock.
+            if (demanded.add(topic)) {
+                lock.notifyAll();
+            }
         }
     }
 
@@ -142,7 +145,7 @@ public final class ClusterMetadata implements AutoCloseable {
         }
         long deadlineMs = MonotonicClock.nowMs() + Math.min(timeoutMs, CONFIRM_TIMEOUT_MS);
         synchronized (lock) {
-            backoff.reset(MonotonicClock.nowMs());
+            endBackoff();
             long confirmedAt = topicAnswers + CONFIRMING_ANSWERS;
             do {
                 requestUpdate(topic);
@@ -183,7 +186,7 @@ public final class ClusterMetadata implements AutoCloseable {
 
     private TopicView awaitUnknownTopic(String topic, long deadlineMs) {
         synchronized (lock) {
-            backoff.reset(MonotonicClock.nowMs());
+            endBackoff();
             while (true) {
                 TopicView known = view.topic(topic);
                 if (known != null) {
@@ -202,6 +205,11 @@ public final class ClusterMetadata implements AutoCloseable {
                 waitMs(Math.min(RefreshBackoff.MIN_INTERVAL_MS, deadlineMs - nowMs));
             }
         }
+    }
+
+    private void endBackoff() {
+        backoff.reset(MonotonicClock.nowMs());
+        lock.notifyAll();
     }
 
     private static TidemarkException unknownTopic(String topic) {
