@@ -3,6 +3,7 @@ package io.tidemark.backup.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.model.Stored;
@@ -12,6 +13,7 @@ import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.backup.run.BackupOptions;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
+import io.tidemark.record.BatchSubset;
 import io.tidemark.text.Times;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.ErrorCode;
@@ -19,6 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restore names everything that it was asked for and did not restore. */
 class RestoreOmissionTest {
@@ -48,6 +52,32 @@ class RestoreOmissionTest {
                         .run()
                         .records())
                 .isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReportedPointGainsNoHoleWhenAMirrorResumesAfterItsSourceRemovedRecords(boolean compacted) {
+        long reportedMs = source.backUp();
+        SourceModel.Log log = orders.logs.get(0);
+        List<String> reported = log.lines();
+        orders.write(0, 3, 4);
+        orders.write(0, 5);
+        // The mirror was paused, and keeps its source's arrival times.
+        log.batches.replaceAll(each -> new ArrivedBatch(each.batch(), Math.min(each.arrivalMs(), reportedMs)));
+        if (compacted) {
+            orders.configs.put("cleanup.policy", "compact");
+            log.batches.set(
+                    1, new ArrivedBatch(BatchSubset.of(log.batches.get(1).batch(), List.of(), -1), reportedMs));
+            log.cleanedEnd = log.end;
+        } else {
+            log.start = 4;
+        }
+        source.backUp();
+
+        Restore.prepare(source.repository(), target, LATEST.withTime(reportedMs))
+                .run();
+
+        assertThat(target.topic("orders").view().partitions()).containsExactly(reported);
     }
 
     @Test

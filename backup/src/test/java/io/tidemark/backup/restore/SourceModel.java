@@ -241,6 +241,12 @@ final class SourceModel implements BackupSource {
                 .filter(each -> RecordBatch.endOffset(each.batch()) > from.offset())
                 .toList();
         return new Records(
-                batches, log.start, log.end, from.offset() == 0 ? log.cleanedEnd : 0, 0, nowMs(), log.cleanedEnd);
+                batches,
+                log.start,
+                log.end,
+                from.offset() < log.cleanedEnd ? log.cleanedEnd : 0,
+                0,
+                nowMs(),
+                log.cleanedEnd);
     }
 }

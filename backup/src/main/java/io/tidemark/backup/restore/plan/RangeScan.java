@@ -75,6 +75,13 @@ final class RangeScan {
 
         private final long startOffset;
         private final long limitOffset;
+
+        /**
+         * The start of the first gap that arose after {@code untilMs}, which the log had not passed by then. Batches beyond it
+         * can have earlier arrival times, because a mirror that resumes keeps those of its source.
+         */
+        private final long laterGapOffset;
+
         private long endOffset;
         private long lastArrivalMs = -1;
         private long bytes;
@@ -92,6 +99,11 @@ final class RangeScan {
             this.startOffset = startOffset;
             this.endOffset = startOffset;
             this.limitOffset = options.endOffsets().getOrDefault(partition, Long.MAX_VALUE);
+            this.laterGapOffset = timeline.gaps().stream()
+                    .filter(gap -> gap.lost() == null && gap.affected().firstMs() > source.untilMs())
+                    .mapToLong(Gap::startOffset)
+                    .min()
+                    .orElse(Long.MAX_VALUE);
         }
 
         /** Returns whether the range may end in this chunk, so that its batches have to be read. */
@@ -107,8 +119,10 @@ final class RangeScan {
             }
             // A hole before the first later chunk may hold records from before the chosen time.
             checkContinues(chunk);
-            ended = chunk.arrival().lastMs() > scanUntilMs || chunk.endOffset() >= limitOffset;
-            if (chunk.arrival().firstMs() > scanUntilMs) {
+            ended = chunk.arrival().lastMs() > scanUntilMs
+                    || chunk.endOffset() >= limitOffset
+                    || chunk.endOffset() > laterGapOffset;
+            if (chunk.arrival().firstMs() > scanUntilMs || chunk.startOffset() >= laterGapOffset) {
                 return false;
             }
             if (!present) {
@@ -159,7 +173,9 @@ final class RangeScan {
 
         void addBoundary(List<ArrivedBatch> batches) {
             for (ArrivedBatch next : batches) {
-                if (next.arrivalMs() > scanUntilMs || endOffset >= limitOffset) {
+                if (next.arrivalMs() > scanUntilMs
+                        || endOffset >= limitOffset
+                        || RecordBatch.endOffset(next.batch()) > laterGapOffset) {
                     return;
                 }
                 // Group offsets have their commit times in their records.
