@@ -42,9 +42,6 @@ public final class ClusterSource implements BackupSource {
     private static final int TRANSACTIONS_FEATURE_LEVEL = 9;
     private static final long CLOCK_CHECK_MS = 60_000;
 
-    /** In place of a metadata index, after a node has responded with an older state than the last listing. */
-    private static final long SUSPECT = -2;
-
     private final Admin admin;
     private final LeaderReads reads;
     private @Nullable String clusterId;
@@ -52,7 +49,6 @@ public final class ClusterSource implements BackupSource {
     private boolean hasTransactions;
     private long clockOffsetMs;
     private long nextClockCheckMs = Long.MIN_VALUE;
-    private long metadataIndex = -1;
     private Map<UUID, TopicSettings> listed = Map.of();
     private long listedMs;
 
@@ -95,15 +91,25 @@ public final class ClusterSource implements BackupSource {
 
     @Override
     public Map<UUID, TopicSettings> topics() {
-        if (metadataIndex == SUSPECT || !unlisted.isEmpty()) {
+        checkCluster();
+        long beforeMs = nowMs();
+        Map<UUID, TopicSettings> topics = list();
+        // A node that is catching up must not make topics look deleted. A new process cannot tell what is missing.
+        if (listedMs == 0 || !unlisted.isEmpty() || !topics.keySet().containsAll(listed.keySet())) {
             // This empty change returns once the node is up to date. What it lacks then, the cluster does not have.
             admin.alterTopics(List.of());
-            metadataIndex = -1;
+            topics = list();
+            checkCluster();
             lost.addAll(unlisted);
             unlisted.clear();
         }
-        DescribeClusterResponse cluster = describeSameCluster();
-        long beforeMs = nowMs();
+        listed = topics;
+        listedMs = beforeMs;
+        lost.removeIf(partition -> !isUnlisted(partition));
+        return topics;
+    }
+
+    private Map<UUID, TopicSettings> list() {
         Map<String, String> inherited = admin.describeConfigs("").stream()
                 .filter(entry -> entry.getSource() == ConfigSource.CONFIG_SOURCE_CLUSTER
                         || entry.getSource() == ConfigSource.CONFIG_SOURCE_NODE)
@@ -126,16 +132,6 @@ public final class ClusterSource implements BackupSource {
                                 topic.getStatus().getState() == TopicState.TOPIC_STATE_MIRROR));
             }
         }
-        // A node that is catching up must not make topics look deleted.
-        if (!topics.keySet().containsAll(listed.keySet())
-                && admin.describeCluster().getMetadataIndex() <= metadataIndex) {
-            metadataIndex = SUSPECT;
-            throw staleMetadata();
-        }
-        metadataIndex = cluster.getMetadataIndex();
-        listed = topics;
-        listedMs = beforeMs;
-        lost.removeIf(partition -> !isUnlisted(partition));
         return topics;
     }
 
@@ -238,7 +234,7 @@ public final class ClusterSource implements BackupSource {
         admin.close();
     }
 
-    private DescribeClusterResponse describeSameCluster() {
+    private void checkCluster() {
         DescribeClusterResponse cluster = admin.describeCluster();
         if (cluster.getClusterId().isEmpty()) {
             throw staleMetadata();
@@ -256,7 +252,6 @@ public final class ClusterSource implements BackupSource {
                         .anyMatch(this::adoptClock)) {
             nextClockCheckMs = MonotonicClock.nowMs() + CLOCK_CHECK_MS;
         }
-        return cluster;
     }
 
     /** Corrects the local clock by as much as it provably differs. Returns false if the broker does not respond. */

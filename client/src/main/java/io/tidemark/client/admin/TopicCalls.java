@@ -24,6 +24,7 @@ import io.tidemark.v1.DescribeConfigsResponse;
 import io.tidemark.v1.DescribeTopicsRequest;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ListTopicsRequest;
+import io.tidemark.v1.ListTopicsResponse;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicListing;
@@ -129,11 +130,7 @@ final class TopicCalls {
     }
 
     private List<TopicListing> listTopics(ListTopicsRequest request) {
-        return ask(
-                        "list topics",
-                        AdminServiceGrpc.getListTopicsMethod(),
-                        request,
-                        answer -> ErrorCode.ERROR_CODE_UNSPECIFIED)
+        return ask("list topics", AdminServiceGrpc.getListTopicsMethod(), request, ListTopicsResponse::getError)
                 .value()
                 .getTopicsList();
     }
@@ -145,7 +142,9 @@ final class TopicCalls {
                         "describe topics",
                         AdminServiceGrpc.getDescribeTopicsMethod(),
                         request,
-                        answer -> ErrorCode.ERROR_CODE_UNSPECIFIED)
+                        answer -> names.isEmpty() && answer.getTopicsCount() > 0
+                                ? answer.getTopics(0).getError()
+                                : ErrorCode.ERROR_CODE_UNSPECIFIED)
                 .value()
                 .getTopicsList();
         topics.forEach(topic -> AdminErrors.check("describe topic " + topic.getName(), topic.getError(), ""));

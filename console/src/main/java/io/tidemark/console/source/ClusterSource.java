@@ -106,7 +106,8 @@ public final class ClusterSource implements AutoCloseable {
         DescribeClusterResponse cluster = admin().describeCluster();
         brokers.update(cluster);
         if (last == null || !last.cluster().equals(cluster) || MonotonicClock.nowMs() >= lastExpiryMs) {
-            last = Topology.of(cluster, admin().describeTopics(List.of()));
+            // A node that started without a quorum knows no brokers, and cannot list topics.
+            last = Topology.of(cluster, cluster.getBrokersCount() == 0 ? List.of() : admin().describeTopics(List.of()));
             lastExpiryMs = MonotonicClock.nowMs() + TOPICS_AGE_MS;
         }
         return last;

@@ -65,7 +65,7 @@ class AdminServiceTest {
         public ClusterImage image() {
             return new ClusterImage(
                     index,
-                    "cluster",
+                    index < 0 ? "" : "cluster",
                     TreePMap.empty(),
                     TreePMap.empty(),
                     TreePMap.empty(),
@@ -105,25 +105,29 @@ class AdminServiceTest {
     }
 
     private ErrorCode described(long imageIndex) {
+        return described(
+                imageIndex,
+                DescribeTopicsRequest.newBuilder().addNames("orders").build());
+    }
+
+    private ErrorCode described(long imageIndex, DescribeTopicsRequest request) {
         List<ErrorCode> errors = new ArrayList<>();
-        service(imageIndex, List.of())
-                .describeTopics(
-                        DescribeTopicsRequest.newBuilder().addNames("orders").build(), new StreamObserver<>() {
-                            @Override
-                            public void onNext(DescribeTopicsResponse response) {
-                                errors.add(response.getTopics(0).getError());
-                            }
+        service(imageIndex, List.of()).describeTopics(request, new StreamObserver<>() {
+            @Override
+            public void onNext(DescribeTopicsResponse response) {
+                errors.add(response.getTopics(0).getError());
+            }
 
-                            @Override
-                            public void onError(Throwable failure) {
-                                throw new AssertionError(failure);
-                            }
+            @Override
+            public void onError(Throwable failure) {
+                throw new AssertionError(failure);
+            }
 
-                            @Override
-                            public void onCompleted() {
-                                // One answer is all.
-                            }
-                        });
+            @Override
+            public void onCompleted() {
+                // One answer is all.
+            }
+        });
         return errors.get(0);
     }
 
@@ -132,6 +136,12 @@ class AdminServiceTest {
         assertThat(described(7)).isEqualTo(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE);
         identity.registered(REGISTERED_AT);
         assertThat(described(REGISTERED_AT - 1)).isEqualTo(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE);
+    }
+
+    @Test
+    void aNodeWithoutMetadataDoesNotListZeroTopics() {
+        assertThat(described(-1, DescribeTopicsRequest.getDefaultInstance()))
+                .isEqualTo(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE);
     }
 
     @Test

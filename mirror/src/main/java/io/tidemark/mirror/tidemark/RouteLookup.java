@@ -14,6 +14,7 @@ import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeClusterRequest;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeTopicsRequest;
+import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /** Asks the source's nodes for leaders. They take turns, so that one with stale metadata cannot stall the link. One thread. */
 final class RouteLookup {
@@ -54,7 +56,10 @@ final class RouteLookup {
                 DescribeClusterResponse cluster = ask(
                         node, AdminServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance());
                 if (cluster.getClusterId().equals(clusterId)) {
-                    return routes(node, cluster, topics);
+                    SourceRoutes routes = routes(node, cluster, topics);
+                    if (routes != null) {
+                        return routes;
+                    }
                 } else if (!cluster.getClusterId().isEmpty()) {
                     live = live.stream().filter(known -> !known.equals(node)).toList();
                     return SourceRoutes.wrongCluster(clusterId, cluster.getClusterId());
@@ -67,7 +72,8 @@ final class RouteLookup {
         throw new SourceException("no node of the source cluster responds: " + problem, null);
     }
 
-    private SourceRoutes routes(NodeAddress node, DescribeClusterResponse cluster, Set<String> topics)
+    /** Null if the node has just started, and cannot tell whether a topic exists. */
+    private @Nullable SourceRoutes routes(NodeAddress node, DescribeClusterResponse cluster, Set<String> topics)
             throws ExecutionException {
         Map<Integer, NodeAddress> brokers = new TreeMap<>();
         for (BrokerDescription broker : cluster.getBrokersList()) {
@@ -84,6 +90,9 @@ final class RouteLookup {
                     .build();
             for (TopicDescription topic : ask(node, AdminServiceGrpc.getDescribeTopicsMethod(), request)
                     .getTopicsList()) {
+                if (topic.getError() == ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE) {
+                    return null;
+                }
                 UUID topicId = WireIds.fromWire(topic.getTopicId());
                 if (topicId != null) {
                     found.put(topic.getName(), new SourceRoutes.Topic(topicId, leaders(topic, brokers)));

@@ -218,6 +218,11 @@ public final class TopicRequests {
     /** Lists the live or the restorable topics that the caller may describe. */
     public ListTopicsResponse listTopics(RequestContext context, ListTopicsRequest request) {
         ClusterImage image = backend.metadata().image();
+        if (image.clusterId().isEmpty()) {
+            return ListTopicsResponse.newBuilder()
+                    .setError(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE)
+                    .build();
+        }
         Stream<TopicImage> listed = request.getDeleted()
                 ? TopicChanges.deleted(image).stream()
                 : image.topicIds().values().stream()
@@ -233,6 +238,12 @@ public final class TopicRequests {
     public DescribeTopicsResponse describeTopics(RequestContext context, DescribeTopicsRequest request) {
         ControlLimits.check(request.getNamesCount(), ControlLimits.ENTRIES_MAX, "topics");
         ClusterImage image = backend.metadata().image();
+        if (request.getNamesCount() == 0 && image.clusterId().isEmpty()) {
+            // The node has no metadata yet. An empty list would say that every topic was deleted.
+            return DescribeTopicsResponse.newBuilder()
+                    .addTopics(Descriptions.notKnownYet(""))
+                    .build();
+        }
         List<String> names = request.getNamesCount() > 0
                 ? request.getNamesList()
                 : image.topicIds().keySet().stream()
