@@ -119,7 +119,8 @@ final class ContentCheck {
                         Stream.of(current, known.entries()),
                         family.versions(partition).stream(),
                         world.rolledBack
-                                ? Stream.of(spliced(known.entries(), reading.start(), current))
+                                ? Stream.concat(Stream.of(known.entries()), family.versions(partition).stream())
+                                        .map(deleted -> spliced(deleted, reading.start(), current))
                                 : Stream.<List<Entry>>of())
                 .flatMap(logs -> logs)
                 .map(log -> before == null && topic.isDiverged() ? withoutRecordsBelow(reading.start(), log) : log)
@@ -129,7 +130,10 @@ final class ContentCheck {
         return new Log(copied.subList(0, reading.end()), reading.committed(), sameCommit, mayBeCopy);
     }
 
-    /** If a rollback replaces only records that the mirror has deleted, it continues. {@link MirrorCheck} requires its report. */
+    /**
+     * If a rollback replaces only records that the mirror has deleted or skipped, it continues. {@link MirrorCheck} requires its
+     * report. The mirror may have skipped them after the last check, so they can be in any log that existed.
+     */
     private static List<Entry> spliced(List<Entry> deleted, long start, List<Entry> log) {
         return IntStream.range(0, log.size())
                 .mapToObj(offset -> (offset < Math.min(start, deleted.size()) ? deleted : log).get(offset))
