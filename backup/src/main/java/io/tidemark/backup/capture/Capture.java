@@ -126,11 +126,7 @@ public final class Capture {
     private TopicHistory updated(TopicHistory known, @Nullable TopicSettings listed, long seenMs) {
         TopicHistory.Version latest = known.latest();
         boolean deleted = listed == null;
-        // Partitions are never removed, so a lower count comes from a node that lags.
-        TopicSettings settings =
-                listed == null || listed.partitionCount() < latest.settings().partitionCount()
-                        ? latest.settings()
-                        : listed;
+        TopicSettings settings = listed == null ? latest.settings() : withKnownPartitions(listed, latest.settings());
         List<TopicHistory.Version> versions = new ArrayList<>(known.versions());
         if (deleted != latest.deleted() || !settings.equals(latest.settings())) {
             versions.add(new TopicHistory.Version(Math.max(seenMs, latest.seenMs()), deleted, settings));
@@ -141,6 +137,18 @@ public final class Capture {
                 known.prunedBeforeMs(),
                 deleted ? known.selected() : filter.test(settings.name()),
                 versions);
+    }
+
+    /** A lower count comes from a node that lags, or from a start from older data. The timelines of the others continue. */
+    private static TopicSettings withKnownPartitions(TopicSettings listed, TopicSettings known) {
+        return new TopicSettings(
+                listed.name(),
+                Math.max(listed.partitionCount(), known.partitionCount()),
+                listed.replicationFactor(),
+                listed.configs(),
+                listed.inheritedConfigs(),
+                listed.readOnly(),
+                listed.mirror());
     }
 
     private void track(TopicHistory topic, long seenMs) {

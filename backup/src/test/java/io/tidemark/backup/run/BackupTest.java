@@ -106,6 +106,18 @@ class BackupTest {
     }
 
     @Test
+    void followsTheSettingsOfATopicThatHasLostPartitionsInARollback() {
+        source.backUp(store);
+        source.define("orders", 1, Map.of("retention.ms", "1000"));
+
+        source.backUp(store);
+
+        TopicSettings settings = Stored.catalog(store).topics().get(0).latest().settings();
+        assertThat(settings.configs()).containsEntry("retention.ms", "1000");
+        assertThat(settings.partitionCount()).isEqualTo(2);
+    }
+
+    @Test
     void recordsAGapAndContinuesWhenRetentionOvertakesIt() {
         orders.fill(3);
         long firstMs = source.backUp(store).lastRestorableMs();
