@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 final class BackupSteps implements AutoCloseable {
     private static final int CRASH_RANGE = 90;
 
-    private record Following(Backup backup, CompletableFuture<BackupProgress> result) {}
+    private record Following(Backup backup, long startMs, CompletableFuture<BackupProgress> result) {}
 
     private final World world;
     private final RestoreSteps restores;
@@ -146,9 +146,12 @@ final class BackupSteps implements AutoCloseable {
         }
         Backup backup = create(archive, Fuse.never(), Duration.ofSeconds(60));
         following.put(
-                archive.side, new Following(backup, CompletableFuture.supplyAsync(backup::follow, task -> new Thread(
-                                task, world.prefix + "backup")
-                        .start())));
+                archive.side,
+                new Following(
+                        backup,
+                        System.currentTimeMillis(),
+                        CompletableFuture.supplyAsync(
+                                backup::follow, task -> new Thread(task, world.prefix + "backup").start())));
         return "begun";
     }
 
@@ -159,7 +162,12 @@ final class BackupSteps implements AutoCloseable {
                 NotYet.await(() -> NotYet.unless(
                         running.result().isDone() || backup.status().commits() > 0, "the backup has not begun"));
                 backup.stop();
-                promise(archive, running.result().join());
+                BackupProgress progress = running.result().join();
+                // A lagging mirror topic can hold the point before the start. No backup has topics that were deleted by
+                // then.
+                if (progress.lastRestorableMs() >= running.startMs()) {
+                    promise(archive, progress);
+                }
             }
         }
     }
