@@ -47,6 +47,8 @@ public final class GroupHost implements ImageListener {
     private final GroupBudget budget;
     private GroupTopics topics = OffsetsTopic.readable(ClusterImage.EMPTY);
     private boolean hasNewImage;
+    /** The metadata index of {@link #topics}. Other threads can act on an image before its notification arrives here. */
+    private long topicsIndex = -1;
     /** Regex subscriptions match only the topics that their member may describe, so they must be matched again. */
     private boolean hasNewAcls;
 
@@ -128,9 +130,11 @@ public final class GroupHost implements ImageListener {
     }
 
     private void refreshTopics() {
-        if (hasNewImage) {
+        ClusterImage image = metadata.image();
+        if (hasNewImage || image.index() != topicsIndex) {
             hasNewImage = false;
-            GroupTopics readable = OffsetsTopic.readable(metadata.image());
+            topicsIndex = image.index();
+            GroupTopics readable = OffsetsTopic.readable(image);
             if (hasNewAcls || !readable.equals(topics)) {
                 hasNewAcls = false;
                 topics = readable;
@@ -154,7 +158,6 @@ public final class GroupHost implements ImageListener {
             } else {
                 if (request instanceof GroupRequest.Describe || request instanceof GroupRequest.DeleteOffsets) {
                     // Offsets must reflect a fork, and subscriptions a topic, that was recorded since the last tick.
-                    hasNewImage |= request instanceof GroupRequest.DeleteOffsets;
                     refreshTopics();
                 }
                 if (metadata.image().featureLevel() >= FeatureLevel.KAFKA_GROUP_MIGRATION) {
@@ -177,6 +180,7 @@ public final class GroupHost implements ImageListener {
     /** Describes all groups that are coordinated here: one answer for each coordinator, all at once. */
     public void describeAll(Consumer<List<GroupReply>> reply) {
         boolean isTaken = parts.execute(() -> {
+            refreshTopics();
             List<HostedGroups> all = List.copyOf(hosted.values());
             List<GroupReply> answers = new ArrayList<>();
             if (all.isEmpty()) {
