@@ -46,7 +46,6 @@ public final class GroupHost implements ImageListener {
     private final PendingRequests pending = new PendingRequests(limitBytes);
     private final GroupBudget budget;
     private GroupTopics topics = OffsetsTopic.readable(ClusterImage.EMPTY);
-    private boolean hasNewImage;
     /** The metadata index of {@link #topics}. Other threads can act on an image before its notification arrives here. */
     private long topicsIndex = -1;
     /** Regex subscriptions match only the topics that their member may describe, so they must be matched again. */
@@ -111,7 +110,6 @@ public final class GroupHost implements ImageListener {
     }
 
     private void follow(ClusterImage image) {
-        hasNewImage = true;
         if (image.featureLevel() >= FeatureLevel.STORED_SHARES) {
             budget.storeUsers();
         }
@@ -131,8 +129,7 @@ public final class GroupHost implements ImageListener {
 
     private void refreshTopics() {
         ClusterImage image = metadata.image();
-        if (hasNewImage || image.index() != topicsIndex) {
-            hasNewImage = false;
+        if (hasNewAcls || image.index() != topicsIndex) {
             topicsIndex = image.index();
             GroupTopics readable = OffsetsTopic.readable(image);
             if (hasNewAcls || !readable.equals(topics)) {
