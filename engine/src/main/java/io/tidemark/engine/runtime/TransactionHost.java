@@ -63,6 +63,9 @@ public final class TransactionHost implements ImageListener {
     private final CoordinatorTopic topic;
     private final TransactionBudget budget;
     private final PendingRequests pending;
+    /** Counted separately, so that other requests cannot keep a transaction from ending. */
+    private final PendingRequests pendingEnds;
+
     private final LocalParticipants participants;
     private final TransactionCaller caller;
     private final OrphanCheck orphans;
@@ -122,6 +125,7 @@ public final class TransactionHost implements ImageListener {
                 TransactionTopic.NAME, parts.metadata(), parts.brokerId(), settings.replicationFactor());
         budget = new TransactionBudget(settings.memoryBytes());
         pending = new PendingRequests(settings.memoryBytes());
+        pendingEnds = new PendingRequests(settings.memoryBytes());
         participants = new LocalParticipants(parts.partitions(), parts.groups(), parts.metadata()::image);
         caller = new TransactionCaller(thread, this::send, parts.groups(), parts.metadata()::image);
         orphans = new OrphanCheck(
@@ -216,14 +220,7 @@ public final class TransactionHost implements ImageListener {
 
     /** Passes a request to the id's coordinator, if that is here. The result comes once, on any thread. */
     public void request(String user, TransactionRequest request, Consumer<TransactionResult> done) {
-        long participantCount = request instanceof TransactionRequest.Add add
-                ? add.participants().size()
-                : 0;
-        // Ending a transaction frees memory, so only the number of such requests is limited.
-        long sizeBytes = request instanceof TransactionRequest.End
-                ? REQUEST_BYTES
-                : REQUEST_BYTES + request.transactionalId().length() + participantCount * PARTICIPANT_BYTES;
-        PendingRequests.Charge charge = pending.admit(user, sizeBytes, false);
+        PendingRequests.Charge charge = admit(user, request);
         if (charge == null) {
             done.accept(TOO_MANY_PENDING);
             return;
@@ -235,6 +232,18 @@ public final class TransactionHost implements ImageListener {
         if (!thread.execute(() -> decide(user, request, counted))) {
             counted.accept(Results.NOT_COORDINATOR);
         }
+    }
+
+    private PendingRequests.@Nullable Charge admit(String user, TransactionRequest request) {
+        if (request instanceof TransactionRequest.End || request instanceof TransactionRequest.Abort) {
+            // Ending a transaction frees memory, so only the number of such requests is limited.
+            return pendingEnds.admit(user, REQUEST_BYTES, false);
+        }
+        long participantCount = request instanceof TransactionRequest.Add add
+                ? add.participants().size()
+                : 0;
+        return pending.admit(
+                user, REQUEST_BYTES + request.transactionalId().length() + participantCount * PARTICIPANT_BYTES, false);
     }
 
     private void decide(String user, TransactionRequest request, Consumer<TransactionResult> done) {

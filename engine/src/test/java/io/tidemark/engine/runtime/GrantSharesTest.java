@@ -12,7 +12,9 @@ import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.group.GroupRequests;
 import io.tidemark.engine.request.group.TransactionalCommits;
 import io.tidemark.engine.transaction.Results;
+import io.tidemark.engine.transaction.TransactionRequest;
 import io.tidemark.engine.transaction.TransactionSettings;
+import io.tidemark.security.FairShare;
 import io.tidemark.v1.ProducerEpoch;
 import io.tidemark.v1.TransactionCall;
 import io.tidemark.v1.TransactionGrant;
@@ -70,13 +72,33 @@ class GrantSharesTest {
                 .toCompletableFuture();
     }
 
-    @Test
-    void aGrantCountsTowardsItsUsersShareAtTheCoordinator() {
-        // It never starts a thread, so all requests stay pending.
+    /** Its thread never starts, so all requests stay pending. */
+    private TransactionHost stalledHost() {
         ScheduledThreadPoolExecutor stalled = new ScheduledThreadPoolExecutor(1, task -> null);
-        TransactionHost host = new TransactionHost(
+        return new TransactionHost(
                 new TransactionHost.Settings(new TransactionSettings(1, 1, 1 << 20), 1, 1, 1, 1, 1 << 30),
                 new TransactionHost.Parts(1, metadata, null, null, null, null, null, stalled, Clock.system()));
+    }
+
+    @Test
+    void otherPendingRequestsDoNotKeepATransactionFromEnding() {
+        TransactionHost host = stalledHost();
+        ProducerEpoch producer = ProducerEpoch.getDefaultInstance();
+        List<TransactionResult> results = new ArrayList<>();
+        for (int request = 0; request <= PendingRequests.REQUESTS_MAX; request++) {
+            host.request(FairShare.EXEMPT, new TransactionRequest.Add("id", producer, List.of(), ""), results::add);
+        }
+        assertThat(results).containsExactly(TransactionHost.TOO_MANY_PENDING);
+
+        host.request("tenant", new TransactionRequest.End("id", producer, true, null, false), results::add);
+        host.request(FairShare.EXEMPT, new TransactionRequest.Abort("id", null), results::add);
+
+        assertThat(results).hasSize(1);
+    }
+
+    @Test
+    void aGrantCountsTowardsItsUsersShareAtTheCoordinator() {
+        TransactionHost host = stalledHost();
 
         assertOneUserLeavesRoom(user -> {
             CompletableFuture<TransactionResult> result = new CompletableFuture<>();
