@@ -325,7 +325,7 @@ public final class QuorumNode implements AutoCloseable {
 
     /**
      * Stops gracefully, transferring the leadership first. If stopping takes over ten seconds, the fatal handler is
-     * called.
+     * called and the wait is interrupted.
      */
     @Override
     public void close() {
@@ -342,7 +342,7 @@ public final class QuorumNode implements AutoCloseable {
             return;
         }
         CloseWatchdog watchdog = new CloseWatchdog(
-                CLOSE_MAX_MS, () -> config.fatalHandler().onFatal("timed out closing the quorum node", null));
+                CLOSE_MAX_MS, hang -> config.fatalHandler().onFatal("timed out closing the quorum node", hang));
         try {
             if (inGoodOrder) {
                 division.transferLeadership(TRANSFER_MS);
