@@ -237,7 +237,7 @@
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <!-- One summary per module, with the failures, in place of two lines per class. -->
           <statelessTestsetInfoReporter implementation="org.apache.maven.plugin.surefire.extensions.SurefireStatelessTestsetInfoReporter"><disable>true</disable></statelessTestsetInfoReporter>
-          <argLine>-Xmx768m ${test.jvm} -Dtidemark.ports.slice=${surefire.forkNumber} ${jvm.opens} ${jvm.native} ${jvm.chronicle} -Dio.netty.leakDetection.level=PARANOID -Djava.awt.headless=true</argLine>
+          <argLine>-Xmx768m ${test.jvm} -Dtidemark.ports.slice=${surefire.forkNumber} ${jvm.opens} ${jvm.native} ${jvm.chronicle} -Dio.netty.leakDetection.level=PARANOID -Djava.awt.headless=true -Djunit.jupiter.execution.timeout.threaddump.enabled=true</argLine>
         </configuration>
       </plugin>
       <plugin>
