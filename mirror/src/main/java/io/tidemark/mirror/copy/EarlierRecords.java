@@ -20,6 +20,13 @@ final class EarlierRecords {
         copyStartOffset = Math.max(highestOffset, imported);
     }
 
+    /** A failback must know of them too, because the reversed link would delete them on the old source. */
+    void record(Checkpoint checkpoint) {
+        if (exist() && checkpoint.row().getUnverifiedEndOffset() < copyStartOffset) {
+            checkpoint.putUnverified(copyStartOffset);
+        }
+    }
+
     boolean exist() {
         return sourceStartOffset >= 0 && sourceStartOffset < copyStartOffset;
     }

@@ -298,6 +298,7 @@ final class PartitionCopier {
         highestSourceEndOffset = Math.max(highestSourceEndOffset, sourceEndOffset);
         SourceRead.History history = records.history();
         long sequence = checkpoint.row().getSequence();
+        earlier.record(checkpoint);
         List<ByteBuffer> accepted = batches.subList(0, accept(batches, history, answered.sentWallMs()));
         cut.onFetched(batches, history, queue.endOffset(), checkpoint, clock.wallMs());
         cut.onSourceStart(sourceStartOffset, history, queue, clock);

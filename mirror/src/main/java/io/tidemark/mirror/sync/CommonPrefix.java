@@ -71,7 +71,7 @@ public final class CommonPrefix {
             return "the old source has compacted records after the fork, which may have replaced earlier ones";
         } else if (promoted.compactedEndOffset() > fork) {
             return "this cluster has compacted records after the fork, so tombstones may have expired";
-        } else if (!copier.getStopReason().isEmpty() || copier.getUnverifiedEndOffset() > promoted.startOffset()) {
+        } else if (!copier.getStopReason().isEmpty() || copier.getUnverifiedEndOffset() > old.startOffset()) {
             return "the copy had stopped, or could not be compared with its source";
         }
         return compare(fork, old.last(), promoted.last());

@@ -3,6 +3,8 @@ package io.tidemark.mirror.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.metadata.image.PartitionKey;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -86,6 +88,9 @@ class RolledBackSourceTest {
 
         assertThat(rig.status().state().isStopped()).isTrue();
         assertThat(rig.status().message()).contains("offsets 0 to " + (start - 1));
+        assertThat(rig.stored(new PartitionKey(new UUID(1, 1), 0)))
+                .as("the mark for a later failback")
+                .matches(row -> row != null && row.getUnverifiedEndOffset() >= start);
         assertThat(target.end).isEqualTo(15);
         assertThat(rig.status().completeUntilMs()).isLessThanOrEqualTo(rollbackMs);
         assertThat(target.completeUntilMs).as("for backups of the copy").isGreaterThan(rollbackMs);

@@ -88,6 +88,16 @@ class CommonPrefixTest {
                 .contains("could not be compared");
     }
 
+    @Test
+    void unverifiedRecordsCountForAsLongAsTheOldSourceHasThem() {
+        MirrorPartitionRecord copier =
+                HEALTHY.toBuilder().setUnverifiedEndOffset(50).build();
+        Side trimmed = new Side(50, 0, LAST);
+
+        assertThat(CommonPrefix.obstacle(FORK, INTACT, trimmed, copier)).contains("could not be compared");
+        assertThat(CommonPrefix.obstacle(FORK, trimmed, trimmed, copier)).isEmpty();
+    }
+
     private static Side with(Batch last) {
         return new Side(10, 0, last);
     }
