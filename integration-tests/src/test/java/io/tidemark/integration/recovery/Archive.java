@@ -5,16 +5,16 @@ import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.store.MemoryStore;
 import io.tidemark.backup.store.ObjectStore;
-import java.util.NavigableSet;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.TreeMap;
 
 /** The backup repository of one side, and what its backups have reported. */
 final class Archive {
     final Side side;
 
-    /** The restorable points that were reported and not pruned since. */
-    final NavigableSet<Long> promises = new TreeSet<>();
+    /** The restorable points that were reported and not pruned since, each with the time of its first report. */
+    final NavigableMap<Long, Long> promises = new TreeMap<>();
 
     private final MemoryStore objects = new MemoryStore();
     private final String location;

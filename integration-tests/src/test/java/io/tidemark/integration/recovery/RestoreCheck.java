@@ -15,6 +15,7 @@ final class RestoreCheck {
     private final World world;
     private final RestorePlan plan;
     private final boolean promised;
+    private final long reportedMs;
     private final List<SiteModel.Moment> later;
 
     /** The state that the restore must contain. A backup cannot know of writes that a rollback undid before it read them. */
@@ -27,7 +28,8 @@ final class RestoreCheck {
 
     RestoreCheck(World world, Archive archive, RestorePlan plan) {
         SiteModel model = world.model(archive.side);
-        this.promised = archive.promises.contains(plan.timeMs());
+        this.promised = archive.promises.containsKey(plan.timeMs());
+        this.reportedMs = archive.promises.getOrDefault(plan.timeMs(), Long.MAX_VALUE);
         this.world = world;
         this.plan = plan;
         this.before = promised ? model.from(plan.timeMs()).get(0) : model.surviving(plan.timeMs());
@@ -104,12 +106,12 @@ final class RestoreCheck {
         world.tally.add("restored topic checked");
     }
 
-    /** A failback truncates a tail that the backup may never have read, and the model sees that only at its next moment. */
+    /** A failback moves the tail to another topic. Only a point that was reported before that must still have it. */
     private Log required(Topic held, List<Topic> states, int partition) {
         Log log = held.log(partition);
         int common = states.stream()
                 .filter(state -> state.listing().truncatedMs() != held.listing().truncatedMs())
-                .filter(state -> !promised || state.listing().truncatedMs() <= plan.timeMs())
+                .filter(state -> state.listing().truncatedMs() <= reportedMs)
                 .flatMapToInt(state -> state.log(partition).lacks(log, 0))
                 .min()
                 .orElse(log.end());
