@@ -111,10 +111,15 @@ final class Wire implements AutoCloseable {
                         .setValue(value)));
         var request = new IncrementalAlterConfigsRequestData();
         request.resources().add(resource);
-        return Errors.forCode(call(1, request, new IncrementalAlterConfigsResponseData())
-                .responses()
-                .get(0)
-                .errorCode());
+        return NotYet.get(() -> {
+            Errors error = Errors.forCode(call(1, request, new IncrementalAlterConfigsResponseData())
+                    .responses()
+                    .get(0)
+                    .errorCode());
+            // With these short election timeouts, a controller steps down when it is starved of CPU for a moment.
+            NotYet.unless(error != Errors.REQUEST_TIMED_OUT, "the configs of " + name + " may not have changed");
+            return error;
+        });
     }
 
     Errors trim(String name, int partition, long offset) {
