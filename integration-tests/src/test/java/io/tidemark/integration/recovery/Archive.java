@@ -12,6 +12,7 @@ import java.util.TreeMap;
 /** The backup repository of one side, and what its backups have reported. */
 final class Archive {
     final Side side;
+    final long createdMs = System.currentTimeMillis();
 
     /** The restorable points that were reported and not pruned since, each with the time of its first report. */
     final NavigableMap<Long, Long> promises = new TreeMap<>();

@@ -8,6 +8,7 @@ import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.backup.restore.plan.TopicPlan;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /** Compares a restore with what its cluster held at the restored time. */
@@ -40,10 +41,17 @@ final class RestoreCheck {
         this.subject = "the restore of " + archive.side + " to " + plan.timeMs() + " " + plan.warnings();
     }
 
-    /** A point that a backup has reported can be restored, unless there was no topic. */
-    void checkAccepted() {
-        if (around.stream()
-                .allMatch(moment -> moment.topics().keySet().stream().anyMatch(before.topics()::containsKey))) {
+    /**
+     * A point that a backup has reported can be restored, unless there was no topic. Before its first listing, a backup
+     * knows of a topic only by its records.
+     */
+    void checkAccepted(long firstBackupMs) {
+        List<UUID> known = before.topics().values().stream()
+                .filter(topic -> plan.timeMs() >= firstBackupMs
+                        || topic.logs().stream().anyMatch(log -> !log.entries().isEmpty()))
+                .map(Topic::id)
+                .toList();
+        if (around.stream().allMatch(moment -> known.stream().anyMatch(moment.topics()::containsKey))) {
             assertThat(plan.problems())
                     .as("problems of %s, a point that was reported", subject)
                     .isEmpty();

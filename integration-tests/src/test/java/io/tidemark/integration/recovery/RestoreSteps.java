@@ -96,7 +96,7 @@ final class RestoreSteps {
         RestoreCheck check = new RestoreCheck(world, archive, plan);
         boolean promised = archive.promises.containsKey(plan.timeMs());
         if (promised) {
-            check.checkAccepted();
+            check.checkAccepted(archive.createdMs);
         }
         boolean exact = plan.problems().isEmpty() && plan.omissions().isEmpty();
         if (exact) {
