@@ -13,9 +13,16 @@ import org.jspecify.annotations.Nullable;
  * next has raised its own, so that a failover does not bring the records back.
  */
 final class LeaderTrims {
+    /** A commit is acknowledged before its markers are written, so its caller may find the transaction still open. */
+    static final long MARKER_WAIT_MS = 2_000;
+
     private final Leadership leadership;
     private final ReplicaLog log;
+    private final List<Blocked> blocked = new ArrayList<>();
     private final List<Waiting> waiting = new ArrayList<>();
+
+    /** A deletion that waits for the transactions below its target to end. */
+    private record Blocked(DeleteInput input, long target, long untilMs) {}
 
     /** A deletion that the leader has applied and that awaits the followers. */
     private record Waiting(long replyToken, long logStartOffset, long deadlineMs) {}
@@ -26,26 +33,47 @@ final class LeaderTrims {
     }
 
     int pending() {
-        return waiting.size();
+        return blocked.size() + waiting.size();
     }
 
     /** Whether the log start moved. */
-    boolean onDelete(DeleteInput input, Effects out) {
+    boolean onDelete(DeleteInput input, long nowMs, Effects out) {
         ReplicaError fenced = fence(input);
         if (fenced != null) {
             leadership.reject(input.replyToken(), fenced, false, out);
             return false;
         }
-        long target =
-                input.beforeOffset() == DeleteInput.HIGH_WATERMARK ? log.lastStableOffset() : input.beforeOffset();
+        long target = input.beforeOffset() == DeleteInput.HIGH_WATERMARK ? log.highWatermark() : input.beforeOffset();
         if (target < 0 || target > log.highWatermark()) {
             leadership.reject(input.replyToken(), ReplicaError.OFFSET_OUT_OF_RANGE, false, out);
             return false;
         }
         if (cutsOpenTransaction(target)) {
-            leadership.reject(input.replyToken(), ReplicaError.OFFSET_NOT_AVAILABLE, false, out);
+            // Half of the time is left for the followers.
+            blocked.add(
+                    new Blocked(input, target, Math.min(nowMs + MARKER_WAIT_MS, nowMs / 2 + input.deadlineMs() / 2)));
             return false;
         }
+        return trim(input, target, out);
+    }
+
+    /** If a transaction is still open, a deletion of all records stops before it, and any other is refused. */
+    private boolean resume(Blocked deletion, Effects out) {
+        DeleteInput input = deletion.input;
+        ReplicaError error = fence(input);
+        if (error == null
+                && cutsOpenTransaction(deletion.target)
+                && input.beforeOffset() != DeleteInput.HIGH_WATERMARK) {
+            error = ReplicaError.OFFSET_NOT_AVAILABLE;
+        }
+        if (error != null) {
+            leadership.reject(input.replyToken(), error, false, out);
+            return false;
+        }
+        return trim(input, Math.min(deletion.target, log.lastStableOffset()), out);
+    }
+
+    private boolean trim(DeleteInput input, long target, Effects out) {
         boolean moved = log.trim(target, out);
         waiting.add(new Waiting(input.replyToken(), target, input.deadlineMs()));
         complete(out);
@@ -64,15 +92,28 @@ final class LeaderTrims {
                         new Effect.AnswerOffset(deletion.replyToken, log.logStartOffset(), leadership.leaderEpoch)));
     }
 
-    void onTick(long nowMs, Effects out) {
+    /** Whether the log start moved. */
+    boolean onTick(long nowMs, Effects out) {
+        boolean moved = false;
+        for (Iterator<Blocked> all = blocked.iterator(); all.hasNext(); ) {
+            Blocked deletion = all.next();
+            if (deletion.untilMs <= nowMs || !cutsOpenTransaction(deletion.target)) {
+                all.remove();
+                moved |= resume(deletion, out);
+            }
+        }
         take(deletion -> deletion.deadlineMs <= nowMs, deletion -> fail(deletion, ReplicaError.REQUEST_TIMED_OUT, out));
+        return moved;
     }
 
     void onCancelled(long replyToken) {
+        blocked.removeIf(deletion -> deletion.input.replyToken() == replyToken);
         take(deletion -> deletion.replyToken == replyToken, deletion -> {});
     }
 
     void resign(ReplicaError error, Effects out) {
+        blocked.forEach(deletion -> leadership.reject(deletion.input.replyToken(), error, false, out));
+        blocked.clear();
         take(deletion -> true, deletion -> fail(deletion, error, out));
     }
 

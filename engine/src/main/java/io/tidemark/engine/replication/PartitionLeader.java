@@ -145,8 +145,8 @@ final class PartitionLeader {
         return stable < log.highWatermark() ? Math.min(logStartOffset, stable) : logStartOffset;
     }
 
-    void onDelete(DeleteInput input, Effects out) {
-        if (trims.onDelete(input, out)) {
+    void onDelete(DeleteInput input, long nowMs, Effects out) {
+        if (trims.onDelete(input, nowMs, out)) {
             reads.onTrimmed(out);
         }
     }
@@ -167,7 +167,9 @@ final class PartitionLeader {
         giveUpIfFlushHangs(nowMs, out);
         transactions.onTick(nowMs, out);
         writes.onTick(nowMs, out);
-        trims.onTick(nowMs, out);
+        if (trims.onTick(nowMs, out)) {
+            reads.onTrimmed(out);
+        }
         imports.onTick(nowMs, out);
         reads.onTick(nowMs, out);
         isrChanges.consider(nowMs, out);

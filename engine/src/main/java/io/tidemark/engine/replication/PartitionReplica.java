@@ -139,7 +139,7 @@ public final class PartitionReplica {
     public void onDelete(DeleteInput input, long nowMs, Effects out) {
         guarded(out, () -> {
             if (leader != null) {
-                leader.onDelete(input, out);
+                leader.onDelete(input, nowMs, out);
             } else {
                 reject(input.replyToken(), out);
             }

@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderTransactionsTest {
     private static final long PRODUCER = 7;
@@ -304,16 +306,49 @@ class LeaderTransactionsTest {
     }
 
     @Test
-    void retentionAndDeletionStopAtTheStableOffset() {
+    void aDeletionStopsAtTheStableOffset() {
         leader.write(2);
         open(0, 0);
         leader.write(2);
         replicate();
 
-        assertOnlyRefuses(leader.delete(5, 4), ReplicaError.OFFSET_NOT_AVAILABLE);
-        assertThat(leader.trim(5)).containsExactly(new Effect.TrimLog(2));
+        assertThat(leader.delete(5, 4)).isEmpty();
+        assertThat(errors(leader.tick(LeaderTrims.MARKER_WAIT_MS))).containsExactly(ReplicaError.OFFSET_NOT_AVAILABLE);
+        assertThat(leader.state().logStartOffset()).isZero();
         leader.delete(6, DeleteInput.HIGH_WATERMARK);
-        assertThat(leader.state().logStartOffset()).isEqualTo(2);
+        assertThat(leader.tick(LeaderTrims.MARKER_WAIT_MS)).contains(new Effect.TrimLog(2));
+    }
+
+    @Test
+    void retentionStopsAtTheStableOffset() {
+        leader.write(2);
+        open(0, 0);
+        leader.write(2);
+        replicate();
+
+        assertThat(leader.trim(5)).containsExactly(new Effect.TrimLog(2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, DeleteInput.HIGH_WATERMARK})
+    void aDeletionThatFollowsACommitWaitsForItsMarker(long beforeOffset) {
+        open(0, 0);
+        assertThat(leader.delete(5, beforeOffset)).isEmpty();
+
+        end(marker(0, 0, true));
+
+        assertThat(leader.tick(1)).contains(new Effect.TrimLog(1));
+        assertThat(errors(leader.tick(LeaderTrims.MARKER_WAIT_MS))).isEmpty();
+    }
+
+    @Test
+    void aWaitingDeletionIsRefusedOnceTheTopicIsReadOnly() {
+        open(0, 0);
+        leader.delete(5, 1);
+
+        assertThat(errors(leader.assign(assigned().epochs(2, 2).mode(WriteAccess.Mode.SEALED))))
+                .hasSize(1);
+        assertThat(leader.state().logStartOffset()).isZero();
     }
 
     @Test
