@@ -17,7 +17,8 @@ import java.util.TreeMap;
 
 /**
  * A leader's log reaches beyond everything that was acknowledged before and was written in its leader epoch or an earlier
- * one. A loss is seen here even if a later leader heals it.
+ * one. A loss is seen here even if a later leader heals it. A later leader may also commit an old record, which a leader
+ * that has yet to learn of that one need not have.
  */
 public final class LeaderHoldsTheAcknowledged implements RunInvariant {
     /** Stateless. */
@@ -31,6 +32,7 @@ public final class LeaderHoldsTheAcknowledged implements RunInvariant {
                 .toList());
         sends.sort(Comparator.comparingLong(SendOperation::completedNanos));
         Map<Integer, NavigableMap<Integer, SendOperation>> acknowledged = new HashMap<>();
+        Map<Integer, NavigableMap<Integer, Long>> starts = earliestStarts(run);
         List<String> found = new ArrayList<>();
         int next = 0;
         for (NodeSample sample : run.samples()) {
@@ -47,24 +49,47 @@ public final class LeaderHoldsTheAcknowledged implements RunInvariant {
                                     (one, other) -> one.offset() >= other.offset() ? one : other);
                 }
             }
-            check(sample, acknowledged, found);
+            check(sample, acknowledged, starts, found);
         }
         return found;
     }
 
     private static void check(
-            NodeSample sample, Map<Integer, NavigableMap<Integer, SendOperation>> acknowledged, List<String> found) {
+            NodeSample sample,
+            Map<Integer, NavigableMap<Integer, SendOperation>> acknowledged,
+            Map<Integer, NavigableMap<Integer, Long>> starts,
+            List<String> found) {
         for (PartitionSample partition : sample.partitions()) {
             NavigableMap<Integer, SendOperation> highest = acknowledged.get(partition.partition());
             Map.Entry<Integer, SendOperation> last =
                     highest == null ? null : highest.floorEntry(partition.leaderEpoch());
             if (partition.isLeader()
                     && last != null
-                    && partition.offsets().logEnd() <= last.getValue().offset()) {
+                    && partition.offsets().logEnd() <= last.getValue().offset()
+                    && starts
+                            .getOrDefault(partition.partition(), new TreeMap<>())
+                            .tailMap(partition.leaderEpoch(), false)
+                            .values()
+                            .stream()
+                            .allMatch(startNanos -> last.getValue().completedNanos() <= startNanos)) {
                 found.add("leader node " + sample.nodeId() + " lacks " + last.getValue() + ", written in leader epoch "
                         + last.getKey() + ": " + partition);
             }
         }
+    }
+
+    /** By partition and leader epoch, the time of the leader's last sample before it led. */
+    private static Map<Integer, NavigableMap<Integer, Long>> earliestStarts(RunRecord run) {
+        Map<Integer, NavigableMap<Integer, Long>> starts = new HashMap<>();
+        Map<Integer, Long> previousNanos = new HashMap<>();
+        for (NodeSample sample : run.samples()) {
+            long startNanos = previousNanos.getOrDefault(sample.nodeId(), 0L);
+            sample.partitions().stream().filter(PartitionSample::isLeader).forEach(partition -> starts.computeIfAbsent(
+                            partition.partition(), unused -> new TreeMap<>())
+                    .putIfAbsent(partition.leaderEpoch(), startNanos));
+            previousNanos.put(sample.nodeId(), sample.timeNanos());
+        }
+        return starts;
     }
 
     private static Map<Integer, NavigableMap<Long, Integer>> epochsByOffset(RunRecord run) {

@@ -226,6 +226,17 @@ class RunInvariantTest {
                                 .told(told ->
                                         told.at(9).node(2).role("LEADER", 4).offsets(0, 1, 1))),
                 bad(
+                        "a leader that lacks what was acknowledged before its successor led",
+                        new LeaderHoldsTheAcknowledged(),
+                        run().saw(history().send(1, 101, 1))
+                                .log(1, batch(0, 3), batch(1, 3))
+                                .told(told ->
+                                        told.at(7).node(1).role("FOLLOWER", 4).offsets(0, 1, 2))
+                                .told(told ->
+                                        told.at(8).node(1).role("LEADER", 5).offsets(0, 2, 2))
+                                .told(told ->
+                                        told.at(9).node(2).role("LEADER", 4).offsets(0, 1, 1))),
+                bad(
                         "a member that lacks what is committed",
                         new InSyncReplicasHoldTheCommitted(),
                         run().told(told -> member(told, 3).offsets(0, 0, 8))
@@ -298,6 +309,17 @@ class RunInvariantTest {
                                 .log(1, batch(0, 3), batch(1, 4))
                                 .told(told ->
                                         told.at(9).node(2).role("LEADER", 3).offsets(0, 1, 1))),
+                bad(
+                        "an old leader that lacks an old record which a newer one acknowledged",
+                        new LeaderHoldsTheAcknowledged(),
+                        run().saw(history().send(1, 101, 1))
+                                .log(1, batch(0, 3), batch(1, 3))
+                                .told(told ->
+                                        told.at(0).node(1).role("FOLLOWER", 4).offsets(0, 1, 2))
+                                .told(told ->
+                                        told.at(8).node(1).role("LEADER", 5).offsets(0, 2, 2))
+                                .told(told ->
+                                        told.at(9).node(2).role("LEADER", 4).offsets(0, 1, 1))),
                 bad(
                         "a follower that is asked too early",
                         new InSyncReplicasHoldTheCommitted(),
