@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -88,7 +89,11 @@ public final class Capture {
         listing.forEach((id, settings) -> {
             if (catalog.topic(id).isEmpty() && filter.test(settings.name())) {
                 TopicHistory topic = new TopicHistory(
-                        id, listedMs + 1, 0, true, List.of(new TopicHistory.Version(seenMs, false, settings)));
+                        id,
+                        listedMs + 1,
+                        0,
+                        true,
+                        List.of(new TopicHistory.Version(seenMs, false, settings, truncatedUnread(settings, -1))));
                 pending.topics.put(id, topic);
                 track(topic, seenMs);
             }
@@ -129,7 +134,11 @@ public final class Capture {
         TopicSettings settings = listed == null ? latest.settings() : withKnownPartitions(listed, latest.settings());
         List<TopicHistory.Version> versions = new ArrayList<>(known.versions());
         if (deleted != latest.deleted() || !settings.equals(latest.settings())) {
-            versions.add(new TopicHistory.Version(Math.max(seenMs, latest.seenMs()), deleted, settings));
+            Window unread = Objects.equals(
+                            settings.truncatedMs(), latest.settings().truncatedMs())
+                    ? null
+                    : truncatedUnread(settings, catalog.lastRestorableMs(known).orElse(-1));
+            versions.add(new TopicHistory.Version(Math.max(seenMs, latest.seenMs()), deleted, settings, unread));
         }
         return new TopicHistory(
                 known.id(),
@@ -137,6 +146,12 @@ public final class Capture {
                 known.prunedBeforeMs(),
                 deleted ? known.selected() : filter.test(settings.name()),
                 versions);
+    }
+
+    /** The records that replace a failback's tail keep their earlier arrival times, so reads alone do not reveal it. */
+    private static @Nullable Window truncatedUnread(TopicSettings settings, long reachedMs) {
+        Long truncatedMs = settings.truncatedMs();
+        return truncatedMs == null || truncatedMs <= reachedMs ? null : new Window(reachedMs + 1, truncatedMs);
     }
 
     /** A lower count comes from a node that lags, or from a start from older data. The timelines of the others continue. */
@@ -148,7 +163,8 @@ public final class Capture {
                 listed.configs(),
                 listed.inheritedConfigs(),
                 listed.readOnly(),
-                listed.mirror());
+                listed.mirror(),
+                listed.truncatedMs());
     }
 
     private void track(TopicHistory topic, long seenMs) {

@@ -3,6 +3,7 @@ package io.tidemark.backup.catalog;
 
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The changes of one topic. A topic that is recreated under the same name has another id and its own history.
@@ -13,8 +14,21 @@ import java.util.UUID;
  * @param versions at least one, oldest first
  */
 public record TopicHistory(UUID id, long notBeforeMs, long prunedBeforeMs, boolean selected, List<Version> versions) {
-    /** The topic as the backup saw it from {@code seenMs} on. */
-    public record Version(long seenMs, boolean deleted, TopicSettings settings) {}
+    /**
+     * The topic as the backup saw it from {@code seenMs} on.
+     *
+     * @param truncatedUnread the times before a failback that the backup had not reached when that truncated the topic
+     */
+    public record Version(
+            long seenMs,
+            boolean deleted,
+            TopicSettings settings,
+            @Nullable Window truncatedUnread) {
+        /** A version that does not follow a truncation. */
+        public Version(long seenMs, boolean deleted, TopicSettings settings) {
+            this(seenMs, deleted, settings, null);
+        }
+    }
 
     public TopicHistory {
         versions = List.copyOf(versions);

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param inheritedConfigs the cluster-wide and broker defaults that replaced the built-in ones
  * @param readOnly true or null, so that the format omits it for a writable topic
  * @param mirror true for a topic that a link is copying, and otherwise null
+ * @param truncatedMs when an incremental failback last truncated the topic, or null
  */
 public record TopicSettings(
         String name,
@@ -22,7 +23,8 @@ public record TopicSettings(
         Map<String, String> configs,
         Map<String, String> inheritedConfigs,
         @Nullable Boolean readOnly,
-        @Nullable Boolean mirror) {
+        @Nullable Boolean mirror,
+        @Nullable Long truncatedMs) {
     /** The internal topic of committed group offsets, which every backup includes. */
     public static final String GROUP_OFFSETS = "__consumer_offsets";
 
@@ -31,6 +33,18 @@ public record TopicSettings(
         inheritedConfigs = Collections.unmodifiableSortedMap(new TreeMap<>(inheritedConfigs));
         readOnly = Boolean.TRUE.equals(readOnly) ? Boolean.TRUE : null;
         mirror = Boolean.TRUE.equals(mirror) ? Boolean.TRUE : null;
+    }
+
+    /** A topic that no failback has truncated. */
+    public TopicSettings(
+            String name,
+            int partitionCount,
+            int replicationFactor,
+            Map<String, String> configs,
+            Map<String, String> inheritedConfigs,
+            @Nullable Boolean readOnly,
+            @Nullable Boolean mirror) {
+        this(name, partitionCount, replicationFactor, configs, inheritedConfigs, readOnly, mirror, null);
     }
 
     /** A topic that is not a mirror. */

@@ -20,6 +20,7 @@ import io.tidemark.v1.ConfigSource;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PartitionRecord;
+import io.tidemark.v1.PartitionTruncation;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
 import io.tidemark.wire.ReservedNames;
@@ -129,7 +130,11 @@ public final class ClusterSource implements BackupSource {
                                 topic.getConfigsMap(),
                                 inherited,
                                 topic.getStatus().getState() == TopicState.TOPIC_STATE_READ_ONLY,
-                                topic.getStatus().getState() == TopicState.TOPIC_STATE_MIRROR));
+                                topic.getStatus().getState() == TopicState.TOPIC_STATE_MIRROR,
+                                topic.getStatus().getTruncationsList().stream()
+                                        .map(PartitionTruncation::getTimeMs)
+                                        .max(Long::compare)
+                                        .orElse(null)));
             }
         }
         return topics;

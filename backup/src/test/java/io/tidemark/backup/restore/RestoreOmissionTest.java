@@ -38,6 +38,23 @@ class RestoreOmissionTest {
     }
 
     @Test
+    void aTimeThatTheBackupReachedOnlyAfterAFailbackIsNotClaimedToBeExact() {
+        long reportedMs = source.backUp();
+        orders.write(0, 3);
+        long truncatedMs = source.nowMs();
+        orders.truncatedMs = truncatedMs;
+        orders.write(0, 4);
+        source.backUp();
+
+        assertThat(plan(LATEST.withTime(reportedMs)).omissions()).isEmpty();
+        assertThat(plan(LATEST.withTime(truncatedMs)).omissions())
+                .singleElement()
+                .asString()
+                .contains("a failback truncated it", "orders.diverged.N");
+        assertThat(plan(LATEST).omissions()).isEmpty();
+    }
+
+    @Test
     void aRecreatedTopicPointsToTheTimeThatRestoresTheEarlierOne() {
         orders.delete();
         source.create("orders", 1);

@@ -72,6 +72,9 @@ final class SourceModel implements BackupSource {
         final Map<String, Long> offsets = new TreeMap<>();
         String name = "";
 
+        @Nullable
+        Long truncatedMs;
+
         /** Appends one batch with awkward contents, and returns its arrival time. */
         long write(int partition, long... timestampsMs) {
             BatchBuilder batch = new BatchBuilder(random.nextInt(4) == 0 ? Compression.ZSTD : Compression.NONE);
@@ -213,8 +216,17 @@ final class SourceModel implements BackupSource {
     @Override
     public Map<UUID, TopicSettings> topics() {
         Map<UUID, TopicSettings> settings = new LinkedHashMap<>();
-        topics.forEach((id, topic) ->
-                settings.put(id, new TopicSettings(topic.name, topic.logs.size(), 3, topic.configs, topic.inherited)));
+        topics.forEach((id, topic) -> settings.put(
+                id,
+                new TopicSettings(
+                        topic.name,
+                        topic.logs.size(),
+                        3,
+                        topic.configs,
+                        topic.inherited,
+                        null,
+                        null,
+                        topic.truncatedMs)));
         return settings;
     }
 

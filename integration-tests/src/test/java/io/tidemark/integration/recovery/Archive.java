@@ -5,17 +5,17 @@ import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.store.MemoryStore;
 import io.tidemark.backup.store.ObjectStore;
-import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The backup repository of one side, and what its backups have reported. */
 final class Archive {
     final Side side;
     final long createdMs = System.currentTimeMillis();
 
-    /** The restorable points that were reported and not pruned since, each with the time of its first report. */
-    final NavigableMap<Long, Long> promises = new TreeMap<>();
+    /** The restorable points that were reported and not pruned since. */
+    final NavigableSet<Long> promises = new TreeSet<>();
 
     private final MemoryStore objects = new MemoryStore();
     private final String location;

@@ -134,7 +134,7 @@ final class BackupSteps implements AutoCloseable {
 
     private void promise(Archive archive, BackupProgress progress) {
         if (progress.lastRestorableMs() >= 0) {
-            archive.promises.putIfAbsent(progress.lastRestorableMs(), System.currentTimeMillis());
+            archive.promises.add(progress.lastRestorableMs());
             world.note(archive.side + " is restorable to " + progress.lastRestorableMs());
         }
     }
@@ -181,7 +181,7 @@ final class BackupSteps implements AutoCloseable {
         long lastMs = following.containsKey(archive.side)
                 ? beforeMs
                 : archive.open().orElseThrow().catalog().lastRestorableMs().orElse(0);
-        archive.promises.headMap(Math.min(beforeMs, lastMs)).clear();
+        archive.promises.headSet(Math.min(beforeMs, lastMs)).clear();
         world.note(archive.side + " is pruned before " + beforeMs);
         return fuse.survives(() -> Prune.run(Repository.open(archive.store(fuse), null), beforeMs, Duration.ZERO))
                 ? "done"

@@ -16,7 +16,6 @@ final class RestoreCheck {
     private final World world;
     private final RestorePlan plan;
     private final boolean promised;
-    private final long reportedMs;
     private final List<SiteModel.Moment> later;
 
     /** The state that the restore must contain. A backup cannot know of writes that a rollback undid before it read them. */
@@ -29,8 +28,7 @@ final class RestoreCheck {
 
     RestoreCheck(World world, Archive archive, RestorePlan plan) {
         SiteModel model = world.model(archive.side);
-        this.promised = archive.promises.containsKey(plan.timeMs());
-        this.reportedMs = archive.promises.getOrDefault(plan.timeMs(), Long.MAX_VALUE);
+        this.promised = archive.promises.contains(plan.timeMs());
         this.world = world;
         this.plan = plan;
         this.before = promised ? model.from(plan.timeMs()).get(0) : model.surviving(plan.timeMs());
@@ -114,12 +112,12 @@ final class RestoreCheck {
         world.tally.add("restored topic checked");
     }
 
-    /** A failback moves the tail to another topic. Only a point that was reported before that must still have it. */
+    /** The model sees that a failback has truncated a tail only at its next moment. */
     private Log required(Topic held, List<Topic> states, int partition) {
         Log log = held.log(partition);
         int common = states.stream()
                 .filter(state -> state.listing().truncatedMs() != held.listing().truncatedMs())
-                .filter(state -> state.listing().truncatedMs() <= reportedMs)
+                .filter(state -> state.listing().truncatedMs() <= plan.timeMs())
                 .flatMapToInt(state -> state.log(partition).lacks(log, 0))
                 .min()
                 .orElse(log.end());

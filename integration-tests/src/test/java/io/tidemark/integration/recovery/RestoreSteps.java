@@ -36,9 +36,8 @@ final class RestoreSteps {
             Verification verification = Verification.run(archive.store(Fuse.never()), null, (done, total, bytes) -> {});
             assertThat(verification.isIntact()).as("%s", verification).isTrue();
             List<RestoreOptions> points = new ArrayList<>(List.of(RestoreOptions.defaults()));
-            archive.promises
-                    .keySet()
-                    .forEach(timeMs -> points.add(RestoreOptions.defaults().withTime(timeMs)));
+            archive.promises.forEach(
+                    timeMs -> points.add(RestoreOptions.defaults().withTime(timeMs)));
             IntStream.range(0, RANDOM_POINTS).forEach(count -> points.add(anyPoint(archive, random)));
             for (RestoreOptions options : points) {
                 MemoryTarget target = new MemoryTarget();
@@ -94,7 +93,7 @@ final class RestoreSteps {
     /** A plan with omissions claims no exact result, and exits with code 3. */
     private boolean isAccepted(Archive archive, Repository repository, RestorePlan plan) {
         RestoreCheck check = new RestoreCheck(world, archive, plan);
-        boolean promised = archive.promises.containsKey(plan.timeMs());
+        boolean promised = archive.promises.contains(plan.timeMs());
         if (promised) {
             check.checkAccepted(archive.createdMs);
         }
