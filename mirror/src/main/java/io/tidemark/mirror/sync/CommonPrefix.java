@@ -79,10 +79,11 @@ public final class CommonPrefix {
 
     /**
      * The offset from which the old source may have records that were not mirrored. That is the fork, unless there is evidence
-     * that its log was replaced below the fork. Where the two logs diverge is then unknown, so all its records count.
+     * that its log was replaced below the fork, or the copier could not rule that out. Where the two logs diverge is then unknown, so all its records count.
      */
     public static long tailStart(long fork, long oldEndOffset, Side old, Side promoted, MirrorPartitionRecord copier) {
         boolean replaced = oldEndOffset < fork
+                || copier.getUnverifiedEndOffset() > old.startOffset()
                 || CopyState.isTruncation(copier.getStopReason())
                 || (fork > 0 && differ(old.last(), promoted.last()));
         return replaced ? Math.min(fork, Math.max(0, old.startOffset())) : fork;

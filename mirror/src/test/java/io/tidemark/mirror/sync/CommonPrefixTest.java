@@ -96,6 +96,8 @@ class CommonPrefixTest {
 
         assertThat(CommonPrefix.obstacle(FORK, INTACT, trimmed, copier)).contains("could not be compared");
         assertThat(CommonPrefix.obstacle(FORK, trimmed, trimmed, copier)).isEmpty();
+        assertThat(CommonPrefix.tailStart(FORK, 120, INTACT, trimmed, copier)).isEqualTo(10);
+        assertThat(CommonPrefix.tailStart(FORK, 120, trimmed, trimmed, copier)).isEqualTo(FORK);
     }
 
     private static Side with(Batch last) {
