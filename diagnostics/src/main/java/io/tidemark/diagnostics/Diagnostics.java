@@ -39,14 +39,17 @@ public final class Diagnostics {
     public List<Finding> health() {
         QuorumHealth quorum = QuorumHealth.check(admin);
         DescribeClusterResponse cluster = admin.describeCluster();
-        List<Finding> findings = new ArrayList<>(ClusterHealth.problems(quorum, cluster, describe(cluster, List.of())));
+        List<Finding> findings =
+                new ArrayList<>(ClusterHealth.problems(quorum, cluster, describe(quorum, cluster, List.of())));
         findings.addAll(quorum.nonVoters(cluster, this::hasQuorumRole));
         return findings;
     }
 
     /** A node that started without a quorum cannot list topics, which must not hide the findings about the quorum. */
-    private List<TopicDescription> describe(DescribeClusterResponse cluster, List<String> topics) {
-        return topics.isEmpty() && cluster.getBrokersCount() == 0 ? List.of() : admin.describeTopics(topics);
+    private List<TopicDescription> describe(QuorumHealth quorum, DescribeClusterResponse cluster, List<String> topics) {
+        return quorum.isDown() && topics.isEmpty() && cluster.getBrokersCount() == 0
+                ? List.of()
+                : admin.describeTopics(topics);
     }
 
     /** False for a broker that does not respond, which other checks report. */
@@ -88,7 +91,7 @@ public final class Diagnostics {
         BackupCheckup backups = new BackupCheckup(recorded, backupMaxAge);
         boolean hasQuorum = findings.stream().noneMatch(finding -> finding.code() == FindingCode.QUORUM_NO_LEADER);
         SiteCheckup sites = SiteCheckup.of(admin, recorded, hasQuorum);
-        List<TopicDescription> described = describe(cluster, topics).stream()
+        List<TopicDescription> described = describe(quorum, cluster, topics).stream()
                 .filter(topic -> !topics.isEmpty() || !DrillTopics.isDrillTopic(topic.getName()))
                 .toList();
         findings.addAll(BalancerCheckup.run(admin.describeBalancer(), described));
@@ -126,7 +129,7 @@ public final class Diagnostics {
     /** The reasons not to stop a node now; empty if reads, writes with acks=all and the quorum would continue. */
     public List<Finding> stopBlockers(int nodeId) {
         QuorumHealth quorum = QuorumHealth.check(admin);
-        return StopCheck.blockers(nodeId, describe(admin.describeCluster(), List.of()), quorum);
+        return StopCheck.blockers(nodeId, describe(quorum, admin.describeCluster(), List.of()), quorum);
     }
 
     private static Map<Integer, String> racks(DescribeClusterResponse cluster) {
