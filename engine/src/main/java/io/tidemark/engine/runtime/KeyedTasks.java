@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +35,10 @@ final class KeyedTasks {
             return start.thenCompose(done -> first.get())
                     .thenAcceptAsync(work, threads)
                     .exceptionally(failure -> {
-                        LOG.error("Failed to open, close or delete the log of {}", key, failure);
+                        // Metadata can still arrive after a shutdown has stopped the threads.
+                        if (!(failure.getCause() instanceof RejectedExecutionException)) {
+                            LOG.error("Failed to open, close or delete the log of {}", key, failure);
+                        }
                         return null;
                     });
         });
