@@ -188,7 +188,7 @@ public final class Mutants {
         add(
                 "g38-clean-whatever-was-closed",
                 "G38",
-                engine("StoredLogs", "closeAll", new Change.Jump(1, false)),
+                engine("StoredLogs", "isClean", yes()),
                 engine("StopReport", "notAsClosed", new Change.Returns(Change.EMPTY_LIST)));
         add(
                 "g34-word-of-an-earlier-stop",

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class PartitionEngine {
     private static final long REPORT_TIMEOUT_MS = 5_000;
     private static final Logger LOG = LoggerFactory.getLogger(PartitionEngine.class);
+    private static final int CLOSING_THREADS = 8;
 
     private final Shards shards;
     private final ReplicaFetchers fetchers;
@@ -223,8 +225,18 @@ public final class PartitionEngine {
             LOG.warn("Timed out waiting for logs to open or close");
         }
         flusher.stop();
-        List<RecoveredPartition> ends = logs.closeAll();
+        List<RecoveredPartition> ends = helpers == null ? logs.closeAll() : closeLogsInParallel();
         store.close();
         return ends;
+    }
+
+    /** Each log takes several fsyncs, so on a slow disk one thread would outlast a supervisor's grace period. */
+    private @Nullable List<RecoveredPartition> closeLogsInParallel() {
+        ExecutorService closers = Executors.newFixedThreadPool(CLOSING_THREADS, new NamedThreads("tidemark-close"));
+        try {
+            return logs.closeAll(closers);
+        } finally {
+            closers.shutdown();
+        }
     }
 }

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -239,22 +240,35 @@ public final class StoredLogs {
      * @return where each log ends; null if any log was not closed cleanly (guard G38)
      */
     public @Nullable List<RecoveredPartition> closeAll() {
-        List<RecoveredPartition> ends = new ArrayList<>();
-        boolean clean = failed.isEmpty();
-        for (Map.Entry<PartitionKey, PartitionLog> entry : open.entrySet()) {
-            PartitionLog log = entry.getValue();
-            try {
-                long logEndOffset = log.logEndOffset();
-                int lastEpoch = lastEpoch(log);
-                log.close();
-                ends.add(new RecoveredPartition(entry.getKey(), logEndOffset, lastEpoch, false));
-            } catch (IOException failure) {
-                clean = false;
-                LOG.error("Failed to close the log of {}: {}", entry.getKey(), failure.getMessage());
-            }
-        }
+        return closeAll(Runnable::run);
+    }
+
+    /** Like {@link #closeAll()}, some at a time. */
+    @Nullable
+    List<RecoveredPartition> closeAll(Executor threads) {
+        List<CompletableFuture<Optional<RecoveredPartition>>> closing = new ArrayList<>();
+        open.forEach(
+                (key, log) -> closing.add(CompletableFuture.supplyAsync(() -> closeAtShutdown(key, log), threads)));
+        CompletableFuture.allOf(closing.toArray(CompletableFuture[]::new)).join();
         open.clear();
-        return clean ? ends : null;
+        List<RecoveredPartition> ends =
+                closing.stream().flatMap(each -> each.join().stream()).toList();
+        return isClean(closing.size() - ends.size()) ? ends : null;
+    }
+
+    private boolean isClean(int failedToClose) {
+        return failedToClose == 0 && failed.isEmpty();
+    }
+
+    private static Optional<RecoveredPartition> closeAtShutdown(PartitionKey key, PartitionLog log) {
+        try {
+            RecoveredPartition end = new RecoveredPartition(key, log.logEndOffset(), lastEpoch(log), false);
+            log.close();
+            return Optional.of(end);
+        } catch (IOException failure) {
+            LOG.error("Failed to close the log of {}: {}", key, failure.getMessage());
+            return Optional.empty();
+        }
     }
 
     private static int lastEpoch(PartitionLog log) {

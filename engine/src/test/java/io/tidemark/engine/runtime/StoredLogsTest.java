@@ -2,6 +2,7 @@
 package io.tidemark.engine.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogStore;
@@ -12,6 +13,7 @@ import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.recovery.RecoveredImage;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -87,6 +89,25 @@ class StoredLogsTest {
         logs.recoverAll(image, Runnable::run);
 
         assertThat(logs.closeAll()).isNull();
+    }
+
+    @Test
+    void startsToCloseEveryLogBeforeItWaitsForOne() throws IOException {
+        store.create("orders", TestCluster.TOPIC_ID);
+        store.create("strangers", STRANGER);
+        logs.recoverAll(image, Runnable::run);
+        List<Runnable> started = new ArrayList<>();
+
+        List<RecoveredPartition> ends = assertTimeoutPreemptively(
+                Duration.ofSeconds(60),
+                () -> logs.closeAll(task -> {
+                    started.add(task);
+                    if (started.size() == 2) {
+                        started.forEach(Runnable::run);
+                    }
+                }));
+
+        assertThat(ends).hasSize(2);
     }
 
     @Test
