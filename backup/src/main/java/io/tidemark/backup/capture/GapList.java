@@ -76,6 +76,17 @@ final class GapList {
         }
     }
 
+    /** Where the run of deleted offsets begins that ends at an offset; that offset if there is none. */
+    static long startOfDeleted(List<Gap> gaps, long endOffset) {
+        long offset = endOffset;
+        for (int i = gaps.size() - 1; i >= 0; i--) {
+            if (gaps.get(i).cause() == Gap.Cause.DELETED && gaps.get(i).endOffset() == offset) {
+                offset = gaps.get(i).startOffset();
+            }
+        }
+        return offset;
+    }
+
     static boolean isOpen(Gap gap) {
         return gap.affected().lastMs() == OPEN;
     }

@@ -188,13 +188,16 @@ public final class PartitionCapture {
         topic = latest;
     }
 
-    /** Only a placeholder, or the batch that holds the log start, may begin below the position. */
+    /** Only a placeholder may overlap the stored batches. The batch that holds the log start may begin in a gap after them. */
     private boolean continues(BackupSource.Records records) {
-        if (records.batches().isEmpty() || timeline.resume().leaderEpoch() < 0) {
+        if (records.batches().isEmpty()
+                || (timeline.resume().leaderEpoch() < 0 && timeline.resume().bytes() == 0)) {
             return true;
         }
         ByteBuffer first = records.batches().get(0).batch();
-        return RecordBatch.baseOffset(first) >= offset() || CompactedBatches.isPlaceholder(first);
+        long firstAllowed =
+                timeline.resume().leaderEpoch() < 0 ? GapList.startOfDeleted(timeline.gaps(), offset()) : offset();
+        return RecordBatch.baseOffset(first) >= firstAllowed || CompactedBatches.isPlaceholder(first);
     }
 
     private void extend(BackupSource.Records records, long nowMs) {

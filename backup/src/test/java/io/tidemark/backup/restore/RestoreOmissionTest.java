@@ -55,6 +55,27 @@ class RestoreOmissionTest {
     }
 
     @Test
+    void aReportedPointSurvivesAnotherHistoryWhoseFirstBatchOverlapsTheCopy() {
+        orders.write(0, 3, 4);
+        long reportedMs = source.backUp();
+        orders.truncate();
+        orders.write(0, 5, 6, 7, 8);
+        orders.logs.get(0).start = 5;
+        // An ordinary read follows the failed comparison, and skips to the log start.
+        orders.failingReads = 1;
+
+        source.backUp();
+
+        assertThat(plan(LATEST.withTime(reportedMs)).problems()).isEmpty();
+        assertThat(Restore.prepare(source.repository(), new TargetModel(), LATEST.withTime(reportedMs))
+                        .run()
+                        .records())
+                .isEqualTo(4);
+        assertThat(Restore.prepare(source.repository(), target, LATEST).run().records())
+                .isEqualTo(1);
+    }
+
+    @Test
     void aRecreatedTopicPointsToTheTimeThatRestoresTheEarlierOne() {
         orders.delete();
         source.create("orders", 1);

@@ -71,6 +71,7 @@ final class SourceModel implements BackupSource {
         final Map<String, String> inherited = new TreeMap<>();
         final Map<String, Long> offsets = new TreeMap<>();
         String name = "";
+        int failingReads;
 
         @Nullable
         Long truncatedMs;
@@ -241,6 +242,9 @@ final class SourceModel implements BackupSource {
         Topic topic = topics.get(from.topicId());
         if (topic == null) {
             return new Unavailable("deleted");
+        } else if (topic.failingReads > 0) {
+            topic.failingReads--;
+            return new Unavailable("no leader");
         }
         Log log = topic.logs.get(from.partition());
         if (from.offset() > log.end) {
