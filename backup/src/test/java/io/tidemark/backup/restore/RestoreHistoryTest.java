@@ -67,7 +67,9 @@ class RestoreHistoryTest {
             old.delete();
         }
         source.backUp();
-        assertThat(restore(ALL.withTime(timeMs)).warnings()).anyMatch(text -> text.contains("uses the newer"));
+        RestorePlan plan = restore(ALL.withTime(timeMs));
+        assertThat(plan.warnings()).anyMatch(text -> text.contains("uses the newer"));
+        assertThat(plan.omissions()).noneMatch(text -> text.contains("uses the newer"));
         assertThat(target.views())
                 .isEqualTo(oldIsDeleted ? Map.of("orders", expected) : Map.of("orders", expected, "aside", old.view()));
     }
@@ -76,10 +78,10 @@ class RestoreHistoryTest {
     void theOldTopicKeepsTheNameUntilTheReplacementsFirstWrite() {
         long timeMs = replace(BackupOptions.defaults()).write(0, 3) - 1;
         source.backUp();
-        assertThat(restore(ORDERS.withTime(timeMs)).warnings())
+        assertThat(restore(ORDERS.withTime(timeMs)).omissions())
                 .singleElement()
                 .asString()
-                .contains("uses the older");
+                .contains("do not show when", "uses the older");
         assertThat(target.views()).isEqualTo(Map.of("orders", old.view()));
     }
 

@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -54,13 +55,16 @@ record NameHolders(BackupContents backup, RestoreOptions options, PlanFindings f
                     holders.putIfAbsent(aside.settings().name(), new Holder(each.older, aside.settings()));
                 }
             }
-            findings.warning(
-                    "Topic " + name + " was replaced between " + Times.format(each.newer.notBeforeMs()) + " and "
-                            + Times.format(each.first.seenMs()) + ". Judging by their writes, this restore uses the "
-                            + (moved
-                                    ? "newer topic. For the older one, choose an earlier"
-                                    : "older topic. For the newer one, choose a later")
-                            + " --to-time.");
+            boolean isProven = written.contains(each.newer.id()) != written.contains(each.older.id());
+            Consumer<String> report = isProven ? findings::warning : findings::omission;
+            report.accept("Topic " + name + " was replaced between " + Times.format(each.newer.notBeforeMs()) + " and "
+                    + Times.format(each.first.seenMs())
+                    + (isProven ? ". Judging by their writes," : ". Their writes do not show when, and")
+                    + " this restore uses the "
+                    + (moved
+                            ? "newer topic. For the older one, choose an earlier"
+                            : "older topic. For the newer one, choose a later")
+                    + " --to-time.");
         }
         return holders;
     }
