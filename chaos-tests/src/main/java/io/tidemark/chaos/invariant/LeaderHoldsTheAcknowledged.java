@@ -66,16 +66,22 @@ public final class LeaderHoldsTheAcknowledged implements RunInvariant {
             if (partition.isLeader()
                     && last != null
                     && partition.offsets().logEnd() <= last.getValue().offset()
-                    && starts
-                            .getOrDefault(partition.partition(), new TreeMap<>())
-                            .tailMap(partition.leaderEpoch(), false)
-                            .values()
-                            .stream()
-                            .allMatch(startNanos -> last.getValue().completedNanos() <= startNanos)) {
+                    && precedesLaterLeaders(last.getValue(), partition, starts)) {
                 found.add("leader node " + sample.nodeId() + " lacks " + last.getValue() + ", written in leader epoch "
                         + last.getKey() + ": " + partition);
             }
         }
+    }
+
+    /** Whether the send was acknowledged before any later leader could have committed it. */
+    private static boolean precedesLaterLeaders(
+            SendOperation send, PartitionSample partition, Map<Integer, NavigableMap<Integer, Long>> starts) {
+        return starts
+                .getOrDefault(partition.partition(), new TreeMap<>())
+                .tailMap(partition.leaderEpoch(), false)
+                .values()
+                .stream()
+                .allMatch(startNanos -> send.completedNanos() <= startNanos);
     }
 
     /** By partition and leader epoch, the time of the leader's last sample before it led. */
