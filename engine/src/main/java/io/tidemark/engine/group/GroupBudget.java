@@ -76,6 +76,17 @@ public final class GroupBudget {
                 && (growth.memberBytes() <= 0 || memberBytes() + growth.memberBytes() <= memberLimitBytes());
     }
 
+    /**
+     * Whether a user's transaction may update existing offsets although their limit is reached. Pending offsets may then fill a
+     * quarter of the limit in addition. The empty name is subject to no share.
+     */
+    boolean allowsPending(String user, GroupUsage growth) {
+        long limit = limitBytes / 4;
+        long total = used.pendingBytes() + growth.pendingBytes();
+        long held = byUser.getOrDefault(user, GroupUsage.NONE).pendingBytes() + growth.pendingBytes();
+        return total <= limit && (user.isEmpty() || share.allows(held, total, limit));
+    }
+
     /** Runs a coordinator's input on behalf of a user; the empty name is subject to no share. For the group thread only. */
     public void onBehalfOf(String user, Runnable input) {
         caller = user;

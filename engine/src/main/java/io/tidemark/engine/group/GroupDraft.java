@@ -18,6 +18,7 @@ final class GroupDraft {
     private GroupUsage growth = GroupUsage.NONE;
     private boolean maySplit;
     private boolean isExempt;
+    private boolean isPendingUpdate;
 
     GroupDraft(Group group, Predicate<GroupDraft> fits) {
         this.group = group;
@@ -44,6 +45,15 @@ final class GroupDraft {
 
     boolean isExempt() {
         return isExempt;
+    }
+
+    /** Declares that the change only adds pending offsets, which will replace committed ones of at least their size. */
+    void markAsPendingUpdate() {
+        isPendingUpdate = true;
+    }
+
+    boolean isPendingUpdate() {
+        return isPendingUpdate;
     }
 
     Group group() {

@@ -94,7 +94,8 @@ public final class GroupSizes {
             CommittedOffset offset = group.offsets().get(it.key());
             return new GroupUsage(offset == null ? 0 : offset(offset), 0, 0);
         } else if (record instanceof GroupRecord.Pending it) {
-            return new GroupUsage(pending(group.pending().get(it.producerId())), 0, 0);
+            long bytes = pending(group.pending().get(it.producerId()));
+            return new GroupUsage(bytes, 0, 0, bytes);
         } else if (record instanceof GroupRecord.Current it) {
             CurrentAssignment current = group.current(it.memberId());
             return new GroupUsage(0, 0, partitions(current.assigned()) + partitions(current.revoking()));

@@ -91,11 +91,17 @@ final class GroupWrites {
     private GroupError checkSize(GroupDraft draft) {
         LongStream sizes = draft.records().stream().mapToLong(GroupRecordCodec::sizeBytes);
         boolean fitsBatch = (draft.maySplit() ? sizes.max().orElse(0) : sizes.sum()) <= maxBatchBytes;
-        if (fitsBatch && budget.allows(draft.growth()) && owners.allows(draft)) {
+        boolean fitsMemory = (budget.allows(draft.growth()) && owners.allows(draft))
+                || (draft.isPendingUpdate() && budget.allowsPending(owners.userOf(draft), draft.growth()));
+        if (fitsBatch && fitsMemory) {
             return GroupError.NONE;
         }
         refusals++;
-        return fitsBatch ? GroupError.STATE_LIMIT_REACHED : GroupError.INVALID_REQUEST;
+        if (!fitsBatch) {
+            return GroupError.INVALID_REQUEST;
+        }
+        // Pending offsets leave when their transactions end, so a retry can succeed.
+        return draft.isPendingUpdate() ? GroupError.COORDINATOR_NOT_AVAILABLE : GroupError.STATE_LIMIT_REACHED;
     }
 
     /** The number of drafts that were too large since the last call. */

@@ -45,6 +45,9 @@ final class TransactionalOffsets {
         }
         Map<PartitionKey, Entry> added = new TreeMap<>();
         request.offsets().forEach((key, offset) -> added.put(key, new Entry(offset, lastOrder(group, key) + 1)));
+        if (request.offsets().entrySet().stream().allMatch(each -> isUpdate(group, each.getKey(), each.getValue()))) {
+            draft.markAsPendingUpdate();
+        }
         if (!added.isEmpty()) {
             draft.emit(new GroupRecord.Pending(
                     group.groupId(),
@@ -52,6 +55,12 @@ final class TransactionalOffsets {
                     open.with(open.offsets().plusAll(added))));
         }
         return new GroupReply.Done();
+    }
+
+    private static boolean isUpdate(Group group, PartitionKey key, CommittedOffset offset) {
+        CommittedOffset present = group.offsets().get(key);
+        return present != null
+                && offset.metadata().length() <= present.metadata().length();
     }
 
     private static long lastOrder(Group group, PartitionKey key) {

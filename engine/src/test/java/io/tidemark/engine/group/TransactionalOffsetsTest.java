@@ -208,6 +208,22 @@ class TransactionalOffsetsTest {
     }
 
     @Test
+    void fullMemoryStillLetsTransactionsUpdateExistingOffsets() {
+        rig = new CoordinatorRig(new GroupBudget(4_096, 1), 0);
+        rig.call(send(1, 1, 10));
+        rig.call(end(1, 1, true));
+        rig.budget.add(new GroupUsage(8_192, 0, 0));
+
+        assertThat(rig.error(send(NOBODY, 1, 2, offsets("b", 1, 1)))).isEqualTo(GroupError.STATE_LIMIT_REACHED);
+        assertThat(rig.error(send(1, 2, 20))).isEqualTo(GroupError.NONE);
+        assertThat(rig.error(send(2, 1, 30))).isEqualTo(GroupError.NONE);
+        assertThat(rig.error(send(3, 1, 40))).isEqualTo(GroupError.COORDINATOR_NOT_AVAILABLE);
+        rig.call(end(1, 2, true));
+        assertThat(committed()).isEqualTo(20);
+        assertThat(rig.error(send(3, 1, 40))).isEqualTo(GroupError.NONE);
+    }
+
+    @Test
     void lastMarkersAreLimitedInNumberAndAge() {
         rig = new CoordinatorRig(new GroupBudget(8 * 96 * 20, 1), 0);
         for (int producerId = 0; producerId < 100; producerId++) {
