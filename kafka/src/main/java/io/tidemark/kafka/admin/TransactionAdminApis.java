@@ -88,7 +88,7 @@ final class TransactionAdminApis {
     private static ListTransactionsResponseData listing(
             ListTransactionsRequestData request, TransactionRequests.Found found) {
         ListTransactionsResponseData response = new ListTransactionsResponseData()
-                .setErrorCode(error(found.error()).code())
+                .setErrorCode(listError(found.error()).code())
                 .setUnknownStateFilters(request.stateFilters().stream()
                         .filter(name -> !STATES.containsValue(name) && !OTHER_STATES.contains(name))
                         .distinct()
@@ -197,6 +197,14 @@ final class TransactionAdminApis {
             known.forEach(partition -> partition.setErrorCode(error.code()));
             return result;
         });
+    }
+
+    /** Kafka's admin client repeats a listing only for a coordinator that is loading. */
+    static Errors listError(ErrorCode code) {
+        Errors error = error(code);
+        return error == Errors.NOT_COORDINATOR || error == Errors.COORDINATOR_NOT_AVAILABLE
+                ? Errors.COORDINATOR_LOAD_IN_PROGRESS
+                : error;
     }
 
     /** The client addresses a partition's leader, and retries only that role's errors. */

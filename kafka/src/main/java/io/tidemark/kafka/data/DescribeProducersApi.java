@@ -11,6 +11,7 @@ import io.tidemark.engine.request.Refusal;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaErrors;
 import io.tidemark.metadata.control.TopicName;
+import io.tidemark.v1.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -61,11 +62,20 @@ final class DescribeProducersApi {
         return response;
     }
 
+    /** Kafka's admin client repeats the request only for a broker that is not the leader. */
+    static Errors error(ErrorCode code) {
+        Errors error = KafkaErrors.of(code);
+        return switch (error) {
+            case REQUEST_TIMED_OUT, KAFKA_STORAGE_ERROR, LEADER_NOT_AVAILABLE -> Errors.NOT_LEADER_OR_FOLLOWER;
+            default -> error;
+        };
+    }
+
     private static PartitionResponse partition(int index, Listing listing) {
         PartitionResponse result = new PartitionResponse().setPartitionIndex(index);
         Refusal refusal = listing.refusal();
         if (refusal != null) {
-            result.setErrorCode(KafkaErrors.of(refusal.error()).code()).setErrorMessage(refusal.message());
+            result.setErrorCode(error(refusal.error()).code()).setErrorMessage(refusal.message());
         }
         for (ActiveProducer producer : listing.producers()) {
             result.activeProducers()
