@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
@@ -222,7 +223,9 @@ class KafkaTransactionsTest {
                     .get(0);
             assertThat(open.currentTransactionStartOffset()).hasValue(0);
             assertThat(admin.listTransactions(new ListTransactionsOptions()
-                                    .filterProducerIds(List.of(open.producerId()))
+                                    .filterProducerIds(LongStream.rangeClosed(0, 100_000)
+                                            .mapToObj(later -> open.producerId() + later)
+                                            .toList())
                                     .filterStates(List.of(TransactionState.ONGOING)))
                             .all()
                             .get())

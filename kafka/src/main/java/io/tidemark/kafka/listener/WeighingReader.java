@@ -3,6 +3,7 @@ package io.tidemark.kafka.listener;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
@@ -17,12 +18,19 @@ final class WeighingReader extends ByteBufferAccessor {
     /** Kafka's keyed collections take quadratic time for repeated keys. This is above the partitions of a topic. */
     private static final int ELEMENTS_MAX = 16_384;
 
+    /** Flink filters ListTransactions by every producer id of its topics. Those are plain numbers in a plain list. */
+    private static final int FILTER_BYTES = 128;
+
+    private final int elementBytes;
+    private final int elementsMax;
     private final long limitBytes;
     private long weightBytes;
     private int lastLength;
 
-    WeighingReader(ByteBuffer frame, long limitBytes) {
+    WeighingReader(ApiKeys key, ByteBuffer frame, long limitBytes) {
         super(frame);
+        this.elementBytes = key == ApiKeys.LIST_TRANSACTIONS ? FILTER_BYTES : ELEMENT_BYTES;
+        this.elementsMax = key == ApiKeys.LIST_TRANSACTIONS ? Integer.MAX_VALUE : ELEMENTS_MAX;
         this.limitBytes = limitBytes;
     }
 
@@ -45,11 +53,11 @@ final class WeighingReader extends ByteBufferAccessor {
 
     @Override
     public int remaining() {
-        if (lastLength > ELEMENTS_MAX) {
+        if (lastLength > elementsMax) {
             throw new IllegalArgumentException(
-                    "an array has " + lastLength + " elements and the limit is " + ELEMENTS_MAX + "; split it");
+                    "an array has " + lastLength + " elements and the limit is " + elementsMax + "; split it");
         }
-        charge((long) lastLength * ELEMENT_BYTES);
+        charge((long) lastLength * elementBytes);
         lastLength = 0;
         return super.remaining();
     }

@@ -38,7 +38,7 @@ final class WireCodec {
     /** Like Kafka, ignores bytes after the body. */
     static Request parse(KafkaApi api, ByteBuffer frame, long limitBytes) {
         short version = frame.getShort(Short.BYTES);
-        WeighingReader in = new WeighingReader(frame.duplicate(), limitBytes);
+        WeighingReader in = new WeighingReader(api.key(), frame.duplicate(), limitBytes);
         try {
             if (!api.supports(version)) {
                 RequestHeaderData header = new RequestHeaderData(in, (short) 1).setRequestApiVersion((short) 0);

@@ -225,17 +225,17 @@ public final class TransactionRequests {
 
     /** Lists the ids that this broker coordinates and the caller may describe. */
     public CompletionStage<ListTransactionsResponse> list(RequestContext context, ListTransactionsRequest request) {
-        return readAll(request, read -> views.listing(context, request, read));
-    }
-
-    /** Like {@link #list} without pages, for an adapter that limits the size of its own response. */
-    public CompletionStage<Found> find(RequestContext context, ListTransactionsRequest request) {
-        return readAll(request, read -> new Found(read.result().getError(), views.matching(context, request, read)));
-    }
-
-    private <T> CompletionStage<T> readAll(ListTransactionsRequest request, Function<TransactionHost.Read, T> view) {
         ControlLimits.check(
                 (long) request.getProducerIdsCount() + request.getStatesCount(), ControlLimits.ENTRIES_MAX, "filters");
+        return readAll(read -> views.listing(context, request, read));
+    }
+
+    /** Like {@link #list} without pages, for an adapter that limits the sizes of its own request and response. */
+    public CompletionStage<Found> find(RequestContext context, ListTransactionsRequest request) {
+        return readAll(read -> new Found(read.result().getError(), views.matching(context, request, read)));
+    }
+
+    private <T> CompletionStage<T> readAll(Function<TransactionHost.Read, T> view) {
         if (!listingPermits.tryAcquire()) {
             return CompletableFuture.completedFuture(
                     view.apply(new TransactionHost.Read(TransactionHost.TOO_MANY_PENDING, List.of())));
