@@ -21,6 +21,8 @@ import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -101,12 +103,25 @@ class KafkaProducersTest {
         create(2);
         moveTo(1);
         try (KafkaSocket leader = leader(1)) {
+            var named =
+                    new ApiVersionsRequestData().setClientSoftwareName("test").setClientSoftwareVersion("1");
+            leader.call(3, named, new ApiVersionsResponseData());
             // Sequence 40 may still be on its way to the old leader.
-            assertThat(pipeline(leader, 41, 42))
-                    .containsExactly(Errors.NOT_LEADER_OR_FOLLOWER, Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
-            assertThat(pipeline(leader, 40, 41, 42)).doesNotContain(Errors.NONE);
+            assertThat(pipeline(leader, 41, 42)).containsOnly(Errors.NOT_LEADER_OR_FOLLOWER);
+            assertThat(pipeline(leader, 40, 41, 42)).containsOnly(Errors.NOT_LEADER_OR_FOLLOWER);
 
             assertThat(pipeline(leader, 40, 41, 42)).containsOnly(Errors.NONE);
+        }
+    }
+
+    /** A retry would make KafkaJS send a record without a key to another partition, and store it twice. */
+    @Test
+    void afterALeaderChangeAClientThatNeverRenumbersResumesAtOnceAndGetsAnErrorForAnOvertakenBatch() throws Exception {
+        create(2);
+        moveTo(1);
+        try (KafkaSocket leader = leader(1)) {
+            assertThat(pipeline(leader, 41, 42, 40))
+                    .containsExactly(Errors.NONE, Errors.NONE, Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         }
     }
 

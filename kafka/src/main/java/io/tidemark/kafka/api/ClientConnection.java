@@ -26,6 +26,11 @@ public final class ClientConnection implements KafkaCall.ConnectionState {
         namesSoftware |= version >= NAMES_SOFTWARE_VERSION;
     }
 
+    /** Whether the client has named its software (KIP-511), as all do that renumber a batch after an error (KIP-360). */
+    public boolean namesSoftware() {
+        return namesSoftware;
+    }
+
     /** Records an AddPartitionsToTxn or AddOffsetsToTxn request. */
     public void onAdd() {
         hasAddedSinceEnd = true;

@@ -11,6 +11,7 @@ import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.ProduceRequests;
 import io.tidemark.engine.runtime.Clock;
+import io.tidemark.kafka.api.ClientConnection;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaEndpoints;
 import io.tidemark.kafka.api.TransactionCalls;
@@ -150,6 +151,13 @@ final class ProduceApi {
         private final ProduceResponseData response = new ProduceResponseData();
         private final CompletableFuture<ProduceResponseData> done = new CompletableFuture<>();
         private final AtomicInteger missing = new AtomicInteger(1);
+
+        /**
+         * Whether a batch that overtakes one at another broker could reorder acknowledged records. Other clients report the
+         * overtaken batch as failed. They must not get a needless retry, in which KafkaJS moves records to other partitions.
+         */
+        private final boolean renumbersBatches;
+
         private String transactionalId = "";
         private boolean hasValidAcks;
         private int errors;
@@ -161,6 +169,7 @@ final class ProduceApi {
             this.frame = call.pooledFrame();
             this.acks = acks;
             this.timeoutMs = timeoutMs;
+            this.renumbersBatches = ClientConnection.of(call).namesSoftware();
             this.refused = call.connectionState(
                     RefusedSequences.class,
                     () -> new RefusedSequences(
@@ -253,7 +262,9 @@ final class ProduceApi {
                     && refused.mayResume(
                             partition,
                             sequence,
-                            leaderEpoch > 0 && path.image().get().brokers().size() > 1);
+                            renumbersBatches
+                                    && leaderEpoch > 0
+                                    && path.image().get().brokers().size() > 1);
             if (leftMs <= Math.max(0, timeoutMs - OPENING_WAIT_MS)) {
                 writes.produceUnpaced(call.context(), submitted, mayResume, outcome::complete);
             } else if (!writes.produceUnlessOpening(

@@ -7,6 +7,7 @@ import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -32,8 +33,8 @@ final class RefusedSequences implements KafkaCall.ConnectionState {
     private boolean closed;
     private boolean hasEvicted;
 
-    /** The topic id is null if the topic did not exist. */
-    private record Refused(Sequence batch, @Nullable UUID topicId, long atMs) {}
+    /** The topic id is null if the topic did not exist. A batch that {@code awaitsRetry} was refused only to be repeated. */
+    private record Refused(Sequence batch, @Nullable UUID topicId, long atMs, boolean awaitsRetry) {}
 
     /** A batch's place in its producer's stream. */
     record Sequence(long producerId, short producerEpoch, int first) {
@@ -94,9 +95,19 @@ final class RefusedSequences implements KafkaCall.ConnectionState {
                 lease.shrinkTo((long) refused.size() * ENTRY_BYTES);
             }
         } else if (batch.follows(lowestRefused(partition)) && !isFromDeletedTopic(partition)) {
-            return error == Errors.UNKNOWN_PRODUCER_ID ? Errors.OUT_OF_ORDER_SEQUENCE_NUMBER : error;
+            // That error makes librdkafka abort its transaction, so it is kept for a batch that may never come again.
+            if (error == Errors.UNKNOWN_PRODUCER_ID
+                    && !Objects.requireNonNull(refused.get(partition)).awaitsRetry()) {
+                return Errors.OUT_OF_ORDER_SEQUENCE_NUMBER;
+            }
         } else if (!closed) {
-            refused.put(partition, new Refused(batch, topicIds.apply(partition.topic()), clockMs.getAsLong()));
+            refused.put(
+                    partition,
+                    new Refused(
+                            batch,
+                            topicIds.apply(partition.topic()),
+                            clockMs.getAsLong(),
+                            error == Errors.UNKNOWN_PRODUCER_ID));
             if (refused.size() > ENTRIES_MAX || !lease.tryHold((long) refused.size() * ENTRY_BYTES)) {
                 refused.remove(refused.keySet().iterator().next());
                 hasEvicted = true;
