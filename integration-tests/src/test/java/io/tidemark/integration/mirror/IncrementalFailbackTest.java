@@ -95,7 +95,7 @@ class IncrementalFailbackTest {
             assertThat(west.mirrors.submit(request("orders").build()).getTailsList())
                     .containsExactly(tail);
             assertThat(east.topics("orders")).containsExactly("orders");
-            MirrorLink link = failBack("orders");
+            MirrorLink link = west.failBackIncrementally("orders");
             assertThat(link.getTailsList()).containsExactly(tail);
             assertThat(link.getFullCopiesList()).isEmpty();
 
@@ -131,7 +131,7 @@ class IncrementalFailbackTest {
                 assertThat(read).contains("e2");
             });
             failOver("fees", "w1", "w2", "w3");
-            assertThat(failBack("fees").getFullCopiesList()).isEmpty();
+            assertThat(west.failBackIncrementally("fees").getFullCopiesList()).isEmpty();
             east.awaitRecords("fees", "a", "b", "w1", "w2", "w3");
             eventually(() -> {
                 poll.run();
@@ -149,7 +149,7 @@ class IncrementalFailbackTest {
         mirror(east, "views");
         failOver("views", "w");
 
-        assertThat(failBack("views").getFullCopiesList()).isEmpty();
+        assertThat(west.failBackIncrementally("views").getFullCopiesList()).isEmpty();
         east.awaitRecords("views", "a", "b", "w");
         assertThat(east.topics("views")).containsExactly("views");
     }
@@ -170,7 +170,7 @@ class IncrementalFailbackTest {
         east.write("stock", "other");
         failOver("stock", "w");
 
-        assertThat(failBack("stock").getFullCopiesList())
+        assertThat(west.failBackIncrementally("stock").getFullCopiesList())
                 .singleElement()
                 .asString()
                 .contains("logs differ");
@@ -204,7 +204,7 @@ class IncrementalFailbackTest {
         }
         failOver("loans", "w");
 
-        assertThat(failBack("loans").getFullCopiesList())
+        assertThat(west.failBackIncrementally("loans").getFullCopiesList())
                 .singleElement()
                 .asString()
                 .contains("a transaction may span the fork");
@@ -226,7 +226,7 @@ class IncrementalFailbackTest {
         east.create("carts", "x", "y", "z");
         failOver("carts", "w");
 
-        failBack("carts");
+        west.failBackIncrementally("carts");
         east.awaitRecords("carts", "a", "b", "w");
         east.awaitRecords("carts.diverged.1", "x", "y", "z");
     }
@@ -261,7 +261,7 @@ class IncrementalFailbackTest {
         east.startStoppedNodes();
         west.startStoppedNodes();
 
-        assertThat(failBack("logs").getFullCopiesList()).isEmpty();
+        assertThat(west.failBackIncrementally("logs").getFullCopiesList()).isEmpty();
         east.awaitRecords("logs", "a", "b", "w");
         assertTail(east, "logs.diverged.1", tail);
         assertThat(east.topics("logs")).containsExactlyInAnyOrder("logs", "logs.diverged.1");
@@ -275,7 +275,7 @@ class IncrementalFailbackTest {
             int away = three.topic("pay").getPartitions(0).getLeader();
             three.cluster.stop(away);
             failOver("pay", "w1", "w2", "w3");
-            assertThat(failBack("pay").getFullCopiesList()).isEmpty();
+            assertThat(west.failBackIncrementally("pay").getFullCopiesList()).isEmpty();
             three.awaitRecords("pay", "a", "b", "w1", "w2", "w3");
 
             three.startStoppedNodes();
@@ -293,13 +293,13 @@ class IncrementalFailbackTest {
             int away = three.topic("tax").getPartitions(0).getLeader();
             three.cluster.stop(away);
             failOver("tax", "w1", "w2", "w3");
-            assertThat(failBack("tax").getFullCopiesList()).isEmpty();
+            assertThat(west.failBackIncrementally("tax").getFullCopiesList()).isEmpty();
             three.awaitRecords("tax", "a", "b", "w1", "w2", "w3");
             eventually(() -> three.mirrors.switchover("tax"));
             west.pause("tax");
             three.write("tax", "e3");
             failOver("tax", "w4");
-            assertThat(failBack("tax").getFullCopiesList()).isEmpty();
+            assertThat(west.failBackIncrementally("tax").getFullCopiesList()).isEmpty();
 
             three.startStoppedNodes();
             awaitLeader(three, "tax", away);
@@ -335,7 +335,7 @@ class IncrementalFailbackTest {
             eventually(() -> assertThat(two.topic("users").getPartitions(0).getReplicasList())
                     .containsExactly(other));
 
-            List<String> fullCopies = failBack("users").getFullCopiesList();
+            List<String> fullCopies = west.failBackIncrementally("users").getFullCopiesList();
             eventually(() -> assertThat(two.mirrors.describe("users").getPartitionsList())
                     .anyMatch(partition -> partition.getEndOffset() == 3));
             assertThat(firstValue(two, "users")).isEqualTo("key");
@@ -381,13 +381,6 @@ class IncrementalFailbackTest {
                 .setName(name)
                 .setKind(MIRROR_SWITCH_FAILBACK)
                 .setOptions(MirrorSwitchOptions.newBuilder().setIncremental(true));
-    }
-
-    private static MirrorLink failBack(String name) {
-        eventually(() -> west.mirrors.submit(request(name).setExecute(true).build()));
-        return west.mirrors
-                .awaitSwitch(name, MIRROR_SWITCH_FAILBACK, LinkSite.LIMIT.multipliedBy(3))
-                .getLink();
     }
 
     private static void assertTail(LinkSite site, String topic, String... values) {

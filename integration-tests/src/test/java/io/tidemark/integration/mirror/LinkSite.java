@@ -18,10 +18,12 @@ import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.integration.Polling;
 import io.tidemark.testkit.EmbeddedCluster;
+import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorProblemKind;
 import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.MirrorSwitch;
+import io.tidemark.v1.MirrorSwitchOptions;
 import io.tidemark.v1.SwitchMirrorRequest;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicListing;
@@ -176,6 +178,17 @@ final class LinkSite implements AutoCloseable {
                 .setKind(kind)
                 .setExecute(true)
                 .build());
+    }
+
+    MirrorLink failBackIncrementally(String link) {
+        eventually(() -> mirrors.submit(SwitchMirrorRequest.newBuilder()
+                .setName(link)
+                .setKind(MirrorSwitch.MIRROR_SWITCH_FAILBACK)
+                .setOptions(MirrorSwitchOptions.newBuilder().setIncremental(true))
+                .setExecute(true)
+                .build()));
+        return mirrors.awaitSwitch(link, MirrorSwitch.MIRROR_SWITCH_FAILBACK, LIMIT.multipliedBy(3))
+                .getLink();
     }
 
     void deleteLinks() {

@@ -420,6 +420,24 @@ class TransactionFailoverTest {
         assertThat(link.getFullCopiesList()).isEmpty();
     }
 
+    @Test
+    @Tag("full")
+    void aGroupThatNeverRanOnTheOtherSiteSkipsNoInputAfterAnIncrementalFailback() {
+        try (TransactionalProducer stuck = producer("stuck")) {
+            tear(stuck);
+            west.mirrors.failover("bank");
+        }
+        west.failBackIncrementally("bank");
+        eventually(() -> assertThat(east.mirrors.describe("bank").getPartitionsList())
+                .hasSize(3)
+                .allMatch(copy -> copy.getState() == MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING));
+
+        east.mirrors.switchover("bank");
+
+        assertThat(read(east, DEBITS)).containsExactly("whole");
+        assertThat(east.committed(GROUP, INPUT.topic())).isOne();
+    }
+
     private void tear(TransactionalProducer stuck) {
         east.create(INPUT.topic(), "first", "second");
         List.of(DEBITS, CREDITS).forEach(partition -> east.create(partition.topic()));

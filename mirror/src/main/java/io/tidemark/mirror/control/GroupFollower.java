@@ -22,6 +22,7 @@ import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.OffsetToCommit;
 import io.tidemark.v1.PartitionCommit;
+import io.tidemark.wire.ReservedNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -182,7 +183,10 @@ final class GroupFollower {
                 return List.of();
             }
             GroupSync sync = new GroupSync(
-                    scope.topics(), partitions, target.broker().clock().wallMs() - REFRESH_MS);
+                    scope.topics(),
+                    partitions,
+                    target.broker().clock().wallMs() - REFRESH_MS,
+                    target.image().topic(ReservedNames.TRANSACTION_TOPIC) != null);
             List<Work> pending = Tasks.map(calls, reads, read -> compare(sync, read));
             if (pending.stream()
                     .anyMatch(

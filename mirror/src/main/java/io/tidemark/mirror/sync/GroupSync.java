@@ -22,6 +22,7 @@ public final class GroupSync {
     private final Map<String, TopicImage> bySourceName = new HashMap<>();
     private final Map<PartitionKey, Long> highWatermarks = new HashMap<>();
     private final long refreshBeforeMs;
+    private final boolean hadTransactions;
 
     /**
      * The result for one group.
@@ -49,6 +50,16 @@ public final class GroupSync {
      * @param refreshBeforeMs offsets committed before this time are committed again, so that they do not expire
      */
     public GroupSync(List<TopicSync.Pair> topics, List<MirrorPartitionStatus> partitions, long refreshBeforeMs) {
+        this(topics, partitions, refreshBeforeMs, false);
+    }
+
+    /** As above, for a target that may itself have served transactions. */
+    public GroupSync(
+            List<TopicSync.Pair> topics,
+            List<MirrorPartitionStatus> partitions,
+            long refreshBeforeMs,
+            boolean hadTransactions) {
+        this.hadTransactions = hadTransactions;
         this.refreshBeforeMs = refreshBeforeMs;
         topics.forEach(pair -> bySourceName.put(pair.source().name(), pair.local()));
         for (MirrorPartitionStatus partition : partitions) {
@@ -93,16 +104,17 @@ public final class GroupSync {
             Long end = highWatermarks.get(key);
             CommittedOffset present = committed.get(key);
             long fork = topic.forkOffset(source.partition());
+            boolean yieldsToLocal = source.mirrored() && !mayBeOfDroppedTransaction(topic, present);
             if (present != null && !present.getMirrored() && present.getOffset() > fork) {
                 usedLocally = true;
-            } else if (end != null && isOutdated(present, clamp(source.offset(), end), source)) {
+            } else if (end != null && isOutdated(present, clamp(source.offset(), end), source, yieldsToLocal)) {
                 long offset = clamp(source.offset(), end);
                 commits.add(OffsetToCommit.newBuilder()
                         .setTopicId(Uuids.toBytes(topic.topicId()))
                         .setPartition(source.partition())
                         .setOffset(offset)
                         .setMetadata(source.metadata())
-                        .setMirrorReplacesUpTo(source.mirrored() ? Math.min(fork, offset) : fork)
+                        .setMirrorReplacesUpTo(yieldsToLocal ? Math.min(fork, offset) : fork)
                         .build());
             } else if (present != null && present.getMirrored() && present.getCommitTimestampMs() < refreshBeforeMs) {
                 // The partition is not copying, but a failover still needs the last mirrored offset.
@@ -126,13 +138,23 @@ public final class GroupSync {
                 .toList();
     }
 
-    private boolean isOutdated(@Nullable CommittedOffset present, long offset, SourceOffset source) {
+    /** A commit from before a failback would skip the input of the transactions whose output the failover dropped. */
+    private boolean mayBeOfDroppedTransaction(TopicImage topic, @Nullable CommittedOffset local) {
+        return hadTransactions
+                && local != null
+                && local.getPartition() < topic.status().getTruncationsCount()
+                && local.getCommitTimestampMs()
+                        <= topic.status().getTruncations(local.getPartition()).getTimeMs();
+    }
+
+    private boolean isOutdated(
+            @Nullable CommittedOffset present, long offset, SourceOffset source, boolean yieldsToLocal) {
         if (present == null) {
             return true;
         }
         if (!present.getMirrored()) {
             // Committed while this cluster was the source, so it is newer only than a copy that no client has moved.
-            return !source.mirrored() || offset >= present.getOffset();
+            return !yieldsToLocal || offset >= present.getOffset();
         }
         return offset != present.getOffset()
                 || !source.metadata().equals(present.getMetadata())
