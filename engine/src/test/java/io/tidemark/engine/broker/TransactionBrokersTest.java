@@ -288,6 +288,13 @@ class TransactionBrokersTest {
             });
             assertThat(producer.end(true)).isEqualTo(ERROR_CODE_UNSPECIFIED);
 
+            ListTransactionsRequest large = ListTransactionsRequest.newBuilder()
+                    .addAllProducerIds(Collections.nCopies(100_000, 7L))
+                    .build();
+            var unusedLarge = requests.list(RequestContext.LOCAL, large);
+            assertThat(requests.list(RequestContext.LOCAL, large).toCompletableFuture())
+                    .isCompletedWithValueMatching(
+                            refused -> refused.getErrorMessage().contains("too many"));
             assertThat(Stream.generate(() ->
                                     requests.list(RequestContext.LOCAL, ListTransactionsRequest.getDefaultInstance()))
                             .limit(256)

@@ -51,6 +51,9 @@ final class TransactionAdminApis {
     /** Valid filters that match nothing here. */
     private static final Set<String> OTHER_STATES = Set.of("Dead", "PrepareEpochFence");
 
+    /** A waiting listing keeps its request, also after the connection has closed. */
+    private static final int STATE_FILTER_MAX_CHARS = 1_000;
+
     /** Each abort may ask every coordinator. */
     private static final int MARKERS_MAX = 100;
 
@@ -63,6 +66,12 @@ final class TransactionAdminApis {
     }
 
     CompletableFuture<ListTransactionsResponseData> list(KafkaCall call, ListTransactionsRequestData request) {
+        ControlLimits.check(
+                request.stateFilters().stream()
+                        .mapToLong(name -> name.length() + 1)
+                        .sum(),
+                STATE_FILTER_MAX_CHARS,
+                "characters of states");
         ListTransactionsRequest.Builder filters =
                 ListTransactionsRequest.newBuilder().addAllProducerIds(request.producerIdFilters());
         STATES.forEach((state, name) -> {

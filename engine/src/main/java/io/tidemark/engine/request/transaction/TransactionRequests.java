@@ -66,6 +66,10 @@ public final class TransactionRequests {
     public static final int ID_MAX_CHARS = ControlLimits.TRANSACTIONAL_ID_MAX_CHARS;
 
     private static final int LISTINGS_MAX = 256;
+
+    /** A listing keeps its filter while it waits, even if its caller has left. So many producer ids count as one more listing. */
+    private static final int IDS_PER_LISTING = 512;
+
     private static final String LIMIT = "memory for transactional ids";
     private static final String PENDING = "pending transaction requests";
 
@@ -227,22 +231,23 @@ public final class TransactionRequests {
     public CompletionStage<ListTransactionsResponse> list(RequestContext context, ListTransactionsRequest request) {
         ControlLimits.check(
                 (long) request.getProducerIdsCount() + request.getStatesCount(), ControlLimits.ENTRIES_MAX, "filters");
-        return readAll(read -> views.listing(context, request, read));
+        return readAll(request, read -> views.listing(context, request, read));
     }
 
     /** Like {@link #list} without pages, for an adapter that limits the sizes of its own request and response. */
     public CompletionStage<Found> find(RequestContext context, ListTransactionsRequest request) {
-        return readAll(read -> new Found(read.result().getError(), views.matching(context, request, read)));
+        return readAll(request, read -> new Found(read.result().getError(), views.matching(context, request, read)));
     }
 
-    private <T> CompletionStage<T> readAll(Function<TransactionHost.Read, T> view) {
-        if (!listingPermits.tryAcquire()) {
+    private <T> CompletionStage<T> readAll(ListTransactionsRequest request, Function<TransactionHost.Read, T> view) {
+        int permits = Math.min(LISTINGS_MAX / 2, 1 + request.getProducerIdsCount() / IDS_PER_LISTING);
+        if (!listingPermits.tryAcquire(permits)) {
             return CompletableFuture.completedFuture(
                     view.apply(new TransactionHost.Read(TransactionHost.TOO_MANY_PENDING, List.of())));
         }
         return host.readAll()
                 .thenApplyAsync(view, listings)
-                .whenComplete((response, failure) -> listingPermits.release());
+                .whenComplete((response, failure) -> listingPermits.release(permits));
     }
 
     /** Describes an id, without the topics and groups that the caller may not describe. */

@@ -68,6 +68,9 @@ record TransactionViews(Supplier<ClusterImage> image, Authorizer authorizer, Clo
     /** In order of their ids. The state is immutable, so nothing is copied or checked before the iteration. */
     Iterable<TransactionInfo> matching(
             RequestContext context, ListTransactionsRequest request, TransactionHost.Read read) {
+        if (read.states().isEmpty()) {
+            return List.of();
+        }
         Set<Long> producerIds = new HashSet<>(request.getProducerIdsList());
         Set<Integer> states = new HashSet<>(request.getStatesValueList());
         long nowMs = clock.wallMs();
