@@ -116,7 +116,7 @@ class KafkaProducersTest {
 
     /** A retry would make KafkaJS send a record without a key to another partition, and store it twice. */
     @Test
-    void afterALeaderChangeAClientThatNeverRenumbersResumesAtOnceAndGetsAnErrorForAnOvertakenBatch() throws Exception {
+    void afterALeaderChangeAnUnnamedClientResumesAtOnceAndGetsAnErrorForAnOvertakenBatch() throws Exception {
         create(2);
         moveTo(1);
         try (KafkaSocket leader = leader(1)) {

@@ -26,7 +26,7 @@ public final class ClientConnection implements KafkaCall.ConnectionState {
         namesSoftware |= version >= NAMES_SOFTWARE_VERSION;
     }
 
-    /** Whether the client has named its software (KIP-511), as all do that renumber a batch after an error (KIP-360). */
+    /** Whether the client has named its software on this connection (KIP-511). */
     public boolean namesSoftware() {
         return namesSoftware;
     }

@@ -153,10 +153,11 @@ final class ProduceApi {
         private final AtomicInteger missing = new AtomicInteger(1);
 
         /**
-         * Whether a batch that overtakes one at another broker could reorder acknowledged records. Other clients report the
-         * overtaken batch as failed. They must not get a needless retry, in which KafkaJS moves records to other partitions.
+         * Whether a batch that overtakes one at another broker could reorder acknowledged records. Clients that do not name their
+         * software fail the overtaken batch, or never send to two leaders at once. They must not get a needless retry, in which
+         * KafkaJS moves records to other partitions.
          */
-        private final boolean renumbersBatches;
+        private final boolean mayReorder;
 
         private String transactionalId = "";
         private boolean hasValidAcks;
@@ -169,7 +170,7 @@ final class ProduceApi {
             this.frame = call.pooledFrame();
             this.acks = acks;
             this.timeoutMs = timeoutMs;
-            this.renumbersBatches = ClientConnection.of(call).namesSoftware();
+            this.mayReorder = ClientConnection.of(call).namesSoftware();
             this.refused = call.connectionState(
                     RefusedSequences.class,
                     () -> new RefusedSequences(
@@ -262,7 +263,7 @@ final class ProduceApi {
                     && refused.mayResume(
                             partition,
                             sequence,
-                            renumbersBatches
+                            mayReorder
                                     && leaderEpoch > 0
                                     && path.image().get().brokers().size() > 1);
             if (leftMs <= Math.max(0, timeoutMs - OPENING_WAIT_MS)) {
