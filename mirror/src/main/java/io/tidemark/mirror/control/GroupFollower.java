@@ -22,7 +22,6 @@ import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.OffsetToCommit;
 import io.tidemark.v1.PartitionCommit;
-import io.tidemark.wire.ReservedNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -186,7 +185,7 @@ final class GroupFollower {
                     scope.topics(),
                     partitions,
                     target.broker().clock().wallMs() - REFRESH_MS,
-                    target.image().topic(ReservedNames.TRANSACTION_TOPIC) != null);
+                    scope.link().getAfterCut());
             List<Work> pending = Tasks.map(calls, reads, read -> compare(sync, read));
             if (pending.stream()
                     .anyMatch(

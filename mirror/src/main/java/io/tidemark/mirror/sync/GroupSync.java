@@ -22,7 +22,7 @@ public final class GroupSync {
     private final Map<String, TopicImage> bySourceName = new HashMap<>();
     private final Map<PartitionKey, Long> highWatermarks = new HashMap<>();
     private final long refreshBeforeMs;
-    private final boolean hadTransactions;
+    private final boolean isAfterCut;
 
     /**
      * The result for one group.
@@ -53,13 +53,13 @@ public final class GroupSync {
         this(topics, partitions, refreshBeforeMs, false);
     }
 
-    /** As above, for a target that may itself have served transactions. */
+    /** As above. With {@code isAfterCut}, the link results from a failback after a failover that may have dropped transactions. */
     public GroupSync(
             List<TopicSync.Pair> topics,
             List<MirrorPartitionStatus> partitions,
             long refreshBeforeMs,
-            boolean hadTransactions) {
-        this.hadTransactions = hadTransactions;
+            boolean isAfterCut) {
+        this.isAfterCut = isAfterCut;
         this.refreshBeforeMs = refreshBeforeMs;
         topics.forEach(pair -> bySourceName.put(pair.source().name(), pair.local()));
         for (MirrorPartitionStatus partition : partitions) {
@@ -140,7 +140,7 @@ public final class GroupSync {
 
     /** A commit from before a failback would skip the input of the transactions whose output the failover dropped. */
     private boolean mayBeOfDroppedTransaction(TopicImage topic, @Nullable CommittedOffset local) {
-        return hadTransactions
+        return isAfterCut
                 && local != null
                 && local.getPartition() < topic.status().getTruncationsCount()
                 && local.getCommitTimestampMs()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.sync;
 
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_BACK;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHING_OVER;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
@@ -10,6 +11,7 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_RESTORING;
 import com.google.protobuf.ByteString;
 import io.tidemark.metadata.control.TopicName;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
@@ -62,7 +64,9 @@ public final class Reversal {
                 .setSourcePrefix(link.getSpec().getPrefix())
                 .setSourceClusterId(image.clusterId())
                 .setPhase(MIRROR_PHASE_MIRRORING)
-                .setReversesVersion(link.getCreatedVersion());
+                .setReversesVersion(link.getCreatedVersion())
+                .setAfterCut(link.getPhase() == MIRROR_PHASE_FAILING_BACK
+                        && MirrorCuts.isNeeded(image, link.getSpec().getName()));
     }
 
     /**

@@ -20,6 +20,7 @@ import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_RESYNC;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
 
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
@@ -221,6 +222,11 @@ public final class SwitchDecision {
             plan.addWarnings("The topics keep their ids. A consumer of the old source that has read unmirrored records"
                     + " notices the truncation only with a client of release 0.3.0 or a Kafka client that validates"
                     + " leader epochs. Stop other consumers first.");
+            if (MirrorCuts.isNeeded(image, link.getSpec().getName())) {
+                plan.addWarnings(
+                        "A group that has no offset here for a partition keeps the old source's, and would skip the"
+                                + " input of dropped transactions. Run it here, or reset it there, before you switch back.");
+            }
         } else {
             plan.addSteps("Keep each there as NAME.diverged.N, with retention and compaction suspended.");
             plan.addWarnings("The old source needs disk space for a second copy until you delete the diverged topics."

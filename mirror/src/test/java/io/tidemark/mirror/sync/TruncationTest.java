@@ -11,6 +11,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.mirror.source.SourceOffset;
+import io.tidemark.v1.DescribeGroupResponse;
+import io.tidemark.v1.MirrorPartitionState;
+import io.tidemark.v1.MirrorPartitionStatus;
+import io.tidemark.v1.OffsetToCommit;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.PartitionTruncation;
 import io.tidemark.v1.ReverseMirrorRequest;
@@ -57,6 +63,33 @@ class TruncationTest {
         east.start(MIRROR_SWITCH_FAILOVER);
         east.fork("t", 9);
         assertThat(east.topic("t").status().getTruncationsList()).containsExactly(truncation);
+    }
+
+    @Test
+    void onlyAfterACutDoesTheMirroredOffsetReplaceAnOwnCommitFromBeforeIt() {
+        east.apply(Reversal.accept(east.image, request));
+
+        assertThat(east.link().getAfterCut()).isFalse();
+        assertThat(commits(false, 0)).isEmpty();
+        assertThat(commits(true, 0)).extracting(OffsetToCommit::getOffset).containsExactly(3L);
+        assertThat(commits(true, 1)).isEmpty();
+    }
+
+    /** The truncation's time is 0. */
+    private List<OffsetToCommit> commits(boolean isAfterCut, long ownCommitMs) {
+        MirrorPartitionStatus copy = MirrorPartitionStatus.newBuilder()
+                .setSourceTopic("t")
+                .setState(MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING)
+                .setEndOffset(5)
+                .build();
+        DescribeGroupResponse.Builder local = DescribeGroupResponse.newBuilder();
+        local.addOffsetsBuilder()
+                .setTopicId(Uuids.toBytes(east.topic("t").topicId()))
+                .setOffset(4)
+                .setCommitTimestampMs(ownCommitMs);
+        return new GroupSync(east.follow(west).followed(), List.of(copy), 0, isAfterCut)
+                .decide(List.of(new SourceOffset("t", 0, 3, "", true)), local.build())
+                .offsets();
     }
 
     @Test
