@@ -16,30 +16,32 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A client that reads every partition from its start to its end when all is over. Its reads are in the history as any. */
+/** A client that reads partitions from their start to their end when all is over. Its reads are in the history as any. */
 final class LastReader implements Runnable {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final ClientContext context;
     private final ClientConfig config;
+    private final List<Integer> partitions;
     private final RecordedProcess process;
     private final SortedMap<Integer, List<Seen>> all = new TreeMap<>();
 
-    LastReader(ClientContext context, ClientConfig config) {
+    LastReader(ClientContext context, ClientConfig config, List<Integer> partitions) {
         this.context = context;
+        this.partitions = partitions;
         this.config = config;
         this.process = new RecordedProcess(context);
     }
 
     @Override
     public void run() {
-        context.plan().partitions().forEach(partition -> all.put(partition, new ArrayList<>()));
+        partitions.forEach(partition -> all.put(partition, new ArrayList<>()));
         long deadlineNanos = System.nanoTime() + LIMIT.toNanos();
         try (Consumer consumer = Consumer.create(config)) {
             assign(consumer);
             Map<TopicPartition, Long> ends =
-                    new HashMap<>(consumer.endOffsets(context.plan().all()));
+                    new HashMap<>(consumer.endOffsets(context.plan().named(partitions)));
             while (!ends.isEmpty()) {
                 if (System.nanoTime() > deadlineNanos) {
                     throw new IllegalStateException("the last read did not come to these ends: " + ends);
@@ -51,10 +53,10 @@ final class LastReader implements Runnable {
     }
 
     private void assign(Consumer consumer) {
-        List<Step> steps = List.of(new Step.Assigned(context.plan().partitions(), true));
+        List<Step> steps = List.of(new Step.Assigned(partitions, true));
         Invocation invocation = process.invoke(Function.ASSIGN, steps);
-        consumer.assign(context.plan().all());
-        consumer.seekToBeginning(context.plan().all());
+        consumer.assign(context.plan().named(partitions));
+        consumer.seekToBeginning(context.plan().named(partitions));
         process.complete(invocation, Outcome.OK, steps, "");
     }
 

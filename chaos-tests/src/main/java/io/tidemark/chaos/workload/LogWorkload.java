@@ -116,7 +116,7 @@ public final class LogWorkload {
         stopping = true;
         clients.join(END_LIMIT);
         NearReads near = new NearReads(context, given);
-        LastReader reader = new LastReader(context, plan.config());
+        LastReader reader = new LastReader(context, plan.config(), plan.partitions());
         ClientThreads last = new ClientThreads();
         last.start("last-clients", () -> {
             context.abandoned().closeOlderThan(Duration.ZERO);

@@ -2,13 +2,13 @@
 package io.tidemark.chaos.workload;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 
 /**
- * Reads everything once in each rack, where one node stands alone: so every replica in sync is read, not only leaders. A leader
+ * Reads the partitions of each node once in its rack, where it stands alone: so every replica in sync is read, not only leaders. A leader
  * sends such a reader on to the node in its rack and gives it nothing itself (KIP-392). That the reads come from there is
  * shown by what nodes count: while somebody reads in a rack, nobody else reading, its node gives more than all others.
  */
@@ -26,18 +26,24 @@ final class NearReads implements Runnable {
 
     @Override
     public void run() {
-        for (int nodeId : inSync()) {
+        inSync().forEach((nodeId, partitions) -> {
             Map<Integer, Long> before = given.byNode();
-            new LastReader(context, context.plan().config().with(RACK, given.rack(nodeId))).run();
+            new LastReader(context, context.plan().config().with(RACK, given.rack(nodeId)), partitions).run();
             note(nodeId, before, given.byNode());
-        }
+        });
     }
 
-    private Set<Integer> inSync() {
-        Set<Integer> nodeIds = new TreeSet<>();
-        LastMembers.of(context.plan(), List.of(context.plan().topic()))
-                .forEach(membership -> nodeIds.addAll(membership.isr()));
-        return nodeIds;
+    /** By node. With more brokers than replicas, a node lacks some partitions, and others would serve those. */
+    private Map<Integer, List<Integer>> inSync() {
+        Map<Integer, List<Integer>> partitions = new TreeMap<>();
+        for (Membership membership :
+                LastMembers.of(context.plan(), List.of(context.plan().topic()))) {
+            membership.isr().forEach(nodeId -> partitions
+                    .computeIfAbsent(nodeId, unused -> new ArrayList<>())
+                    .add(membership.partition()));
+        }
+        partitions.values().forEach(Collections::sort);
+        return partitions;
     }
 
     private void note(int nodeId, Map<Integer, Long> before, Map<Integer, Long> after) {
