@@ -2,6 +2,7 @@
 package io.tidemark.monitoring;
 
 import static io.tidemark.monitoring.Prometheus.LIMIT;
+import static io.tidemark.wire.ReservedNames.TRANSACTION_TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -160,13 +161,24 @@ class PrometheusAlertsTest {
             producer.send(ProducerRecord.of("orders", null, new byte[1])).join();
 
             prometheus.awaitFiring("TransactionOpenLong");
-            admin.deleteTopic("__transaction_state");
-            // A new producer creates the state topic again.
-            TransactionalProducer.create(cluster.clientConfig().with("transactional.id", "next"))
-                    .close();
+            loseTransactionState(cluster, admin, directory);
             prometheus.awaitFiring("TransactionOrphaned");
             prometheus.await("absent(ALERTS{alertname='TidemarkTransactionOpenLong'})");
         }
+    }
+
+    /** The state topic cannot be deleted, so its only replicas lose their logs and lead again. */
+    private static void loseTransactionState(EmbeddedCluster cluster, Admin admin, Path trash) throws IOException {
+        cluster.stop(1);
+        try (var logs =
+                Files.newDirectoryStream(cluster.dataDirectory(1).resolve("topics"), TRANSACTION_TOPIC + "-*")) {
+            for (Path log : logs) {
+                Files.move(log, trash.resolve(log.getFileName()));
+            }
+        }
+        cluster.start(1);
+        cluster.awaitReady();
+        admin.electLeaders(ElectionKind.ELECTION_KIND_UNCLEAN, TRANSACTION_TOPIC, List.of());
     }
 
     private Future<?> repeat(Runnable action) {
