@@ -140,9 +140,12 @@ final class LeaderTransactions {
                     out);
         } else if (isAboveLastMarker(producerId, number)) {
             if (hasLostMarker(producerId, waiting.claim.producerEpoch, floorOffset)) {
-                if (!leadership.isWritable()) {
-                    // A grant would let the transaction join those records once the topic is writable again.
-                    refuse(producerId, input -> true, ReplicaError.TOPIC_NOT_WRITABLE, nowMs, out);
+                if (!leadership.isWritable() || leadership.isBelowMinimum()) {
+                    // A grant would let the transaction join those records once the partition takes writes again.
+                    ReplicaError error = leadership.isWritable()
+                            ? ReplicaError.NOT_ENOUGH_REPLICAS
+                            : ReplicaError.TOPIC_NOT_WRITABLE;
+                    refuse(producerId, input -> true, error, nowMs, out);
                     return;
                 }
                 abortBefore(producerId, number, nowMs, out);

@@ -128,6 +128,17 @@ class LostMarkerTest {
     }
 
     @Test
+    void theAbortWaitsUntilEnoughReplicasAreInSync() {
+        ReplicaFixture leader = leader(3);
+        Effect.RequestGrant request = send(leader, 1);
+        leader.assign(assigned().epochs(3, 4).lastUnclean(3).isr(1));
+        assertThat(appended(leader.grant(request, NUMBER, 1))).isEmpty();
+        leader.assign(assigned().epochs(3, 5).lastUnclean(3));
+
+        assertThat(write(leader, NUMBER, 1)).containsExactly("abort from 0", "data");
+    }
+
+    @Test
     void theAbortWaitsUntilTheTopicIsWritable() {
         ReplicaFixture leader = leader(3);
         Effect.RequestGrant request = send(leader, 1);
