@@ -23,6 +23,7 @@ import java.util.List;
  * @param acksNeedLease whether acks=all waits for the broker's lease, because the controller may elect a replica from
  *     outside the ISR on its own
  * @param access who may append
+ * @param elr eligible leader replicas (KIP-966)
  */
 public record PartitionAssignment(
         long metadataIndex,
@@ -38,7 +39,42 @@ public record PartitionAssignment(
         List<ReplicaLife> eligible,
         List<ReplicaLife> registered,
         boolean acksNeedLease,
-        WriteAccess access) {
+        WriteAccess access,
+        List<Integer> elr) {
+    /** An assignment under which any replica may be an eligible leader. */
+    public PartitionAssignment(
+            long metadataIndex,
+            List<Integer> replicas,
+            List<Integer> isr,
+            int leader,
+            int leaderEpoch,
+            int partitionEpoch,
+            int minIsr,
+            boolean recovering,
+            int lastUncleanLeaderEpoch,
+            boolean predecessorServes,
+            List<ReplicaLife> eligible,
+            List<ReplicaLife> registered,
+            boolean acksNeedLease,
+            WriteAccess access) {
+        this(
+                metadataIndex,
+                replicas,
+                isr,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                minIsr,
+                recovering,
+                lastUncleanLeaderEpoch,
+                predecessorServes,
+                eligible,
+                registered,
+                acksNeedLease,
+                access,
+                replicas);
+    }
+
     /** An assignment of a writable topic. */
     public PartitionAssignment(
             long metadataIndex,

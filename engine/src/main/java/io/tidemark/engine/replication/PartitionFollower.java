@@ -38,6 +38,9 @@ final class PartitionFollower {
     /** Whether every record of the log was copied from this leader in this epoch. */
     private boolean copiedFromStart;
 
+    /** Whether the truncation in flight removes records that the leader lacks. */
+    private boolean isDiverging;
+
     private boolean alarmed;
 
     PartitionFollower(ReplicationConfig config, ReplicaLog log, RequestIds numbering, PartitionAssignment assignment) {
@@ -57,7 +60,35 @@ final class PartitionFollower {
                 + assignment.leaderEpoch() + " from offset " + log.logEndOffset() + ", partition epoch "
                 + assignment.partitionEpoch()));
         log.requestFlush(out);
-        sendFetch(out);
+        if (!dropsOpenTransactions(out)) {
+            sendFetch(out);
+        }
+    }
+
+    /**
+     * After an unclean election, a transaction that is open here may have no marker coming: the leader can have compacted its
+     * records and then lost the marker. So they are fetched again, before the leader first counts this replica.
+     */
+    private boolean dropsOpenTransactions(Effects out) {
+        if (!mayLoseCommitted()
+                || assignment.isr().contains(config.brokerId())
+                || assignment.elr().contains(config.brokerId())) {
+            return false;
+        }
+        List<OpenTransaction> open = log.transactions().open();
+        if (open.isEmpty()) {
+            return false;
+        }
+        long cut = open.get(0).firstOffset();
+        out.emit(new Effect.Announce("fetches its open transactions again from offset " + cut
+                + " after the unclean election of leader epoch " + assignment.lastUncleanLeaderEpoch()));
+        if (cut < log.logStartOffset()) {
+            // Only the producer state at the log start has it, so that comes from the leader too.
+            log.restart(log.logStartOffset(), null, out);
+        } else {
+            log.truncate(cut, assignment.leaderEpoch(), true, out);
+        }
+        return true;
     }
 
     void onAssignment(PartitionAssignment next) {
@@ -127,9 +158,12 @@ final class PartitionFollower {
         log.requestFlush(out);
         FetchReply held = awaitingRestart;
         awaitingRestart = null;
+        // Only the leader's truncation is followed by another, or overlapping transactions would unwind the whole log.
+        boolean mayHaveLostMarkers = isDiverging;
+        isDiverging = false;
         if (held != null) {
             onBatches(held, nowMs, out);
-        } else {
+        } else if (!mayHaveLostMarkers || !dropsOpenTransactions(out)) {
             sendFetch(out);
         }
     }
@@ -199,6 +233,7 @@ final class PartitionFollower {
             // The producer state below the log start cannot be rolled back, so it becomes unknown.
             log.restart(cut, null, out);
         } else {
+            isDiverging = true;
             log.truncate(cut, assignment.leaderEpoch(), mayLoseCommitted(), out);
         }
     }

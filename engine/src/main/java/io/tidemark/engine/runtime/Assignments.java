@@ -51,7 +51,8 @@ final class Assignments {
                 lives(image, partition, broker -> mayJoinIsr(image, partition, broker)),
                 lives(image, partition, broker -> true),
                 mayElectOutsideIsr(image, topicId, partition),
-                access);
+                access,
+                partition.elr());
     }
 
     static WriteAccess access(ClusterImage image, TopicImage topic, int partition) {

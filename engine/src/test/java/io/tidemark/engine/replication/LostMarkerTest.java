@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
-/** A leader of epoch 3 inherits one transactional record from epoch 1, without a marker. */
+/** A replica in epoch 3 inherits one transactional record from epoch 1, without a marker. */
 class LostMarkerTest {
     private static final long PRODUCER = 7;
     private static final long NUMBER = 1_000_000;
@@ -20,15 +20,27 @@ class LostMarkerTest {
     private static final ProduceInput.Transaction VERSION_1 = new ProduceInput.Transaction("id", false);
 
     private static ReplicaFixture leader(int lastUncleanEpoch) {
+        ReplicaFixture leader = replica(1, open());
+        leader.assign(assigned().epochs(3, 3).lastUnclean(lastUncleanEpoch));
+        return leader;
+    }
+
+    private static ReplicaFixture replica(long endOffset, ProducerStates producers) {
+        EpochHistory epochs = new EpochHistory();
+        epochs.assign(1, 0);
+        return ReplicaFixture.over(new RecoveredLog(0, endOffset, endOffset, endOffset, epochs, producers));
+    }
+
+    private static ProducerStates open() {
         ByteBuffer data = Batches.at(Batches.ofProducer(1, PRODUCER, 0, 0), 0, 1);
         RecordBatch.setTransactional(data, true);
         ProducerStates producers = new ProducerStates();
         producers.replay(data, 5_000);
-        EpochHistory epochs = new EpochHistory();
-        epochs.assign(1, 0);
-        ReplicaFixture leader = ReplicaFixture.over(new RecoveredLog(0, 1, 1, 1, epochs, producers));
-        leader.assign(assigned().epochs(3, 3).lastUnclean(lastUncleanEpoch));
-        return leader;
+        return producers;
+    }
+
+    private static ReplicaFixture.AssignmentBuilder following() {
+        return assigned().leader(2).isr(2).epochs(3, 3).lastUnclean(3);
     }
 
     private static Effect.RequestGrant send(ReplicaFixture leader, int sequence) {
@@ -60,6 +72,42 @@ class LostMarkerTest {
         }
         ClosedTransaction closed = ClosedTransaction.of(batch);
         return (closed.marker().isCommit() ? "commit from " : "abort from ") + closed.firstOffset();
+    }
+
+    @Test
+    void aFollowerFetchesItsOpenRecordsAgainAfterAnUncleanElection() {
+        ReplicaFixture follower = replica(1, open());
+
+        assertThat(follower.assign(following()))
+                .contains(new Effect.TruncateLog(0, 3))
+                .doesNotHaveAnyElementsOfTypes(Effect.SendFetch.class);
+        assertThat(follower.truncated(0, 0)).hasAtLeastOneElementOfType(Effect.SendFetch.class);
+    }
+
+    @Test
+    void soDoesAFollowerThatHasToTruncateTheMarker() {
+        ReplicaFixture follower = replica(2, new ProducerStates());
+        follower.assign(following());
+        follower.replyDiverging(1, 3, 1, 1);
+
+        assertThat(follower.truncated(0, 1, open())).contains(new Effect.TruncateLog(0, 3));
+    }
+
+    @Test
+    void aFollowerThatHasTrimmedItsOpenRecordsTakesTheLeadersProducers() {
+        ReplicaFixture follower = ReplicaFixture.over(new RecoveredLog(1, 1, 1, 1, new EpochHistory(), open()));
+
+        assertThat(follower.assign(following())).contains(new Effect.RestartLog(1, null));
+    }
+
+    @Test
+    void aFollowerKeepsItsOpenRecordsIfItMayLeadOrTheElectionsWereClean() {
+        for (var assignment :
+                List.of(following().isr(1, 2), following().elr(1), following().lastUnclean(CLEAN))) {
+            assertThat(replica(1, open()).assign(assignment))
+                    .hasAtLeastOneElementOfType(Effect.SendFetch.class)
+                    .doesNotHaveAnyElementsOfTypes(Effect.TruncateLog.class);
+        }
     }
 
     @Test

@@ -291,6 +291,7 @@ final class ReplicaFixture {
     static final class AssignmentBuilder {
         private List<Integer> replicas = List.of(1, 2, 3);
         private List<Integer> isr = List.of(1, 2, 3);
+        private List<Integer> elr = List.of();
         private int leader = SELF;
         private int leaderEpoch = 1;
         private int partitionEpoch = 1;
@@ -309,6 +310,11 @@ final class ReplicaFixture {
 
         AssignmentBuilder isr(Integer... ids) {
             isr = List.of(ids);
+            return this;
+        }
+
+        AssignmentBuilder elr(Integer... ids) {
+            elr = List.of(ids);
             return this;
         }
 
@@ -382,7 +388,8 @@ final class ReplicaFixture {
                     eligible == null ? known : eligible,
                     known,
                     true,
-                    access);
+                    access,
+                    elr);
         }
     }
 
