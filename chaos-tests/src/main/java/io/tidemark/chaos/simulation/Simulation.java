@@ -221,6 +221,7 @@ public final class Simulation implements Stage, SimQuorum.Cluster {
     private @Nullable String unrest() {
         String unrest = Rest.missing(this, producers, consumers);
         if (unrest == null && transactions != null) {
+            transactions.advanceClocksIfStateWasLost();
             return transactions.missing();
         }
         return unrest == null && importer != null ? importer.missing() : unrest;

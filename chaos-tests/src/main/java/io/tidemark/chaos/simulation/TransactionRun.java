@@ -6,6 +6,7 @@ import io.tidemark.chaos.simulation.clients.SimTransactionalApp;
 import io.tidemark.chaos.simulation.clients.TransactionJournal;
 import io.tidemark.chaos.simulation.cluster.Machine;
 import io.tidemark.chaos.simulation.cluster.SimBroker;
+import io.tidemark.chaos.simulation.cluster.SimClock;
 import io.tidemark.chaos.simulation.cluster.SimNetwork;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.chaos.simulation.cluster.World;
@@ -50,6 +51,17 @@ final class TransactionRun {
     /** Each application commits one more transaction and leaves another open. */
     void stop() {
         apps.forEach(SimTransactionalApp::stop);
+    }
+
+    /** A coordinator that has lost records takes its numbers from the wall clock, which first has to pass the lost ones. */
+    void advanceClocksIfStateWasLost() {
+        if (!stage.keepsTransactionState()) {
+            List<SimClock> clocks =
+                    stage.machines().stream().map(Machine::clock).toList();
+            long highestMs =
+                    clocks.stream().mapToLong(SimClock::highestWallMs).max().orElseThrow();
+            clocks.forEach(clock -> clock.jump(highestMs - clock.wallMs()));
+        }
     }
 
     /** Null once all applications have stopped. */

@@ -12,6 +12,7 @@ public final class SimClock implements Clock {
     private final long startMs;
     private final long ratePerMillion;
     private long wallJumpMs;
+    private long highestJumpMs;
 
     SimClock(World world, long startMs, long ratePerMillion) {
         this.world = world;
@@ -31,5 +32,11 @@ public final class SimClock implements Clock {
 
     public void jump(long jumpMs) {
         wallJumpMs += jumpMs;
+        highestJumpMs = Math.max(highestJumpMs, wallJumpMs);
+    }
+
+    /** The wall time that this clock would show if it had stayed as far ahead as it ever was. */
+    public long highestWallMs() {
+        return wallMs() - wallJumpMs + highestJumpMs;
     }
 }
