@@ -278,9 +278,14 @@ final class LeaderTransactions {
     private void refuseOvertaken(TransactionMarker marker, long nowMs, Effects out) {
         Parked waiting = parked.get(marker.producerId());
         if (waiting != null && waiting.claim.isEndedBy(marker)) {
+            // A deposed leader can get the previous transaction's marker after this one's batches, which must be
+            // retried.
+            ReplicaError sameEpoch = leadership.isLeaseValid()
+                    ? ReplicaError.INVALID_TRANSACTION_STATE
+                    : ReplicaError.NOT_ENOUGH_REPLICAS;
             ReplicaError error = waiting.claim.producerEpoch < marker.producerEpoch()
                     ? ReplicaError.INVALID_PRODUCER_EPOCH
-                    : ReplicaError.INVALID_TRANSACTION_STATE;
+                    : sameEpoch;
             refuse(marker.producerId(), input -> Claim.of(input).isEndedBy(marker), error, nowMs, out);
         }
     }

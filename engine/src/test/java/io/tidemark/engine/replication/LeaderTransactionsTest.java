@@ -152,6 +152,14 @@ class LeaderTransactionsTest {
     }
 
     @Test
+    void withoutALeaseTheOvertakenBatchMayBeRetried() {
+        asked(send(0, 0, VERSION_1));
+        leader.lease(false);
+
+        assertThat(errors(leader.marker(90, marker(0, 0, false)))).containsExactly(ReplicaError.NOT_ENOUGH_REPLICAS);
+    }
+
+    @Test
     void theNextTransactionsBatchWaitsThroughTheMarkerThatStartsItsEpoch() {
         append(leader.grant(asked(send(0, 0, VERSION_2)), 0));
         Effect.RequestGrant next = asked(send(1, 0, VERSION_2));
