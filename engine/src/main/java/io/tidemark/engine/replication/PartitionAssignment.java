@@ -24,6 +24,7 @@ import java.util.List;
  *     outside the ISR on its own
  * @param access who may append
  * @param elr eligible leader replicas (KIP-966)
+ * @param isCompacted whether the topic is compacted
  */
 public record PartitionAssignment(
         long metadataIndex,
@@ -40,8 +41,9 @@ public record PartitionAssignment(
         List<ReplicaLife> registered,
         boolean acksNeedLease,
         WriteAccess access,
-        List<Integer> elr) {
-    /** An assignment under which any replica may be an eligible leader. */
+        List<Integer> elr,
+        boolean isCompacted) {
+    /** An assignment of an uncompacted topic, under which any replica may be an eligible leader. */
     public PartitionAssignment(
             long metadataIndex,
             List<Integer> replicas,
@@ -72,7 +74,8 @@ public record PartitionAssignment(
                 registered,
                 acksNeedLease,
                 access,
-                replicas);
+                replicas,
+                false);
     }
 
     /** An assignment of a writable topic. */

@@ -66,11 +66,12 @@ final class PartitionFollower {
     }
 
     /**
-     * After an unclean election, a transaction that is open here may have no marker coming: the leader can have compacted its
+     * After an unclean election, a transaction that is open here may have no marker coming: the leader can have compacted or trimmed its
      * records and then lost the marker. So they are fetched again, before the leader first counts this replica.
      */
     private boolean dropsOpenTransactions(Effects out) {
         if (!mayLoseCommitted()
+                || log.lastEpoch().orElse(-1) >= assignment.lastUncleanLeaderEpoch()
                 || assignment.isr().contains(config.brokerId())
                 || assignment.elr().contains(config.brokerId())) {
             return false;
@@ -79,12 +80,15 @@ final class PartitionFollower {
         if (open.isEmpty()) {
             return false;
         }
-        long cut = open.get(0).firstOffset();
+        // A cut can reopen other transactions whose records are compacted. An empty log has no epoch to compare with
+        // the
+        // leader's, so it must not keep its start offset either.
+        long first = open.get(0).firstOffset();
+        long cut = assignment.isCompacted() || first <= log.logStartOffset() ? 0 : first;
         out.emit(new Effect.Announce("fetches its open transactions again from offset " + cut
                 + " after the unclean election of leader epoch " + assignment.lastUncleanLeaderEpoch()));
-        if (cut < log.logStartOffset()) {
-            // Only the producer state at the log start has it, so that comes from the leader too.
-            log.restart(log.logStartOffset(), null, out);
+        if (cut == 0) {
+            log.restart(0, null, out);
         } else {
             log.truncate(cut, assignment.leaderEpoch(), true, out);
         }

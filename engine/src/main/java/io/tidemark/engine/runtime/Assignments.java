@@ -52,7 +52,8 @@ final class Assignments {
                 lives(image, partition, broker -> true),
                 mayElectOutsideIsr(image, topicId, partition),
                 access,
-                partition.elr());
+                partition.elr(),
+                TopicConfigs.of(image, topicId).get(TopicConfigs.CLEANUP_POLICY).contains("compact"));
     }
 
     static WriteAccess access(ClusterImage image, TopicImage topic, int partition) {

@@ -20,7 +20,7 @@ class LostMarkerTest {
     private static final ProduceInput.Transaction VERSION_1 = new ProduceInput.Transaction("id", false);
 
     private static ReplicaFixture leader(int lastUncleanEpoch) {
-        ReplicaFixture leader = replica(1, open());
+        ReplicaFixture leader = replica(1, open(0));
         leader.assign(assigned().epochs(3, 3).lastUnclean(lastUncleanEpoch));
         return leader;
     }
@@ -31,8 +31,8 @@ class LostMarkerTest {
         return ReplicaFixture.over(new RecoveredLog(0, endOffset, endOffset, endOffset, epochs, producers));
     }
 
-    private static ProducerStates open() {
-        ByteBuffer data = Batches.at(Batches.ofProducer(1, PRODUCER, 0, 0), 0, 1);
+    private static ProducerStates open(long offset) {
+        ByteBuffer data = Batches.at(Batches.ofProducer(1, PRODUCER, 0, 0), offset, 1);
         RecordBatch.setTransactional(data, true);
         ProducerStates producers = new ProducerStates();
         producers.replay(data, 5_000);
@@ -76,38 +76,59 @@ class LostMarkerTest {
 
     @Test
     void aFollowerFetchesItsOpenRecordsAgainAfterAnUncleanElection() {
-        ReplicaFixture follower = replica(1, open());
+        ReplicaFixture follower = replica(6, open(5));
 
         assertThat(follower.assign(following()))
-                .contains(new Effect.TruncateLog(0, 3))
+                .contains(new Effect.TruncateLog(5, 3))
                 .doesNotHaveAnyElementsOfTypes(Effect.SendFetch.class);
-        assertThat(follower.truncated(0, 0)).hasAtLeastOneElementOfType(Effect.SendFetch.class);
+        assertThat(follower.truncated(0, 5, open(4))).hasAtLeastOneElementOfType(Effect.SendFetch.class);
     }
 
     @Test
     void soDoesAFollowerThatHasToTruncateTheMarker() {
-        ReplicaFixture follower = replica(2, new ProducerStates());
+        ReplicaFixture follower = replica(7, new ProducerStates());
         follower.assign(following());
-        follower.replyDiverging(1, 3, 1, 1);
+        follower.replyDiverging(1, 3, 1, 6);
 
-        assertThat(follower.truncated(0, 1, open())).contains(new Effect.TruncateLog(0, 3));
+        assertThat(follower.truncated(0, 6, open(5))).contains(new Effect.TruncateLog(5, 3));
     }
 
     @Test
-    void aFollowerThatHasTrimmedItsOpenRecordsTakesTheLeadersProducers() {
-        ReplicaFixture follower = ReplicaFixture.over(new RecoveredLog(1, 1, 1, 1, new EpochHistory(), open()));
+    void aFollowerOfACompactedTopicCopiesTheWholeLog() {
+        assertThat(replica(6, open(5)).assign(following().compacted())).contains(new Effect.RestartLog(0, null));
+    }
 
-        assertThat(follower.assign(following())).contains(new Effect.RestartLog(1, null));
+    /** From its own log start it would pass for in sync without the leader's earlier records. */
+    @Test
+    void aFollowerThatWouldKeepNothingStartsAtTheLeadersLogStart() {
+        for (long firstOffset : List.of(4L, 5L)) {
+            EpochHistory epochs = new EpochHistory();
+            epochs.assign(1, 5);
+            ReplicaFixture follower = ReplicaFixture.over(new RecoveredLog(5, 6, 6, 6, epochs, open(firstOffset)));
+
+            assertThat(follower.assign(following())).contains(new Effect.RestartLog(0, null));
+        }
     }
 
     @Test
     void aFollowerKeepsItsOpenRecordsIfItMayLeadOrTheElectionsWereClean() {
         for (var assignment :
                 List.of(following().isr(1, 2), following().elr(1), following().lastUnclean(CLEAN))) {
-            assertThat(replica(1, open()).assign(assignment))
+            assertThat(replica(6, open(5)).assign(assignment))
                     .hasAtLeastOneElementOfType(Effect.SendFetch.class)
                     .doesNotHaveAnyElementsOfTypes(Effect.TruncateLog.class);
         }
+    }
+
+    @Test
+    void aFollowerWithoutAHighWatermarkKeepsWhatItCopiedSinceTheUncleanElection() {
+        EpochHistory epochs = new EpochHistory();
+        epochs.assign(1, 0);
+        ReplicaFixture follower = ReplicaFixture.over(new RecoveredLog(0, 6, 6, 0, epochs, open(5)));
+
+        assertThat(follower.assign(following().lastUnclean(1)))
+                .hasAtLeastOneElementOfType(Effect.SendFetch.class)
+                .doesNotHaveAnyElementsOfTypes(Effect.TruncateLog.class);
     }
 
     @Test

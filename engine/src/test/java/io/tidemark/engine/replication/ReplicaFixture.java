@@ -297,6 +297,7 @@ final class ReplicaFixture {
         private int partitionEpoch = 1;
         private int minIsr = 2;
         private boolean recovering;
+        private boolean isCompacted;
         private int lastUncleanLeaderEpoch = -1;
         private boolean predecessorServes;
         private WriteAccess access = WriteAccess.LEGACY;
@@ -345,6 +346,11 @@ final class ReplicaFixture {
             return this;
         }
 
+        AssignmentBuilder compacted() {
+            isCompacted = true;
+            return this;
+        }
+
         AssignmentBuilder recovering() {
             recovering = true;
             return this;
@@ -389,7 +395,8 @@ final class ReplicaFixture {
                     known,
                     true,
                     access,
-                    elr);
+                    elr,
+                    isCompacted);
         }
     }
 
