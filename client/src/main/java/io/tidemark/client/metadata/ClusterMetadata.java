@@ -10,8 +10,10 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.LeaderHint;
 import io.tidemark.v1.TopicDescription;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -35,6 +37,9 @@ public final class ClusterMetadata implements AutoCloseable {
     private final ClusterChoice choice = new ClusterChoice();
     private final Object lock = new Object();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    /** For each watched topic that was recreated, the round of queries that found its current id. */
+    private final Map<String, Long> recreatedInRound = new HashMap<>();
+
     private final Set<String> watched = new TreeSet<>();
     private final Set<String> demanded = new LinkedHashSet<>();
     private final TopicAbsences absences = new TopicAbsences();
@@ -274,19 +279,27 @@ public final class ClusterMetadata implements AutoCloseable {
         }
     }
 
-    private void onTopics(DescribeTopicsResponse answer) {
+    /** Responses can arrive out of order; {@code round} rises with the time of their queries. */
+    void onTopics(DescribeTopicsResponse answer, long round) {
         change(() -> {
             topicAnswers++;
             access.onResponse();
             for (TopicDescription topic : answer.getTopicsList()) {
-                onTopic(topic);
+                onTopic(topic, round);
             }
         });
     }
 
-    private void onTopic(TopicDescription topic) {
+    private void onTopic(TopicDescription topic, long round) {
         access.onTopic(topic.getName(), topic.getError(), MonotonicClock.nowMs());
         if (topic.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED) {
+            TopicView known = view.topic(topic.getName());
+            if (known != null && !known.topicId().equals(topic.getTopicId())) {
+                if (round <= recreatedInRound.getOrDefault(topic.getName(), 0L)) {
+                    return; // It may be the deleted topic, which would fail the writes to its successor.
+                }
+                recreatedInRound.put(topic.getName(), round);
+            }
             absences.forget(topic.getName());
             view = view.with(topic);
         } else if (topic.getError() == ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
-import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,16 +30,17 @@ final class MetadataQueries {
     private static final int ANSWER_WAIT_MS = 100;
 
     private final Connections connections;
-    private final Consumer<DescribeTopicsResponse> onTopics;
+    private final ObjLongConsumer<DescribeTopicsResponse> onTopics;
     private final BiPredicate<NodeAddress, DescribeClusterResponse> onCluster;
     private final BiConsumer<NodeAddress, CallFault> onFailure;
     private final Set<NodeAddress> open = ConcurrentHashMap.newKeySet();
     private volatile String lastFault = "no response yet";
     private int cursor;
+    private long rounds;
 
     MetadataQueries(
             Connections connections,
-            Consumer<DescribeTopicsResponse> onTopics,
+            ObjLongConsumer<DescribeTopicsResponse> onTopics,
             BiPredicate<NodeAddress, DescribeClusterResponse> onCluster,
             BiConsumer<NodeAddress, CallFault> onFailure) {
         this.onFailure = onFailure;
@@ -60,8 +61,9 @@ final class MetadataQueries {
         }
         CompletableFuture<@Nullable Void> firstGood = new CompletableFuture<>();
         List<CompletableFuture<?>> answers = new ArrayList<>();
+        long round = ++rounds;
         for (NodeAddress target : targets) {
-            answers.add(askOne(target, topics).thenRun(() -> firstGood.complete(null)));
+            answers.add(askOne(target, topics, round).thenRun(() -> firstGood.complete(null)));
         }
         CompletableFuture<?> all = CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new));
         await(CompletableFuture.anyOf(firstGood, all.handle((done, failure) -> "all")));
@@ -91,7 +93,7 @@ final class MetadataQueries {
         return targets;
     }
 
-    private CompletableFuture<?> askOne(NodeAddress node, Set<String> topics) {
+    private CompletableFuture<?> askOne(NodeAddress node, Set<String> topics, long round) {
         ManagedChannel channel;
         try {
             channel = connections.channel(node, Lane.CONTROL);
@@ -111,7 +113,7 @@ final class MetadataQueries {
                         channel, AdminServiceGrpc.getDescribeTopicsMethod(), request, QUERY_TIMEOUT_MS)
                 .thenAcceptBoth(cluster, (response, isOwnCluster) -> {
                     if (isOwnCluster) {
-                        onTopics.accept(response);
+                        onTopics.accept(response, round);
                     } else {
                         lastFault = node + " belongs to another cluster";
                     }

@@ -4,10 +4,14 @@ package io.tidemark.client.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.client.fake.FakeCluster;
+import io.tidemark.v1.DescribeTopicsResponse;
+import io.tidemark.v1.TopicDescription;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ClusterMetadataTest {
@@ -30,5 +34,36 @@ class ClusterMetadataTest {
 
             assertThat(waits).map(CompletableFuture::join).doesNotContainNull();
         }
+    }
+
+    @Test
+    void aLateResponseDoesNotBringBackTheIdOfADeletedTopic() {
+        try (FakeCluster cluster = new FakeCluster(1);
+                Connections connections = Connections.of(cluster.config());
+                ClusterMetadata metadata = new ClusterMetadata(cluster.config(), connections)) {
+            metadata.onTopics(bothTopicsWithId("first"), 1);
+            metadata.onTopics(bothTopicsWithId("second"), 2);
+
+            metadata.onTopics(bothTopicsWithId("first"), 1);
+            metadata.onTopics(bothTopicsWithId("first"), 2);
+            assertThat(idsIn(metadata)).containsOnly("second");
+
+            metadata.onTopics(bothTopicsWithId("third"), 3);
+            assertThat(idsIn(metadata)).containsOnly("third");
+        }
+    }
+
+    private static DescribeTopicsResponse bothTopicsWithId(String id) {
+        TopicDescription.Builder topic = TopicDescription.newBuilder().setTopicId(ByteString.copyFromUtf8(id));
+        return DescribeTopicsResponse.newBuilder()
+                .addTopics(topic.setName("orders"))
+                .addTopics(topic.setName("payments"))
+                .build();
+    }
+
+    private static List<String> idsIn(ClusterMetadata metadata) {
+        return Stream.of("orders", "payments")
+                .map(name -> metadata.awaitTopic(name, 1_000).topicId().toStringUtf8())
+                .toList();
     }
 }
