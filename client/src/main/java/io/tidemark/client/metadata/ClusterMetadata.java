@@ -37,8 +37,8 @@ public final class ClusterMetadata implements AutoCloseable {
     private final ClusterChoice choice = new ClusterChoice();
     private final Object lock = new Object();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    /** For each watched topic that was recreated, the round of queries that found its current id. */
-    private final Map<String, Long> recreatedInRound = new HashMap<>();
+    /** For each watched topic, the latest round of queries that has described it. */
+    private final Map<String, Long> describedInRound = new HashMap<>();
 
     private final Set<String> watched = new TreeSet<>();
     private final Set<String> demanded = new LinkedHashSet<>();
@@ -294,12 +294,11 @@ public final class ClusterMetadata implements AutoCloseable {
         access.onTopic(topic.getName(), topic.getError(), MonotonicClock.nowMs());
         if (topic.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED) {
             TopicView known = view.topic(topic.getName());
-            if (known != null && !known.topicId().equals(topic.getTopicId())) {
-                if (round <= recreatedInRound.getOrDefault(topic.getName(), 0L)) {
-                    return; // It may be the deleted topic, which would fail the writes to its successor.
-                }
-                recreatedInRound.put(topic.getName(), round);
+            boolean isLate = round <= describedInRound.getOrDefault(topic.getName(), 0L);
+            if (isLate && known != null && !known.topicId().equals(topic.getTopicId())) {
+                return; // It may be the deleted topic, which would fail the writes to its successor.
             }
+            describedInRound.merge(topic.getName(), round, Math::max);
             absences.forget(topic.getName());
             view = view.with(topic);
         } else if (topic.getError() == ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION

@@ -42,6 +42,7 @@ class ClusterMetadataTest {
                 Connections connections = Connections.of(cluster.config());
                 ClusterMetadata metadata = new ClusterMetadata(cluster.config(), connections)) {
             metadata.onTopics(bothTopicsWithId("first"), 1);
+            metadata.forget("orders");
             metadata.onTopics(bothTopicsWithId("second"), 2);
 
             metadata.onTopics(bothTopicsWithId("first"), 1);
