@@ -273,7 +273,7 @@ public sealed interface Effect {
      *
      * @param flushedOffset end of what this replica has flushed
      * @param lastFetchedEpoch latest leader epoch in the log; empty only for an empty log
-     * @param wantsProducers whether the log is empty and nothing is known of who wrote below it
+     * @param wantsProducers whether it asks for the producer state below the fetch offset instead of records
      * @param hasReaders whether consumers wait here for the high watermark to move
      * @param arrivalFloorMs as leader, this replica would assign only later arrival times
      */

@@ -106,7 +106,7 @@ public sealed interface FetchInput {
      * @param lastFetchedEpoch latest leader epoch in its log; empty only for an empty log
      * @param logStartOffset its log start offset
      * @param highWatermark the high watermark it knows
-     * @param wantsProducers whether its log is empty and it lacks the producer state below it
+     * @param wantsProducers whether it asks for the producer state below the fetch offset instead of records
      * @param hasReaders whether consumers wait there for the high watermark to move
      * @param deadlineMs when the fetch is answered even without new data, in the shard's clock
      * @param arrivalFloorMs as leader, it would assign only later arrival times

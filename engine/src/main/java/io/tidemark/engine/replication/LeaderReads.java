@@ -83,10 +83,13 @@ final class LeaderReads {
             leadership.reject(fetch.replyToken(), ReplicaError.STALE_BROKER_EPOCH, false, out);
         } else if (fetch.fetchOffset() < log.logStartOffset()) {
             answerOutOfRange(fetch, log.logStartOffset(), false, out);
+        } else if (fetch.lastFetchedEpoch().isPresent()
+                && !isOnSameLineage(fetch, progress, fetch.lastFetchedEpoch().getAsInt(), out)) {
+            return false;
         } else if (fetch.wantsProducers() && fetch.fetchOffset() <= log.logEndOffset()) {
             answerOutOfRange(fetch, fetch.fetchOffset(), true, out);
         } else if (fetch.lastFetchedEpoch().isPresent()) {
-            return isOnSameLineage(fetch, progress, fetch.lastFetchedEpoch().getAsInt(), out);
+            return true;
         } else if (fetch.fetchOffset() > log.logEndOffset()) {
             answerOutOfRange(fetch, log.logStartOffset(), false, out);
         } else {

@@ -32,6 +32,7 @@ final class PartitionFollower {
 
     private long leaderLogStart;
     private final FollowerReads reads;
+    private final OpenTransactionCheck openTransactions;
     /** A response whose batches are appended once the log has been reset to their base offset; otherwise null. */
     private @Nullable FetchReply awaitingRestart;
 
@@ -49,6 +50,7 @@ final class PartitionFollower {
         this.numbering = numbering;
         this.assignment = assignment;
         this.reads = new FollowerReads(config.brokerId(), log, assignment);
+        this.openTransactions = new OpenTransactionCheck(config.brokerId(), log);
     }
 
     int pendingFetches() {
@@ -60,39 +62,8 @@ final class PartitionFollower {
                 + assignment.leaderEpoch() + " from offset " + log.logEndOffset() + ", partition epoch "
                 + assignment.partitionEpoch()));
         log.requestFlush(out);
-        if (!dropsOpenTransactions(out)) {
-            sendFetch(out);
-        }
-    }
-
-    /**
-     * After an unclean election, a transaction that is open here may have no marker coming: the leader can have compacted or trimmed its
-     * records and then lost the marker. So they are fetched again, before the leader first counts this replica.
-     */
-    private boolean dropsOpenTransactions(Effects out) {
-        if (!mayLoseCommitted()
-                || log.lastEpoch().orElse(-1) >= assignment.lastUncleanLeaderEpoch()
-                || assignment.isr().contains(config.brokerId())
-                || assignment.elr().contains(config.brokerId())) {
-            return false;
-        }
-        List<OpenTransaction> open = log.transactions().open();
-        if (open.isEmpty()) {
-            return false;
-        }
-        // A cut can reopen other transactions whose records are compacted. An empty log has no epoch to compare with
-        // the
-        // leader's, so it must not keep its start offset either.
-        long first = open.get(0).firstOffset();
-        long cut = assignment.isCompacted() || first <= log.logStartOffset() ? 0 : first;
-        out.emit(new Effect.Announce("fetches its open transactions again from offset " + cut
-                + " after the unclean election of leader epoch " + assignment.lastUncleanLeaderEpoch()));
-        if (cut == 0) {
-            log.restart(0, null, out);
-        } else {
-            log.truncate(cut, assignment.leaderEpoch(), true, out);
-        }
-        return true;
+        openTransactions.requireIfNeeded(assignment, mayLoseCommitted());
+        sendFetch(out);
     }
 
     void onAssignment(PartitionAssignment next) {
@@ -126,6 +97,10 @@ final class PartitionFollower {
             onOutOfRange(reply, nowMs, out);
         } else if (reply.error() != null) {
             retryLater(nowMs);
+        } else if (openTransactions.isAnsweredBy(reply)) {
+            if (openTransactions.compare(reply.producers(), assignment, out)) {
+                sendFetch(out);
+            }
         } else if (reply.diverging() != null) {
             onDiverging(reply, reply.diverging(), out);
         } else {
@@ -162,12 +137,12 @@ final class PartitionFollower {
         log.requestFlush(out);
         FetchReply held = awaitingRestart;
         awaitingRestart = null;
-        // Only the leader's truncation is followed by another, or overlapping transactions would unwind the whole log.
-        boolean mayHaveLostMarkers = isDiverging;
+        // Only the leader's truncation is checked, or overlapping transactions would unwind the whole log.
+        openTransactions.requireIfNeeded(assignment, isDiverging && mayLoseCommitted());
         isDiverging = false;
         if (held != null) {
             onBatches(held, nowMs, out);
-        } else if (!mayHaveLostMarkers || !dropsOpenTransactions(out)) {
+        } else {
             sendFetch(out);
         }
     }
@@ -442,7 +417,7 @@ final class PartitionFollower {
                 lastFetchedEpoch(),
                 log.logStartOffset(),
                 log.highWatermark(),
-                wantsProducers(),
+                wantsProducers() || openTransactions.isRequired(),
                 reads.pending() > 0,
                 log.arrivals().floorMs()));
     }

@@ -9,7 +9,7 @@
  * <ul>
  *   <li>Leader: {@code PartitionLeader} delegates to {@code LeaderWrites}, {@code LeaderReads}, {@code LeaderTrims},
  *       {@code LeaderImports}, {@code IsrChanges} and {@code Completeness}, which share a {@code Leadership}.
- *   <li>Follower: {@code PartitionFollower} and {@code FollowerReads}.
+ *   <li>Follower: {@code PartitionFollower}, {@code OpenTransactionCheck} and {@code FollowerReads}.
  *   <li>Log state: {@code ReplicaLog}, with its {@code HighWatermark}, {@link EpochHistory}, {@link ProducerStates} and
  *       {@code ArrivalClock}.
  *   <li>Transactions: {@code LeaderTransactions} handles grants and markers, and {@code MarkerIndex} locates outcomes.

@@ -10,6 +10,7 @@ import io.tidemark.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A replica in epoch 3 inherits one transactional record from epoch 1, without a marker. */
@@ -74,14 +75,36 @@ class LostMarkerTest {
         return (closed.marker().isCommit() ? "commit from " : "abort from ") + closed.firstOffset();
     }
 
-    @Test
-    void aFollowerFetchesItsOpenRecordsAgainAfterAnUncleanElection() {
-        ReplicaFixture follower = replica(6, open(5));
+    private static boolean asksForProducers(List<Effect> effects) {
+        assertThat(effects).doesNotHaveAnyElementsOfTypes(Effect.TruncateLog.class, Effect.RestartLog.class);
+        return effects.stream()
+                .flatMap(effect -> effect instanceof Effect.SendFetch fetch ? Stream.of(fetch) : Stream.empty())
+                .findFirst()
+                .orElseThrow()
+                .wantsProducers();
+    }
 
-        assertThat(follower.assign(following()))
+    @Test
+    void aFollowerKeepsItsLogWhileTheLeaderIsUnreachableOrHasTheSameTransactionsOpen() {
+        ReplicaFixture follower = replica(6, open(5));
+        assertThat(asksForProducers(follower.assign(following().compacted()))).isTrue();
+        follower.fetchFailed(1);
+        assertThat(asksForProducers(follower.tick(10_000))).isTrue();
+
+        assertThat(asksForProducers(
+                        follower.replyBeginAnew(2, 6, open(5).snapshots().get(0))))
+                .isFalse();
+    }
+
+    @Test
+    void aFollowerFetchesAgainTheOpenRecordsThatTheLeaderDoesNotKnow() {
+        ReplicaFixture follower = replica(6, open(5));
+        follower.assign(following());
+
+        assertThat(follower.replyBeginAnew(1, 6))
                 .contains(new Effect.TruncateLog(5, 3))
                 .doesNotHaveAnyElementsOfTypes(Effect.SendFetch.class);
-        assertThat(follower.truncated(0, 5, open(4))).hasAtLeastOneElementOfType(Effect.SendFetch.class);
+        assertThat(asksForProducers(follower.truncated(0, 5, open(4)))).isFalse();
     }
 
     @Test
@@ -90,12 +113,16 @@ class LostMarkerTest {
         follower.assign(following());
         follower.replyDiverging(1, 3, 1, 6);
 
-        assertThat(follower.truncated(0, 6, open(5))).contains(new Effect.TruncateLog(5, 3));
+        assertThat(asksForProducers(follower.truncated(0, 6, open(5)))).isTrue();
+        assertThat(follower.replyBeginAnew(2, 6)).contains(new Effect.TruncateLog(5, 3));
     }
 
     @Test
-    void aFollowerOfACompactedTopicCopiesTheWholeLog() {
-        assertThat(replica(6, open(5)).assign(following().compacted())).contains(new Effect.RestartLog(0, null));
+    void aFollowerOfACompactedTopicThenCopiesTheWholeLog() {
+        ReplicaFixture follower = replica(6, open(5));
+        follower.assign(following().compacted());
+
+        assertThat(follower.replyBeginAnew(1, 6)).contains(new Effect.RestartLog(0, null));
     }
 
     /** From its own log start it would pass for in sync without the leader's earlier records. */
@@ -105,8 +132,9 @@ class LostMarkerTest {
             EpochHistory epochs = new EpochHistory();
             epochs.assign(1, 5);
             ReplicaFixture follower = ReplicaFixture.over(new RecoveredLog(5, 6, 6, 6, epochs, open(firstOffset)));
+            follower.assign(following());
 
-            assertThat(follower.assign(following())).contains(new Effect.RestartLog(0, null));
+            assertThat(follower.replyBeginAnew(1, 6)).contains(new Effect.RestartLog(0, null));
         }
     }
 
@@ -114,9 +142,7 @@ class LostMarkerTest {
     void aFollowerKeepsItsOpenRecordsIfItMayLeadOrTheElectionsWereClean() {
         for (var assignment :
                 List.of(following().isr(1, 2), following().elr(1), following().lastUnclean(CLEAN))) {
-            assertThat(replica(6, open(5)).assign(assignment))
-                    .hasAtLeastOneElementOfType(Effect.SendFetch.class)
-                    .doesNotHaveAnyElementsOfTypes(Effect.TruncateLog.class);
+            assertThat(asksForProducers(replica(6, open(5)).assign(assignment))).isFalse();
         }
     }
 
@@ -126,9 +152,18 @@ class LostMarkerTest {
         epochs.assign(1, 0);
         ReplicaFixture follower = ReplicaFixture.over(new RecoveredLog(0, 6, 6, 0, epochs, open(5)));
 
-        assertThat(follower.assign(following().lastUnclean(1)))
-                .hasAtLeastOneElementOfType(Effect.SendFetch.class)
-                .doesNotHaveAnyElementsOfTypes(Effect.TruncateLog.class);
+        assertThat(asksForProducers(follower.assign(following().lastUnclean(1))))
+                .isFalse();
+    }
+
+    @Test
+    void aLeaderSendsItsProducersOnlyToAFollowerWhoseLogAgrees() {
+        ReplicaFixture leader = leader(3);
+
+        assertThat(leader.fetch(leader.fetchOf(2, 1).epochs(3, 1).wantingProducers()))
+                .containsExactly(new Effect.AnswerOutOfRange(200, 3, 1, 0, 1, true));
+        assertThat(leader.fetch(leader.fetchOf(2, 1).epochs(3, 2).wantingProducers()))
+                .containsExactly(new Effect.AnswerDiverging(200, 3, 1, 1));
     }
 
     @Test

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.replication;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Compares a follower's open transactions with the leader's after an unclean election. The leader may have compacted or
+ * trimmed a transaction's records and then lost its marker, so that no marker would ever end it here.
+ *
+ * <p>While the check is required, fetches only request the leader's producer state. The leader does not count them, so
+ * the follower cannot join the ISR with records that it is about to drop.
+ */
+final class OpenTransactionCheck {
+    private final int brokerId;
+    private final ReplicaLog log;
+    private boolean isRequired;
+
+    OpenTransactionCheck(int brokerId, ReplicaLog log) {
+        this.brokerId = brokerId;
+        this.log = log;
+    }
+
+    /** Must precede the first fetch from a new log end. A replica that may be elected keeps its log. */
+    void requireIfNeeded(PartitionAssignment assignment, boolean afterUncleanElection) {
+        isRequired = afterUncleanElection
+                && log.lastEpoch().orElse(-1) < assignment.lastUncleanLeaderEpoch()
+                && !assignment.isr().contains(brokerId)
+                && !assignment.elr().contains(brokerId)
+                && !log.transactions().open().isEmpty();
+    }
+
+    boolean isRequired() {
+        return isRequired;
+    }
+
+    /** Whether the response has the producer state at this log's end. One at the leader's log start resets the log. */
+    boolean isAnsweredBy(FetchReply reply) {
+        return isRequired
+                && reply.logStartOffset() < log.logEndOffset()
+                && new FetchReply.Diverging(FetchReply.Diverging.UNKNOWN, log.logEndOffset()).equals(reply.diverging());
+    }
+
+    /** Returns whether the leader has the same transactions open. If not, it truncates the log to fetch them again. */
+    boolean compare(List<ProducerStates.Snapshot> producers, PartitionAssignment assignment, Effects out) {
+        isRequired = false;
+        Map<Long, Long> openAtLeader = producers.stream()
+                .collect(Collectors.toMap(ProducerStates.Snapshot::producerId, producer -> producer.transaction()
+                        .openOffset()));
+        List<OpenTransaction> open = log.transactions().open();
+        if (open.stream().allMatch(each -> openAtLeader.getOrDefault(each.producerId(), -1L) == each.firstOffset())) {
+            return true;
+        }
+        // A truncation can reopen other transactions whose records are compacted.
+        // An empty log has no epoch to compare with the leader's, so it must not keep its start offset.
+        long first = open.get(0).firstOffset();
+        long cut = assignment.isCompacted() || first <= log.logStartOffset() ? 0 : first;
+        out.emit(new Effect.Announce("copies the log again from offset " + cut + ": the leader of epoch "
+                + assignment.leaderEpoch() + " does not know a transaction that is open here"));
+        if (cut == 0) {
+            log.restart(0, null, out);
+        } else {
+            log.truncate(cut, assignment.leaderEpoch(), true, out);
+        }
+        return false;
+    }
+}
