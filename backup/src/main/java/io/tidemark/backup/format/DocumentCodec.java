@@ -10,6 +10,7 @@ import com.google.gson.TypeAdapter;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonWriter;
 import io.tidemark.backup.catalog.Chunk;
+import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.Window;
 import java.io.BufferedWriter;
 import java.io.ByteArrayInputStream;
@@ -23,6 +24,7 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 
 /** Encodes commits, checkpoints and indexes: JSON, then zstd, then encryption, in a checksummed frame. Thread-safe. */
 public final class DocumentCodec {
@@ -51,12 +53,24 @@ public final class DocumentCodec {
         }
         ByteArrayOutputStream payload = new ByteArrayOutputStream();
         encryption.encrypt(key, packed.toByteArray(), packed.size(), payload);
-        return Frame.wrap(encryption.qualify(key), payload.toByteArray());
+        return Frame.wrap(encryption.qualify(key), versionOf(document), payload.toByteArray());
+    }
+
+    private static int versionOf(Object document) {
+        List<Timeline> timelines = List.of();
+        if (document instanceof RepositoryState state) {
+            timelines = state.timelines();
+        } else if (document instanceof Commit commit && commit.change().append() != null) {
+            timelines = commit.change().append().timelines();
+        }
+        return timelines.stream().anyMatch(Timeline::hasTransactions)
+                ? Frame.TRANSACTIONS_VERSION
+                : Frame.FIRST_VERSION;
     }
 
     /** Throws an {@link IOException} with the reason if the object is corrupt. */
     public <T> T decode(String key, byte[] object, Class<T> type) throws IOException {
-        byte[] payload = Frame.unwrap(encryption.qualify(key), object);
+        byte[] payload = Frame.unwrap(encryption.qualify(key), Frame.TRANSACTIONS_VERSION, object);
         InputStream packed = new ByteArrayInputStream(encryption.decrypt(key, payload, 0, payload.length));
         try (Reader json = new InputStreamReader(new ZstdInputStreamNoFinalizer(packed), StandardCharsets.UTF_8)) {
             return GSON.fromJson(json, type);

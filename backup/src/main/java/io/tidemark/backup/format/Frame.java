@@ -10,7 +10,11 @@ import java.util.Arrays;
 
 /** The magic number, format version and checksum around every object except packs. */
 final class Frame {
-    private static final int VERSION = 1;
+    static final int FIRST_VERSION = 1;
+
+    /** Adds what timelines record about transactions. An older release would drop that, and then tear them. */
+    static final int TRANSACTIONS_VERSION = 2;
+
     private static final int MAGIC = 0x544d424b; // "TMBK"
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
 
@@ -20,23 +24,23 @@ final class Frame {
         return object.length >= Integer.BYTES && ByteBuffer.wrap(object).getInt() == MAGIC;
     }
 
-    static byte[] wrap(String name, byte[] payload) {
+    static byte[] wrap(String name, int version, byte[] payload) {
         byte[] object = new byte[HEADER_BYTES + payload.length + Sha256.BYTES];
-        ByteBuffer.wrap(object).putInt(MAGIC).putInt(VERSION).put(payload).put(checksum(name, object));
+        ByteBuffer.wrap(object).putInt(MAGIC).putInt(version).put(payload).put(checksum(name, object));
         return object;
     }
 
-    static byte[] unwrap(String name, byte[] object) throws IOException {
+    static byte[] unwrap(String name, int newestVersion, byte[] object) throws IOException {
         int end = object.length - Sha256.BYTES;
         if (end < HEADER_BYTES || !Arrays.equals(checksum(name, object), 0, Sha256.BYTES, object, end, object.length)) {
             throw new IOException("checksum mismatch");
         }
         int version = ByteBuffer.wrap(object).getInt(Integer.BYTES);
-        if (version != VERSION) {
+        if (version < FIRST_VERSION || version > newestVersion) {
             throw new BackupException(
                     BackupException.Kind.NEWER_FORMAT,
-                    "The repository uses format version " + version + ", but this release supports only version "
-                            + VERSION + ". Upgrade Tidemark.");
+                    "The repository uses format version " + version + ", but this release supports only up to version "
+                            + newestVersion + ". Upgrade Tidemark.");
         }
         return Arrays.copyOfRange(object, HEADER_BYTES, end);
     }

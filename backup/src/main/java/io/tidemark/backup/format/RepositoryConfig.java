@@ -70,7 +70,7 @@ public record RepositoryConfig(
             return Optional.empty();
         }
         try {
-            String json = new String(Frame.unwrap(Layout.CONFIG, object), StandardCharsets.UTF_8);
+            String json = new String(Frame.unwrap(Layout.CONFIG, Frame.FIRST_VERSION, object), StandardCharsets.UTF_8);
             return Optional.ofNullable(new Gson().fromJson(json, RepositoryConfig.class));
         } catch (JsonParseException e) {
             throw new IOException("malformed JSON", e);
@@ -78,7 +78,8 @@ public record RepositoryConfig(
     }
 
     public byte[] encode() {
-        return Frame.wrap(Layout.CONFIG, new Gson().toJson(this).getBytes(StandardCharsets.UTF_8));
+        return Frame.wrap(
+                Layout.CONFIG, Frame.FIRST_VERSION, new Gson().toJson(this).getBytes(StandardCharsets.UTF_8));
     }
 
     /** Checks the passphrase. One that is not needed is an error too, since its owner expects encryption. */
