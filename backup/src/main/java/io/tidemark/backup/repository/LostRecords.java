@@ -44,7 +44,7 @@ final class LostRecords implements Coverage.Losses {
                         endOffset,
                         new Window(
                                 first == null
-                                        ? firstArrivalMs(timeline, startOffset, notBeforeMs)
+                                        ? firstEffectMs(timeline, startOffset, notBeforeMs)
                                         : first.affected().firstMs(),
                                 FOREVER_MS),
                         true));
@@ -73,11 +73,13 @@ final class LostRecords implements Coverage.Losses {
         lostChunkEnds.put(chunk.timelineId(), chunk.endOffset());
     }
 
-    private long firstArrivalMs(Timeline timeline, long offset, long notBeforeMs) {
+    /** A transaction's record takes effect at its commit time, which can precede its arrival. */
+    private long firstEffectMs(Timeline timeline, long offset, long notBeforeMs) {
         Chunk chunk = firstLostChunks.get(timeline.id());
-        return chunk != null && chunk.startOffset() <= offset
+        long arrivalMs = chunk != null && chunk.startOffset() <= offset
                 ? Math.max(notBeforeMs, chunk.arrival().firstMs())
                 : notBeforeMs;
+        return Math.max(0, arrivalMs - timeline.latenessMs());
     }
 
     void onLostIndex() {
