@@ -39,6 +39,7 @@ public final class Capture {
     private final Map<UUID, List<PartitionCapture>> active = new LinkedHashMap<>();
     private Catalog catalog;
     private long listedMs;
+    private boolean groupsAreHidden;
 
     /** Receives the results. */
     public interface Output {
@@ -57,6 +58,12 @@ public final class Capture {
         this.pending = new PendingChanges(state.nextTimelineId());
         this.catalog = state.toCatalog();
         this.listedMs = state.listedMs();
+        pending.restorableMs = catalog.lastRestorableMs().orElse(-1);
+    }
+
+    /** The backup may not read the group offsets, so transactions are stored without theirs. */
+    public void onGroupsHidden() {
+        groupsAreHidden = true;
     }
 
     /** The committed catalog. */
@@ -98,9 +105,10 @@ public final class Capture {
                 track(topic, seenMs);
             }
         });
-        pending.leavesOutTopics = listing.values().stream()
-                .map(TopicSettings::name)
-                .anyMatch(name -> !filter.test(name) && !DrillTopics.isDrillTopic(name));
+        pending.leavesOutTopics = groupsAreHidden
+                || listing.values().stream()
+                        .map(TopicSettings::name)
+                        .anyMatch(name -> !filter.test(name) && !DrillTopics.isDrillTopic(name));
         listedMs = Math.max(listedMs, during.firstMs());
     }
 
@@ -126,6 +134,7 @@ public final class Capture {
     public void onCommitted(RepositoryState state) {
         catalog = state.toCatalog();
         pending.clear();
+        pending.restorableMs = catalog.lastRestorableMs().orElse(-1);
     }
 
     private TopicHistory updated(TopicHistory known, @Nullable TopicSettings listed, long seenMs) {

@@ -36,11 +36,15 @@ public final class PartitionCapture {
     /** Until when the previous timeline had its source, while this one waits for its first later record; otherwise -1. */
     private long lostAfterMs = -1;
 
+    /** The repository's restorable point when the source last confirmed this timeline. */
+    private long sharedUntilMs;
+
     PartitionCapture(TopicHistory topic, Timeline timeline, PendingChanges pending, Capture.Output output) {
         this.topic = topic;
         this.timeline = timeline;
         this.pending = pending;
         this.output = output;
+        this.sharedUntilMs = pending.restorableMs;
         history.resumeAfter(TimelineDraft.lastBatch(timeline));
     }
 
@@ -170,6 +174,11 @@ public final class PartitionCapture {
         BatchMark last = history.last();
         long lastSeenMs =
                 last == null || last.arrivalMs() < 0 ? -1 : Math.max(last.arrivalMs(), timeline.completeUntilMs());
+        if (timeline.hasTransactions()) {
+            TimelineDraft lost = new TimelineDraft(timeline);
+            lost.noteFork(sharedUntilMs);
+            pending.put(lost.toTimeline());
+        }
         startTimeline(nowMs, 0, nowMs, 0);
         lostAfterMs = lastSeenMs;
     }
@@ -232,6 +241,7 @@ public final class PartitionCapture {
         }
         draft.closeGapSeenAt(compactionSeenMs);
         timeline = pending.put(draft.toTimeline());
+        sharedUntilMs = pending.restorableMs;
         history.resumeAfter(timeline.resume().lastBatch());
         timeline.gaps().stream()
                 .filter(gap -> !GapList.isOpen(gap))

@@ -16,8 +16,11 @@ final class PendingChanges {
     final SortedMap<Integer, Timeline> timelines = new TreeMap<>();
     final List<Index.LogStart> logStarts = new ArrayList<>();
 
-    /** Whether the filter left out a topic of the last listing. */
+    /** Whether the filter left out a topic of the last listing, or the group offsets are hidden. */
     boolean leavesOutTopics;
+
+    /** The last restorable point of the committed catalog, or -1. */
+    long restorableMs = -1;
 
     private int nextTimelineId;
     private long lastEventMs;

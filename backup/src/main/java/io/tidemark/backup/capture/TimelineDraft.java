@@ -43,6 +43,7 @@ final class TimelineDraft {
     private final OffsetsLog offsets;
     private final List<Window> misdated;
     private boolean filtered;
+    private @Nullable Long forkedAfterMs;
 
     /** Negative while no transaction has been seen. */
     private long latenessMs;
@@ -65,6 +66,7 @@ final class TimelineDraft {
         offsets = new OffsetsLog(seen == null ? Collections.emptyMap() : seen.pendingOffsets());
         misdated = new ArrayList<>(seen == null ? List.of() : seen.misdated());
         filtered = seen != null && seen.filtered();
+        forkedAfterMs = seen == null ? null : seen.forkedAfterMs();
         latenessMs = seen == null ? -1 : seen.latenessMs();
     }
 
@@ -181,6 +183,11 @@ final class TimelineDraft {
         filtered |= leavesOutTopics && latenessMs >= 0;
     }
 
+    /** The source has lost this history, from which all partitions had been read until the time. */
+    void noteFork(long sharedUntilMs) {
+        forkedAfterMs = sharedUntilMs;
+    }
+
     private void noteCommit(long commitMs, long arrivalMs) {
         if (commitMs > 0) {
             latenessMs = Math.max(latenessMs, Math.max(0, arrivalMs - commitMs));
@@ -231,7 +238,8 @@ final class TimelineDraft {
                 lastBatch,
                 latenessMs < 0
                         ? null
-                        : new Timeline.Transactions(latenessMs, offsets.pending(), List.copyOf(misdated), filtered));
+                        : new Timeline.Transactions(
+                                latenessMs, offsets.pending(), List.copyOf(misdated), filtered, forkedAfterMs));
         return new Timeline(
                 origin.id(),
                 origin.topicId(),

@@ -98,6 +98,9 @@ public final class Backup implements AutoCloseable {
                 options,
                 stop,
                 this::publish)) {
+            if (hidesGroups) {
+                loop.onGroupsHidden();
+            }
             if (continuously) {
                 loop.follow();
             } else {

@@ -61,6 +61,10 @@ final class BackupLoop implements AutoCloseable {
         this.queue = new ReadQueue(source, new ReadThrottle(options.bytesPerSecond, progressedMs));
     }
 
+    void onGroupsHidden() {
+        capture.onGroupsHidden();
+    }
+
     void runOnce() {
         listAndCommit();
         boolean complete = reach(source.nowMs());

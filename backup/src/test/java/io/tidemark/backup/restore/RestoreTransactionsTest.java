@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.backup.format.Layout;
+import io.tidemark.backup.model.Stored;
+import io.tidemark.backup.repository.Repair;
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.run.BackupOptions;
 import io.tidemark.backup.source.TopicIds;
@@ -28,6 +31,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A restore has exactly the transactions that had committed by its time, in all partitions and in the group offsets. */
@@ -242,6 +246,135 @@ class RestoreTransactionsTest {
         source.shiftClock(120_000);
         source.backUp();
         assertThat(warnings(RestoreOptions.defaults())).as("after a failover").isEmpty();
+    }
+
+    @Test
+    void thePlanSaysThatAnInputsOffsetsAreRestoredWithoutTheirOutput() {
+        writePlain(0);
+        credits.write(0, 1);
+        ByteBuffer output = credits.logs.get(0).batches.get(0).batch();
+        commit(new Open(1, List.of(output)), source.nowMs());
+        commitOffset(1, source.nowMs());
+        source.backUp();
+
+        assertThat(warnings(RestoreOptions.defaults())).isEmpty();
+        assertThat(warnings(RestoreOptions.defaults().withTopics(Pattern.compile("debits"))))
+                .singleElement()
+                .asString()
+                .contains("also write to credits");
+    }
+
+    @Test
+    void thePlanSaysThatTheBackupCouldNotReadTheGroupOffsets() {
+        source.hidesGroups = true;
+        commit(begin(1), source.nowMs());
+        source.backUp();
+
+        assertThat(warnings(RestoreOptions.defaults()))
+                .singleElement()
+                .asString()
+                .contains("restored in part", "permissions");
+    }
+
+    @Test
+    void warningsAboutManyTopicsDoNotHideTheOneAboutTransactions() {
+        commit(begin(1), source.nowMs());
+        long timeMs = source.backUp();
+        source.shiftClock(1_000);
+        source.backUp();
+        IntStream.range(0, 60).forEach(number -> source.create("later" + number, 1));
+        source.backUp();
+
+        assertThat(warnings(RestoreOptions.defaults().withTime(timeMs).withTopics(Pattern.compile("debits|later.*"))))
+                .anyMatch(line -> line.contains("more are not shown"))
+                .anyMatch(line -> line.contains("also write to credits"));
+    }
+
+    @Test
+    void aRestoreReportsATransactionThatTheBackupHadInPartWhenTheClusterLostIt() {
+        commit(begin(1), source.nowMs());
+        long beforeMs = source.backUp();
+        Open lost = begin(2);
+        long commitMs = source.nowMs();
+        commit(lost, commitMs);
+        credits.failingReads = Integer.MAX_VALUE;
+        assertThatThrownBy(() -> source.backUp(BackupOptions.defaults().withTimeout(Duration.ofMillis(50))))
+                .hasMessageContaining("made no progress");
+        credits.failingReads = 0;
+        debits.truncate();
+        credits.truncate();
+        source.backUp();
+
+        assertThat(omissions(RestoreOptions.defaults().withTime(commitMs)))
+                .singleElement()
+                .asString()
+                .contains("debits-0", "lost later");
+        assertThat(omissions(RestoreOptions.defaults().withTime(beforeMs))).isEmpty();
+        assertThat(omissions(RestoreOptions.defaults())).isEmpty();
+    }
+
+    @Test
+    void afterARepairTheDefaultTimePrecedesTheCommitOfALostOffset() {
+        commit(begin(1), source.nowMs());
+        long keptMs = source.backUp();
+        Open second = begin(2);
+        long commitMs = source.nowMs();
+        commit(second, commitMs);
+        setPending(true);
+        assertThatThrownBy(() -> source.backUp(BackupOptions.defaults().withTimeout(Duration.ofMillis(50))))
+                .hasMessageContaining("made no progress");
+        List<String> earlierPacks = Stored.keys(source.store, Layout.PACKS);
+        commitOffset(1, commitMs);
+        setPending(false);
+        source.backUp();
+        Stored.keys(source.store, Layout.PACKS).stream()
+                .filter(key -> !earlierPacks.contains(key))
+                .forEach(source.store::delete);
+
+        Repair.run(source.store, null);
+
+        assertThat(source.repository().catalog().lastRestorableMs().orElseThrow())
+                .isBetween(keptMs, commitMs - 1);
+        assertThat(keys(restore(RestoreOptions.defaults()))).containsExactlyInAnyOrder("debits1", "credits1");
+    }
+
+    @Test
+    void aRestoreReportsASnapshotsOffsetThatCommittedAfterItsTime() {
+        source.backUp();
+        source.shiftClock(3_600_000);
+        long commitMs = source.nowMs() + 10_000;
+        commit(begin(1), commitMs);
+        commitOffset(1, commitMs);
+        source.backUp();
+        source.shiftClock(20_000);
+        source.backUp();
+
+        assertThat(omissions(RestoreOptions.defaults().withTime(commitMs - 1)))
+                .singleElement()
+                .asString()
+                .contains("would skip input");
+        assertThat(omissions(RestoreOptions.defaults().withTime(commitMs))).isEmpty();
+    }
+
+    /** Release 0.2.0 reads only version 1. Its prune would rewrite the catalog without the transactions. */
+    @Test
+    void theJournalHasFormatVersion2OnceItDescribesTransactions() {
+        writePlain(0);
+        source.backUp();
+        assertThat(formatVersions(Layout.COMMITS)).containsOnly(1);
+        assertThat(formatVersions(Layout.CHECKPOINTS)).containsOnly(1);
+
+        commit(begin(1), source.nowMs());
+        source.backUp();
+        assertThat(formatVersions(Layout.COMMITS)).contains(2);
+        assertThat(formatVersions(Layout.CHECKPOINTS)).endsWith(2);
+    }
+
+    private List<Integer> formatVersions(String prefix) {
+        return Stored.keys(source.store, prefix).stream()
+                .sorted()
+                .map(key -> ByteBuffer.wrap(source.store.get(key)).getInt(Integer.BYTES))
+                .toList();
     }
 
     private List<String> omissions(RestoreOptions options) {

@@ -36,6 +36,7 @@ final class SourceModel implements BackupSource {
     final MemoryStore store = new MemoryStore();
     private final Map<UUID, Topic> topics = new LinkedHashMap<>();
     private final Random random;
+    boolean hidesGroups;
     private long clockMs = 1_800_000_000_000L;
 
     /** What clients can see of a topic. Group offsets are keyed by "group/partition". */
@@ -205,6 +206,11 @@ final class SourceModel implements BackupSource {
     }
 
     @Override
+    public boolean isHidden(String topic) {
+        return hidesGroups && topic.equals(TopicSettings.GROUP_OFFSETS);
+    }
+
+    @Override
     public String clusterId() {
         return "source";
     }
@@ -228,6 +234,7 @@ final class SourceModel implements BackupSource {
                         null,
                         null,
                         topic.truncatedMs)));
+        settings.values().removeIf(topic -> isHidden(topic.name()));
         return settings;
     }
 

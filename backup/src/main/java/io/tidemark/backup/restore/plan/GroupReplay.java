@@ -42,6 +42,7 @@ final class GroupReplay {
     private final String groupPrefix;
     private long bytes;
     private long lastMirroredMs;
+    private long lastTransactionMs;
 
     GroupReplay(List<TopicPlan> restored, String groupPrefix) {
         restored.forEach(topic -> topics.put(TopicIds.bytes(topic.sourceId()), topic));
@@ -131,6 +132,11 @@ final class GroupReplay {
         return lastMirroredMs;
     }
 
+    /** The latest commit time of a transaction among the replayed offsets; 0 if there is none. */
+    long lastTransactionMs() {
+        return lastTransactionMs;
+    }
+
     private void apply(TopicPlan topic, GroupOffsetKey key, @Nullable GroupOffsetValue value) {
         String group = TopicNames.prefixed(groupPrefix, key.getGroupId());
         TopicPartition partition = new TopicPartition(topic.destination().name(), key.getPartition());
@@ -146,6 +152,7 @@ final class GroupReplay {
                     topic.partitions().get(key.getPartition()).endOffset());
             offsets.put(partition, new OffsetAndMetadata(offset, OptionalInt.empty(), value.getMetadata()));
             bytes += ENTRY_BYTES + value.getMetadata().length();
+            lastTransactionMs = Math.max(lastTransactionMs, value.getTransactionCommitMs());
             if (value.getLeaderEpoch() == MIRRORED) {
                 lastMirroredMs = Math.max(lastMirroredMs, value.getCommitTimestampMs());
             }

@@ -13,6 +13,7 @@ final class PlanFindings {
     private final Lines problems = new Lines();
     private final Lines warnings = new Lines();
     private final Lines omissions = new Lines();
+    private final List<String> caveats = new ArrayList<>();
 
     PlanFindings(RestoreOptions options) {
         this.allowsGaps = options.has(RestoreOptions.Flag.ALLOW_GAPS);
@@ -24,6 +25,11 @@ final class PlanFindings {
 
     void warning(String text) {
         warnings.add(text);
+    }
+
+    /** A warning about the restore as a whole, which those about single topics must not displace. There are few. */
+    void caveat(String text) {
+        caveats.add(text);
     }
 
     /** Something that was asked for, and that the restore leaves out or cannot establish. */
@@ -46,7 +52,7 @@ final class PlanFindings {
     }
 
     List<String> warnings() {
-        return warnings.toList();
+        return Stream.concat(warnings.toList().stream(), caveats.stream()).toList();
     }
 
     List<String> omissions() {

@@ -70,8 +70,6 @@ public final class RestorePlanner {
         BackupContents selected = select(all, timeMs, snapshot);
         Map<Integer, LogRange> ranges = new RangeScan(selected, options, findings, timeMs).run(all);
 
-        TransactionEdges edges = new TransactionEdges(backup.catalog(), options, findings);
-        edges.check(sources, timeMs);
         Placement placement = new Placement(target, options, findings);
         List<TopicPlan> topics = new ArrayList<>();
         for (Source source : sources) {
@@ -91,7 +89,7 @@ public final class RestorePlanner {
         GroupReplay replay = new GroupReplay(pending, options.scratchPrefix());
         SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = replay.run(
                 selected, snapshot, groupLog.map(log -> rangesOf(log, ranges)).orElse(List.of()));
-        edges.checkMirroredOffsets(sources, timeMs - replay.lastMirroredMs());
+        checkTransactions(sources, groupLog, replay, timeMs);
         groups.keySet().stream()
                 .filter(target.activeGroups()::contains)
                 .forEach(group -> findings.problem("Group " + group
@@ -103,6 +101,18 @@ public final class RestorePlanner {
                 findings.problems(),
                 findings.warnings(),
                 findings.omissions());
+    }
+
+    private void checkTransactions(List<Source> sources, Optional<Source> groupLog, GroupReplay replay, long timeMs) {
+        TransactionEdges edges = new TransactionEdges(backup.catalog(), options, findings);
+        edges.checkSnapshot(replay.lastTransactionMs(), timeMs);
+        edges.check(
+                sources,
+                groupLog.filter(log -> replay.lastTransactionMs() > 0)
+                        .map(Source::timelines)
+                        .orElse(List.of()),
+                timeMs);
+        edges.checkMirroredOffsets(sources, timeMs - replay.lastMirroredMs());
     }
 
     /** By another broker's clock, an offset can have committed after it arrived. */

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Warns where a restore can keep one part of a transaction without another. */
 record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings findings) {
@@ -22,14 +23,15 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
     /** A running mirror commits each offset again twice in this time. */
     private static final long MIRRORING_MS = 60_000;
 
-    void check(List<Source> sources, long timeMs) {
+    /** Takes the timelines of the group offsets if a transaction has committed one that is restored, and otherwise none. */
+    void check(List<Source> sources, List<Timeline> offsetLogs, long timeMs) {
         // A mirror of Kafka has no commit times, so this comes first.
         if (sources.stream().anyMatch(source -> source.settings().mirror() != null)) {
-            findings.warning("The backed-up cluster was a mirror at that time. Records that its link had not copied, as"
+            findings.caveat("The backed-up cluster was a mirror at that time. Records that its link had not copied, as"
                     + " during a pause or an outage, are missing, so transactions may be restored in part.");
         }
-        List<Timeline> timelines = sources.stream()
-                .flatMap(source -> source.timelines().stream())
+        List<Timeline> timelines = Stream.concat(
+                        sources.stream().flatMap(source -> source.timelines().stream()), offsetLogs.stream())
                 .filter(Timeline::hasTransactions)
                 .toList();
         if (timelines.isEmpty()) {
@@ -39,23 +41,27 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
         if (timelines.stream()
                 .anyMatch(timeline ->
                         Objects.requireNonNull(timeline.resume().transactions()).filtered())) {
-            findings.warning(TORN + "the backup's topic filter left out topics to which they may also have written.");
+            findings.caveat(TORN
+                    + "the backup's topic filter or permissions left out topics to which they may also have written.");
         }
         timelines.forEach(timeline -> checkCommitTimes(timeline, timeMs));
+        timelines.forEach(timeline -> checkFork(timeline, timeMs));
         if (options.byRecordTime() || !options.endOffsets().isEmpty()) {
-            findings.warning(TORN + (options.byRecordTime() ? "--by record-time" : "--to-offset")
+            findings.caveat(TORN + (options.byRecordTime() ? "--by record-time" : "--to-offset")
                     + " selects single records. Use only --to-time to keep them whole.");
         }
         if (!findings.omissions().isEmpty()) {
-            findings.warning(TORN + "this restore leaves something out.");
+            findings.caveat(TORN + "this restore leaves something out.");
         }
+        // Group offsets always arrive after their commit.
         timelines.stream()
+                .filter(timeline -> !offsetLogs.contains(timeline))
                 .filter(timeline ->
                         timeMs + timeline.latenessMs() > timeline.completeUntilMs() + CommitTimes.CLOCK_ERROR_MS
                                 && timeline.latenessMs() > CommitTimes.CLOCK_ERROR_MS)
                 .findFirst()
                 .ifPresent(
-                        timeline -> findings.warning(
+                        timeline -> findings.caveat(
                                 TORN + "records of " + catalog.nameOf(timeline) + " have arrived up to "
                                         + timeline.latenessMs()
                                         + " ms after their commit, as when the brokers' clocks differ. Choose a time that much earlier."));
@@ -67,7 +73,7 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
                 && sources.stream()
                         .flatMap(source -> source.timelines().stream())
                         .anyMatch(Timeline::hasTransactions)) {
-            findings.warning(
+            findings.caveat(
                     "Applications can repeat the input of their last transactions: the backed-up cluster was a"
                             + " mirror, whose group offsets lag behind its records. A backup of its source restores them exactly.");
         }
@@ -85,6 +91,27 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
         }
     }
 
+    private void checkFork(Timeline timeline, long timeMs) {
+        Long sharedUntilMs =
+                Objects.requireNonNull(timeline.resume().transactions()).forkedAfterMs();
+        if (sharedUntilMs != null && timeMs > sharedUntilMs) {
+            findings.omission("Partition " + catalog.nameOf(timeline)
+                    + " has records that the cluster lost later, and the backup may lack their transactions' other partitions."
+                    + (sharedUntilMs < 0
+                            ? ""
+                            : " The last time without this risk is " + Times.format(sharedUntilMs) + "."));
+        }
+    }
+
+    /** A snapshot has only each group's last offset, so one that committed after the restore's time cannot be undone. */
+    void checkSnapshot(long lastCommitMs, long timeMs) {
+        if (lastCommitMs > timeMs) {
+            findings.omission("A group's offset belongs to a transaction that committed while a clock was ahead, so its"
+                    + " application would skip input. To include the transaction, pass --to-time "
+                    + Times.format(lastCommitMs) + ".");
+        }
+    }
+
     private void checkOtherTopics(List<Source> sources, long timeMs) {
         Set<UUID> restored = sources.stream().map(Source::id).collect(Collectors.toSet());
         List<String> others = new ArrayList<>();
@@ -97,7 +124,7 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
             }
         });
         if (!others.isEmpty()) {
-            findings.warning(TORN + "transactions also write to " + others.get(0)
+            findings.caveat(TORN + "transactions also write to " + others.get(0)
                     + (others.size() > 1 ? " and " + (others.size() - 1) + " more topics" : "")
                     + ", which this restore leaves out.");
         }
