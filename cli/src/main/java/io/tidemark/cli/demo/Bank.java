@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -47,26 +49,30 @@ record Bank(Clients clients, ClientConfig config, String prefix) {
     /**
      * What a {@code read_committed} consumer finds.
      *
-     * @param payments booked with exactly one debit and one credit
+     * @param payments booked with exactly the debit and the credit of their order
      * @param broken booked in any other way
      * @param skipped before the group's offsets, and not booked
      * @param ahead booked, although the group would read them again
+     * @param lost acknowledged in time, and not booked
+     * @param late booked, although their commit began after the time of a restore
      */
-    record Audit(long total, long payments, long broken, long skipped, long ahead) {
+    record Audit(long total, long payments, long broken, long skipped, long ahead, long lost, long late) {
         boolean isBalanced() {
-            return total == TOTAL && broken == 0 && skipped == 0 && ahead == 0;
+            return total == TOTAL && broken == 0 && skipped == 0 && ahead == 0 && lost == 0 && late == 0;
         }
 
         String line() {
             return String.format(
                     Locale.ROOT,
-                    "the balances add up to %,d of %,d; %,d payments booked once, %d torn or repeated, %d skipped, %d ahead of the group",
+                    "the balances add up to %,d of %,d; %,d payments booked once, %d torn or repeated, %d skipped, %d ahead of the group, %d lost, %d too late",
                     total,
                     TOTAL,
                     payments,
                     broken,
                     skipped,
-                    ahead);
+                    ahead,
+                    lost,
+                    late);
         }
     }
 
@@ -104,41 +110,62 @@ record Bank(Clients clients, ClientConfig config, String prefix) {
 
     /** The debit and the credit of an order. */
     List<ProducerRecord> bookings(ConsumerRecord order) {
-        long[] fields = fields(order);
-        long payment = order.offset() * TELLERS + order.partition();
-        return List.of(booking(payment, fields[0], -fields[2]), booking(payment, fields[1], fields[2]));
+        return Booking.of(order).stream()
+                .map(booking -> record(
+                        ledger(),
+                        (int) (booking.account % DemoPlan.PARTITION_COUNT),
+                        booking.payment + " " + booking.account + " " + booking.change))
+                .toList();
     }
 
-    /** Reads the ledger and the group's offsets, while no teller runs. */
-    Audit audit() {
-        Map<Long, List<Long>> changes = new HashMap<>();
+    private record Booking(long payment, long account, long change) {
+        static List<Booking> of(ConsumerRecord order) {
+            long[] fields = fields(order);
+            long payment = order.offset() * TELLERS + order.partition();
+            return List.of(new Booking(payment, fields[0], -fields[2]), new Booking(payment, fields[1], fields[2]));
+        }
+    }
+
+    /** Compares the ledger with the orders, the group's offsets and the expected number of payments, while no teller runs. */
+    Audit audit(long paymentsMin, long paymentsMax) {
+        Map<Long, List<Booking>> booked = new HashMap<>();
+        Set<Long> whole = new HashSet<>();
         long[] positions = new long[TELLERS];
         try (GroupConsumer consumer = clients.groupConsumer(groupConfig())) {
+            read(consumer, ledger(), record -> {
+                long[] fields = fields(record);
+                booked.computeIfAbsent(fields[0], absent -> new ArrayList<>())
+                        .add(new Booking(fields[0], fields[1], fields[2]));
+            });
+            read(consumer, payments(), order -> {
+                List<Booking> expected = Booking.of(order);
+                List<Booking> found = booked.getOrDefault(expected.get(0).payment, List.of());
+                if (found.size() == expected.size() && found.containsAll(expected)) {
+                    whole.add(expected.get(0).payment);
+                }
+            });
             consumer.committed(consumer.partitionsFor(payments()))
                     .forEach((partition, offset) -> positions[partition.partition()] = offset.offset());
-            readLedger(consumer).forEach(fields -> changes.computeIfAbsent(fields[0], absent -> new ArrayList<>())
-                    .add(fields[2]));
         }
-        long whole = changes.values().stream()
-                .filter(both -> both.size() == 2 && both.get(0) + both.get(1) == 0)
-                .count();
-        long ahead = changes.keySet().stream()
+        long ahead = booked.keySet().stream()
                 .filter(payment -> payment / TELLERS >= positions[(int) (payment % TELLERS)])
                 .count();
         return new Audit(
                 TOTAL
-                        + changes.values().stream()
+                        + booked.values().stream()
                                 .flatMap(List::stream)
-                                .mapToLong(Long::longValue)
+                                .mapToLong(Booking::change)
                                 .sum(),
-                whole,
-                changes.size() - whole,
-                LongStream.of(positions).sum() - (changes.size() - ahead),
-                ahead);
+                whole.size(),
+                booked.size() - whole.size(),
+                LongStream.of(positions).sum() - (booked.size() - ahead),
+                ahead,
+                Math.max(0, paymentsMin - booked.size()),
+                Math.max(0, booked.size() - paymentsMax));
     }
 
-    private List<long[]> readLedger(Consumer consumer) {
-        List<TopicPartition> partitions = consumer.partitionsFor(ledger());
+    private void read(Consumer consumer, String topic, java.util.function.Consumer<ConsumerRecord> action) {
+        List<TopicPartition> partitions = consumer.partitionsFor(topic);
         consumer.assign(partitions);
         consumer.seekToBeginning(partitions);
         Map<TopicPartition, Long> ends;
@@ -146,19 +173,13 @@ record Bank(Clients clients, ClientConfig config, String prefix) {
         try (Consumer uncommitted = clients.consumer(config.with("isolation.level", "read_uncommitted"))) {
             ends = uncommitted.endOffsets(partitions);
         }
-        List<long[]> bookings = new ArrayList<>();
         long deadlineMs = MonotonicClock.nowMs() + READ_LIMIT_MS;
         while (ends.entrySet().stream().anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {
             if (MonotonicClock.nowMs() > deadlineMs) {
-                throw CommandException.failed("timed out reading " + ledger());
+                throw CommandException.failed("timed out reading " + topic);
             }
-            consumer.poll(POLL).forEach(record -> bookings.add(fields(record)));
+            consumer.poll(POLL).forEach(action);
         }
-        return bookings;
-    }
-
-    private ProducerRecord booking(long payment, long account, long change) {
-        return record(ledger(), (int) (account % DemoPlan.PARTITION_COUNT), payment + " " + account + " " + change);
     }
 
     private static ProducerRecord record(String topic, int partition, String value) {

@@ -44,6 +44,9 @@ final class BankDemo {
     /** {@code audits} are in the order of the failures. */
     record Report(boolean proven, String restoredTo, Map<String, Bank.Audit> audits) {}
 
+    /** A time, and the bounds on the number of payments that had committed by then. */
+    private record Point(long timeMs, long paymentsMin, long paymentsMax) {}
+
     BankDemo(DemoPlan plan, Session session, Narrator narrator) {
         this.plan = plan;
         this.session = session;
@@ -69,9 +72,9 @@ final class BankDemo {
                         "bank",
                         Bank.TELLERS + " tellers debit and credit accounts in " + DemoPlan.PARTITION_COUNT
                                 + " partitions of east; west mirrors it");
-                long timeMs = loseBrokerAndSite(source.nodes(), east, admin.mirrors(), store);
-                failOver(west, admin.mirrors());
-                restoredTo = restore(west, store, timeMs);
+                Point point = loseBrokerAndSite(source.nodes(), east, admin.mirrors(), store);
+                failOver(west, admin.mirrors(), point);
+                restoredTo = restore(west, store, point);
             }
             if (plan.keepsFiles()) {
                 narrator.tell("kept", "east " + source.directory() + ", west " + target.directory());
@@ -101,24 +104,25 @@ final class BankDemo {
     }
 
     /** Returns a random time at which the tellers were working, and that the backup covers. */
-    private long loseBrokerAndSite(LocalCluster nodes, Bank east, MirrorAdmin mirrors, ObjectStore store)
+    private Point loseBrokerAndSite(LocalCluster nodes, Bank east, MirrorAdmin mirrors, ObjectStore store)
             throws IOException {
         LocalNode victim = nodes.layout().node(1 + new Random().nextInt(DemoPlan.NODE_COUNT));
-        try (Tellers tellers = new Tellers(east)) {
-            tellers.book(PAYMENTS_PER_PHASE, narrator);
+        Tellers first = new Tellers(east);
+        try (first) {
+            first.book(PAYMENTS_PER_PHASE, narrator);
             nodes.kill(List.of(victim));
             narrator.tell("kill -9", "the node at " + victim.address() + ", under load");
-            tellers.book(PAYMENTS_PER_PHASE, narrator);
+            first.book(PAYMENTS_PER_PHASE, narrator);
         }
-        audit("broker", east);
+        long before = audit("broker", east, first.booked(), Long.MAX_VALUE);
         nodes.start(victim);
         nodes.awaitReady();
         try (Tellers tellers = new Tellers(east)) {
             long timeMs = backUp(east, store, tellers);
-            await("the mirror to catch up", () -> isCaughtUp(mirrors.describe(LINK), timeMs));
+            await("the mirror to catch up", () -> isCaughtUp(mirrors, timeMs));
             nodes.kill(nodes.layout().nodes());
             narrator.tell("kill -9", "every node of east, under load");
-            return timeMs;
+            return new Point(timeMs, before + tellers.acknowledgedBefore(timeMs), before + tellers.begunBy(timeMs));
         }
     }
 
@@ -132,26 +136,29 @@ final class BankDemo {
         }
     }
 
-    private static boolean isCaughtUp(MirrorDescription mirror, long timeMs) {
+    private static boolean isCaughtUp(MirrorAdmin mirrors, long timeMs) {
         long ageMs = System.currentTimeMillis() - timeMs;
+        MirrorDescription mirror = mirrors.describe(LINK);
         return mirror.getPartitionsCount() > 0
                 && mirror.getPartitionsList().stream()
                         .allMatch(partition ->
                                 partition.getRecoveryPointMs() >= 0 && partition.getRecoveryPointMs() < ageMs);
     }
 
-    private void failOver(Bank west, MirrorAdmin mirrors) {
+    private void failOver(Bank west, MirrorAdmin mirrors, Point mirrored) {
         narrator.tell("failover", "tidemark mirror failover " + LINK + " --yes");
         mirrors.failover(LINK);
-        audit("site", west);
+        long before = audit("site", west, mirrored.paymentsMin(), Long.MAX_VALUE);
         narrator.tell("resume", "the tellers continue on west, at their group's offsets");
-        try (Tellers tellers = new Tellers(west)) {
+        Tellers tellers = new Tellers(west);
+        try (tellers) {
             tellers.book(PAYMENTS_PER_PHASE, narrator);
         }
-        audit("resumed", west);
+        audit("resumed", west, before + tellers.booked(), Long.MAX_VALUE);
     }
 
-    private String restore(Bank west, ObjectStore store, long timeMs) {
+    private String restore(Bank west, ObjectStore store, Point point) {
+        long timeMs = point.timeMs();
         Bank restored = new Bank(session.clients(), west.config(), "restored.");
         narrator.tell("restore", "east's backup into west, as of a random millisecond: " + BackupText.time(timeMs));
         try (RestoreTarget target = RestoreTarget.connect(west.config())) {
@@ -161,14 +168,16 @@ final class BankDemo {
                             RestoreOptions.defaults().withTime(timeMs).withScratchPrefix(restored.prefix()))
                     .run();
         }
-        audit("restore", restored);
+        audit("restore", restored, point.paymentsMin(), point.paymentsMax());
         return BackupText.time(timeMs);
     }
 
-    private void audit(String after, Bank bank) {
-        Bank.Audit audit = bank.audit();
+    /** Returns the number of booked payments. */
+    private long audit(String after, Bank bank, long paymentsMin, long paymentsMax) {
+        Bank.Audit audit = bank.audit(paymentsMin, paymentsMax);
         audits.put(after, audit);
         narrator.tell("audit", audit.line());
+        return audit.payments();
     }
 
     private static void await(String goal, BooleanSupplier condition) {

@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -25,6 +27,8 @@ final class Tellers implements AutoCloseable {
 
     private final Bank bank;
     private final AtomicLong booked = new AtomicLong();
+    private final NavigableMap<Long, Long> begunAtMs = new ConcurrentSkipListMap<>();
+    private final NavigableMap<Long, Long> acknowledgedAtMs = new ConcurrentSkipListMap<>();
     private final List<Thread> threads;
     private volatile boolean closed;
     private volatile String lastFailure = "none";
@@ -43,6 +47,16 @@ final class Tellers implements AutoCloseable {
     /** The payments whose commit was acknowledged. */
     long booked() {
         return booked.get();
+    }
+
+    /** The payments that must have committed by a time, because they were acknowledged before it. */
+    long acknowledgedBefore(long timeMs) {
+        return acknowledgedAtMs.headMap(timeMs, false).values().stream().reduce(0L, Long::sum);
+    }
+
+    /** The payments that can have committed by a time, because their commit had begun. */
+    long begunBy(long timeMs) {
+        return begunAtMs.headMap(timeMs, true).values().stream().reduce(0L, Long::sum);
     }
 
     /** Waits until this many more are booked. */
@@ -92,7 +106,9 @@ final class Tellers implements AutoCloseable {
                             });
                     producer.sendOffsets(
                             Map.of(orders, new OffsetAndMetadata(consumer.position(orders))), consumer.groupMetadata());
+                    begunAtMs.merge(System.currentTimeMillis(), (long) polled.size(), Long::sum);
                     producer.commit();
+                    acknowledgedAtMs.merge(System.currentTimeMillis(), (long) polled.size(), Long::sum);
                     booked.addAndGet(polled.size());
                 }
                 LockSupport.parkNanos(PAUSE_NANOS);
