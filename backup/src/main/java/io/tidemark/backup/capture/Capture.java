@@ -58,7 +58,7 @@ public final class Capture {
         this.pending = new PendingChanges(state.nextTimelineId());
         this.catalog = state.toCatalog();
         this.listedMs = state.listedMs();
-        pending.restorableMs = catalog.lastRestorableMs().orElse(-1);
+        pending.sharedUntilMs = catalog.lastRestorableMs().orElse(0);
     }
 
     /** The backup may not read the group offsets, so transactions are stored without theirs. */
@@ -124,6 +124,12 @@ public final class Capture {
             }
         }
         requireRoom(state);
+        List<PartitionCapture> partitions = partitions();
+        partitions.stream()
+                .mapToLong(PartitionCapture::completeUntilMs)
+                .min()
+                .ifPresent(timeMs -> pending.sharedUntilMs = Math.max(pending.sharedUntilMs, timeMs));
+        partitions.forEach(PartitionCapture::beforeCommit);
         return Change.of(new Change.Append(
                 listedMs,
                 List.copyOf(pending.topics.values()),
@@ -134,7 +140,6 @@ public final class Capture {
     public void onCommitted(RepositoryState state) {
         catalog = state.toCatalog();
         pending.clear();
-        pending.restorableMs = catalog.lastRestorableMs().orElse(-1);
     }
 
     private TopicHistory updated(TopicHistory known, @Nullable TopicSettings listed, long seenMs) {

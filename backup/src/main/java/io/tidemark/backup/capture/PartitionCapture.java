@@ -15,6 +15,7 @@ import io.tidemark.record.RecordBatch;
 import io.tidemark.text.Durations;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Follows one partition, and starts its next timeline when the current one cannot be continued. */
 public final class PartitionCapture {
@@ -36,15 +37,14 @@ public final class PartitionCapture {
     /** Until when the previous timeline had its source, while this one waits for its first later record; otherwise -1. */
     private long lostAfterMs = -1;
 
-    /** The repository's restorable point when the source last confirmed this timeline. */
-    private long sharedUntilMs;
+    /** {@link PendingChanges#failedReads} when the source last confirmed this timeline; -1 if it has not yet. */
+    private long confirmedAtFailures = -1;
 
     PartitionCapture(TopicHistory topic, Timeline timeline, PendingChanges pending, Capture.Output output) {
         this.topic = topic;
         this.timeline = timeline;
         this.pending = pending;
         this.output = output;
-        this.sharedUntilMs = pending.restorableMs;
         history.resumeAfter(TimelineDraft.lastBatch(timeline));
     }
 
@@ -76,6 +76,7 @@ public final class PartitionCapture {
     public void accept(BackupSource.Read read, long nowMs) {
         if (read instanceof BackupSource.Unavailable unavailable) {
             problem = unavailable.reason();
+            pending.failedReads++;
             history.onFailure();
         } else if (!(read instanceof BackupSource.Records records)) {
             if (history.isProbing()) {
@@ -115,10 +116,14 @@ public final class PartitionCapture {
             case PENDING, WAITING ->
                 problem = "its leader has not confirmed that it still has the records that were copied";
             case DIFFERENT -> onDiverged(nowMs);
-            case UNKNOWN -> startTimeline(0, Math.min(logStartOffset(), records.logStartOffset()), nowMs, 0);
+            case UNKNOWN -> {
+                updateTransactions(TimelineDraft::noteFork);
+                startTimeline(0, Math.min(logStartOffset(), records.logStartOffset()), nowMs, 0);
+            }
             case DELETED -> {
                 // The log may have had other records at the copied offsets until the deletion was seen.
                 if (probeOffset == timeline.endOffset() && logStartOffset() < probeOffset) {
+                    updateTransactions(TimelineDraft::noteFork);
                     startTimeline(nowMs, probeOffset, nowMs, 0);
                 }
             }
@@ -174,11 +179,7 @@ public final class PartitionCapture {
         BatchMark last = history.last();
         long lastSeenMs =
                 last == null || last.arrivalMs() < 0 ? -1 : Math.max(last.arrivalMs(), timeline.completeUntilMs());
-        if (timeline.hasTransactions()) {
-            TimelineDraft lost = new TimelineDraft(timeline);
-            lost.noteFork(sharedUntilMs);
-            pending.put(lost.toTimeline());
-        }
+        updateTransactions(TimelineDraft::noteFork);
         startTimeline(nowMs, 0, nowMs, 0);
         lostAfterMs = lastSeenMs;
     }
@@ -189,6 +190,28 @@ public final class PartitionCapture {
             if (lostAfterMs >= 0 && each.arrivalMs() > lostAfterMs && records.logStartOffset() == 0) {
                 draft.serveFrom(each.arrivalMs());
                 lostAfterMs = -1;
+            }
+        }
+    }
+
+    long completeUntilMs() {
+        return timeline.completeUntilMs();
+    }
+
+    /** What the other partitions have read is of this timeline's history, unless a read has failed since its own last one. */
+    void beforeCommit() {
+        if (confirmedAtFailures == pending.failedReads) {
+            updateTransactions(draft -> draft.noteShared(pending.sharedUntilMs));
+        }
+    }
+
+    private void updateTransactions(Consumer<TimelineDraft> update) {
+        if (timeline.hasTransactions()) {
+            TimelineDraft draft = new TimelineDraft(timeline);
+            update.accept(draft);
+            Timeline updated = draft.toTimeline();
+            if (!updated.equals(timeline)) {
+                timeline = pending.put(updated);
             }
         }
     }
@@ -240,8 +263,9 @@ public final class PartitionCapture {
             compactionSeenMs = nowMs;
         }
         draft.closeGapSeenAt(compactionSeenMs);
+        draft.noteShared(pending.sharedUntilMs);
         timeline = pending.put(draft.toTimeline());
-        sharedUntilMs = pending.restorableMs;
+        confirmedAtFailures = pending.failedReads;
         history.resumeAfter(timeline.resume().lastBatch());
         timeline.gaps().stream()
                 .filter(gap -> !GapList.isOpen(gap))

@@ -19,8 +19,11 @@ final class PendingChanges {
     /** Whether the filter left out a topic of the last listing, or the group offsets are hidden. */
     boolean leavesOutTopics;
 
-    /** The last restorable point of the committed catalog, or -1. */
-    long restorableMs = -1;
+    /** Counts the reads that failed. The cluster cannot have been rolled back without one. */
+    long failedReads;
+
+    /** Until when all partitions had been read at the last commit; 0 if unknown. */
+    long sharedUntilMs;
 
     private int nextTimelineId;
     private long lastEventMs;

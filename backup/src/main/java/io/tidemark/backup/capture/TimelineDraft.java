@@ -43,7 +43,8 @@ final class TimelineDraft {
     private final OffsetsLog offsets;
     private final List<Window> misdated;
     private boolean filtered;
-    private @Nullable Long forkedAfterMs;
+    private long sharedUntilMs;
+    private boolean forked;
 
     /** Negative while no transaction has been seen. */
     private long latenessMs;
@@ -66,7 +67,8 @@ final class TimelineDraft {
         offsets = new OffsetsLog(seen == null ? Collections.emptyMap() : seen.pendingOffsets());
         misdated = new ArrayList<>(seen == null ? List.of() : seen.misdated());
         filtered = seen != null && seen.filtered();
-        forkedAfterMs = seen == null ? null : seen.forkedAfterMs();
+        sharedUntilMs = seen == null ? 0 : seen.sharedUntilMs();
+        forked = seen != null && seen.forked();
         latenessMs = seen == null ? -1 : seen.latenessMs();
     }
 
@@ -183,9 +185,14 @@ final class TimelineDraft {
         filtered |= leavesOutTopics && latenessMs >= 0;
     }
 
-    /** The source has lost this history, from which all partitions had been read until the time. */
-    void noteFork(long sharedUntilMs) {
-        forkedAfterMs = sharedUntilMs;
+    /** All partitions have been read until the time, and the source still had this history. */
+    void noteShared(long timeMs) {
+        sharedUntilMs = Math.max(sharedUntilMs, timeMs);
+    }
+
+    /** The source may have lost this history. */
+    void noteFork() {
+        forked = true;
     }
 
     private void noteCommit(long commitMs, long arrivalMs) {
@@ -239,7 +246,7 @@ final class TimelineDraft {
                 latenessMs < 0
                         ? null
                         : new Timeline.Transactions(
-                                latenessMs, offsets.pending(), List.copyOf(misdated), filtered, forkedAfterMs));
+                                latenessMs, offsets.pending(), List.copyOf(misdated), filtered, sharedUntilMs, forked));
         return new Timeline(
                 origin.id(),
                 origin.topicId(),

@@ -82,19 +82,21 @@ public record Timeline(
      * @param misdated the times at which a transaction may have committed although its commit time is later, because a clock was
      *     far ahead; oldest first
      * @param filtered whether a backup has read transactions while its filter left out a topic, to which they may also have written
-     * @param forkedAfterMs set if the source lost this history. Other partitions may have been read for later times from the history
-     *     that replaced it.
+     * @param sharedUntilMs all partitions had been read until this time while the source still had this history
+     * @param forked whether the source may have lost this history. Other partitions can then have records after {@code
+     *     sharedUntilMs} from the history that replaced it.
      */
     public record Transactions(
             long latenessMs,
             Map<String, Long> pendingOffsets,
             List<Window> misdated,
             boolean filtered,
-            @Nullable Long forkedAfterMs) {
+            long sharedUntilMs,
+            boolean forked) {
         /** Of a history that the source has not lost. */
         public Transactions(
                 long latenessMs, Map<String, Long> pendingOffsets, List<Window> misdated, boolean filtered) {
-            this(latenessMs, pendingOffsets, misdated, filtered, null);
+            this(latenessMs, pendingOffsets, misdated, filtered, 0, false);
         }
 
         /** Of a backup of all topics. */

@@ -4,48 +4,25 @@ package io.tidemark.backup.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.backup.catalog.ArrivedBatch;
-import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.model.Stored;
 import io.tidemark.backup.repository.Repair;
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.run.BackupOptions;
-import io.tidemark.backup.source.TopicIds;
-import io.tidemark.client.TopicPartition;
-import io.tidemark.record.BatchRecords;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
-import io.tidemark.v1.GroupOffsetKey;
-import io.tidemark.v1.GroupOffsetValue;
-import io.tidemark.v1.GroupPendingValue;
-import io.tidemark.v1.GroupProducerKey;
-import io.tidemark.v1.GroupRecordKey;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A restore has exactly the transactions that had committed by its time, in all partitions and in the group offsets. */
-class RestoreTransactionsTest {
+class RestoreTransactionsTest extends TransactionalSource {
     private static final long SKEW_MS = 15;
-
-    private final SourceModel source = new SourceModel(1);
-    private final SourceModel.Topic debits = source.create("debits", 1);
-    private final SourceModel.Topic credits = source.create("credits", 1);
-
-    /** When each key took effect. */
-    private final Map<String, Long> effectiveMs = new TreeMap<>();
-
-    private record Open(int number, List<ByteBuffer> batches) {}
 
     @Test
     void everyMillisecondHasWholeTransactionsWhateverTheCoordinatorsClockSays() {
@@ -110,7 +87,7 @@ class RestoreTransactionsTest {
         source.shiftClock(500);
         long commitMs = source.nowMs();
         commit(transaction, commitMs);
-        RecordBatch.setProducer(transaction.batches.get(0), 1, (short) 0, 0);
+        RecordBatch.setProducer(transaction.batches().get(0), 1, (short) 0, 0);
         writePlain(0);
         debits.logs.get(0).cleanedEnd = 2;
         source.shiftClock(1_000);
@@ -158,162 +135,6 @@ class RestoreTransactionsTest {
     }
 
     @Test
-    void thePlanSaysWhenTransactionsMayBeTorn() {
-        commit(begin(1), source.nowMs());
-        commitOffset(1, source.nowMs());
-        long timeMs = source.backUp();
-        RestoreOptions all = RestoreOptions.defaults();
-
-        assertThat(warnings(all)).isEmpty();
-        assertThat(warnings(all.withTopics(Pattern.compile("debits"))))
-                .singleElement()
-                .asString()
-                .contains("also write to credits");
-        assertThat(warnings(all.with(RestoreOptions.Flag.SKIP_GROUPS)))
-                .singleElement()
-                .asString()
-                .contains(TopicSettings.GROUP_OFFSETS);
-        assertThat(warnings(all.withEndOffset(new TopicPartition("debits", 0), 0)))
-                .singleElement()
-                .asString()
-                .contains("--to-offset");
-        assertThat(warnings(all.withTime(timeMs, RestoreOptions.TimeBasis.RECORD_TIME)))
-                .singleElement()
-                .asString()
-                .contains("--by record-time");
-
-        source.shiftClock(10_000);
-        commit(begin(2), source.nowMs() - 5_000);
-        source.backUp();
-        assertThat(warnings(all)).singleElement().asString().contains("clocks differ");
-        assertThat(warnings(all.withTime(timeMs))).isEmpty();
-    }
-
-    @Test
-    void thePlanSaysThatTheBackupsFilterMayHaveCutThroughATransaction() {
-        BackupOptions onlyDebits = BackupOptions.defaults().withTopics(Pattern.compile("debits"));
-        writePlain(0);
-        source.backUp(onlyDebits);
-        assertThat(warnings(RestoreOptions.defaults()))
-                .as("without transactions")
-                .isEmpty();
-
-        commit(begin(1), source.nowMs());
-        source.backUp(onlyDebits);
-        source.backUp(onlyDebits);
-
-        assertThat(warnings(RestoreOptions.defaults()))
-                .singleElement()
-                .asString()
-                .contains("restored in part", "topic filter");
-    }
-
-    @Test
-    void aFilterThatLeavesNothingOutCutsThroughNoTransaction() {
-        commit(begin(1), source.nowMs());
-        source.backUp(BackupOptions.defaults().withTopics(Pattern.compile("debits|credits")));
-
-        assertThat(warnings(RestoreOptions.defaults())).isEmpty();
-    }
-
-    @Test
-    void aRestoreReportsTheTransactionsThatAClockHasPutAfterItsTime() {
-        commit(begin(1), source.nowMs());
-        long beforeMs = source.backUp();
-        source.shiftClock(1_000);
-        commit(begin(2), source.nowMs() + 3_600_000);
-        long duringMs = source.backUp();
-        assertThat(omissions(RestoreOptions.defaults())).anyMatch(line -> line.contains("clock was ahead"));
-
-        source.shiftClock(3_601_000);
-        source.backUp();
-        assertThat(omissions(RestoreOptions.defaults().withTime(duringMs))).isNotEmpty();
-        assertThat(omissions(RestoreOptions.defaults().withTime(beforeMs))).isEmpty();
-        assertThat(omissions(RestoreOptions.defaults())).isEmpty();
-    }
-
-    @Test
-    void thePlanSaysThatTheOffsetsOfAMirrorLagBehindItsTransactions() {
-        commit(begin(1), source.nowMs());
-        commitOffset(
-                GroupOffsetValue.newBuilder().setOffset(1).setLeaderEpoch(-2).setCommitTimestampMs(source.nowMs()));
-        source.backUp();
-        assertThat(warnings(RestoreOptions.defaults()))
-                .singleElement()
-                .asString()
-                .contains("mirror");
-
-        source.shiftClock(120_000);
-        source.backUp();
-        assertThat(warnings(RestoreOptions.defaults())).as("after a failover").isEmpty();
-    }
-
-    @Test
-    void thePlanSaysThatAnInputsOffsetsAreRestoredWithoutTheirOutput() {
-        writePlain(0);
-        credits.write(0, 1);
-        ByteBuffer output = credits.logs.get(0).batches.get(0).batch();
-        commit(new Open(1, List.of(output)), source.nowMs());
-        commitOffset(1, source.nowMs());
-        source.backUp();
-
-        assertThat(warnings(RestoreOptions.defaults())).isEmpty();
-        assertThat(warnings(RestoreOptions.defaults().withTopics(Pattern.compile("debits"))))
-                .singleElement()
-                .asString()
-                .contains("also write to credits");
-    }
-
-    @Test
-    void thePlanSaysThatTheBackupCouldNotReadTheGroupOffsets() {
-        source.hidesGroups = true;
-        commit(begin(1), source.nowMs());
-        source.backUp();
-
-        assertThat(warnings(RestoreOptions.defaults()))
-                .singleElement()
-                .asString()
-                .contains("restored in part", "permissions");
-    }
-
-    @Test
-    void warningsAboutManyTopicsDoNotHideTheOneAboutTransactions() {
-        commit(begin(1), source.nowMs());
-        long timeMs = source.backUp();
-        source.shiftClock(1_000);
-        source.backUp();
-        IntStream.range(0, 60).forEach(number -> source.create("later" + number, 1));
-        source.backUp();
-
-        assertThat(warnings(RestoreOptions.defaults().withTime(timeMs).withTopics(Pattern.compile("debits|later.*"))))
-                .anyMatch(line -> line.contains("more are not shown"))
-                .anyMatch(line -> line.contains("also write to credits"));
-    }
-
-    @Test
-    void aRestoreReportsATransactionThatTheBackupHadInPartWhenTheClusterLostIt() {
-        commit(begin(1), source.nowMs());
-        long beforeMs = source.backUp();
-        Open lost = begin(2);
-        long commitMs = source.nowMs();
-        commit(lost, commitMs);
-        credits.failingReads = Integer.MAX_VALUE;
-        assertThatThrownBy(() -> source.backUp(BackupOptions.defaults().withTimeout(Duration.ofMillis(50))))
-                .hasMessageContaining("made no progress");
-        credits.failingReads = 0;
-        debits.truncate();
-        credits.truncate();
-        source.backUp();
-
-        assertThat(omissions(RestoreOptions.defaults().withTime(commitMs)))
-                .singleElement()
-                .asString()
-                .contains("debits-0", "lost later");
-        assertThat(omissions(RestoreOptions.defaults().withTime(beforeMs))).isEmpty();
-        assertThat(omissions(RestoreOptions.defaults())).isEmpty();
-    }
-
-    @Test
     void afterARepairTheDefaultTimePrecedesTheCommitOfALostOffset() {
         commit(begin(1), source.nowMs());
         long keptMs = source.backUp();
@@ -338,24 +159,6 @@ class RestoreTransactionsTest {
         assertThat(keys(restore(RestoreOptions.defaults()))).containsExactlyInAnyOrder("debits1", "credits1");
     }
 
-    @Test
-    void aRestoreReportsASnapshotsOffsetThatCommittedAfterItsTime() {
-        source.backUp();
-        source.shiftClock(3_600_000);
-        long commitMs = source.nowMs() + 10_000;
-        commit(begin(1), commitMs);
-        commitOffset(1, commitMs);
-        source.backUp();
-        source.shiftClock(20_000);
-        source.backUp();
-
-        assertThat(omissions(RestoreOptions.defaults().withTime(commitMs - 1)))
-                .singleElement()
-                .asString()
-                .contains("would skip input");
-        assertThat(omissions(RestoreOptions.defaults().withTime(commitMs))).isEmpty();
-    }
-
     /** Release 0.2.0 reads only version 1. Its prune would rewrite the catalog without the transactions. */
     @Test
     void theJournalHasFormatVersion2OnceItDescribesTransactions() {
@@ -374,123 +177,6 @@ class RestoreTransactionsTest {
         return Stored.keys(source.store, prefix).stream()
                 .sorted()
                 .map(key -> ByteBuffer.wrap(source.store.get(key)).getInt(Integer.BYTES))
-                .toList();
-    }
-
-    private List<String> omissions(RestoreOptions options) {
-        return Restore.prepare(source.repository(), new TargetModel(), options)
-                .plan()
-                .omissions();
-    }
-
-    @Test
-    void aUsersTopicWithTheNameOfTheCoordinatorsStateIsRestored() {
-        source.create("__transaction_state", 1).write(0, 1);
-        source.backUp();
-
-        assertThat(restore(RestoreOptions.defaults()).views()).isEqualTo(source.views());
-    }
-
-    @Test
-    void theCoordinatorsStateThatAnOlderReleaseBackedUpIsLeftOut() {
-        SourceModel.Topic state = source.create("__transaction_state", 1);
-        state.configs.putAll(Map.of("cleanup.policy", "compact", "unclean.leader.election.enable", "false"));
-        state.write(0, 1);
-        source.backUp();
-
-        assertThat(restore(RestoreOptions.defaults()).views()).containsOnlyKeys("debits", "credits");
-        assertThat(warnings(RestoreOptions.defaults()))
-                .singleElement()
-                .asString()
-                .contains("__transaction_state", "restored in part");
-        assertThat(warnings(RestoreOptions.defaults().withTopics(Pattern.compile("debits|credits"))))
-                .singleElement()
-                .asString()
-                .contains("0.2.0", "restored in part");
-    }
-
-    private long writePlain(int number) {
-        effectiveMs.put(
-                "plain" + number, debits.put(0, ("plain" + number).getBytes(StandardCharsets.UTF_8), new byte[1]));
-        return Objects.requireNonNull(effectiveMs.get("plain" + number));
-    }
-
-    private Open begin(int number) {
-        List<ByteBuffer> batches = new ArrayList<>();
-        for (SourceModel.Topic topic : List.of(debits, credits)) {
-            topic.put(0, (topic.name + number).getBytes(StandardCharsets.UTF_8), new byte[1]);
-            List<ArrivedBatch> log = topic.logs.get(0).batches;
-            batches.add(log.get(log.size() - 1).batch());
-        }
-        return new Open(number, batches);
-    }
-
-    private void commit(Open transaction, long commitMs) {
-        for (ByteBuffer batch : transaction.batches) {
-            RecordBatch.setProducer(batch, transaction.number, (short) 0, 0);
-            CommitTimes.stamp(batch, commitMs);
-        }
-        effectiveMs.put("debits" + transaction.number, commitMs);
-        effectiveMs.put("credits" + transaction.number, commitMs);
-    }
-
-    private void commitOffset(long offset, long commitMs) {
-        commitOffset(GroupOffsetValue.newBuilder().setOffset(offset).setTransactionCommitMs(commitMs));
-    }
-
-    private void commitOffset(GroupOffsetValue.Builder value) {
-        GroupOffsetKey.Builder key =
-                GroupOffsetKey.newBuilder().setGroupId("ledger").setTopicId(TopicIds.bytes(debits.id));
-        source.groupLog()
-                .put(
-                        0,
-                        GroupRecordKey.newBuilder().setOffset(key).build().toByteArray(),
-                        value.build().toByteArray());
-    }
-
-    private long setPending(boolean isPending) {
-        GroupProducerKey.Builder key =
-                GroupProducerKey.newBuilder().setGroupId("ledger").setProducerId(7);
-        return source.groupLog()
-                .put(
-                        0,
-                        GroupRecordKey.newBuilder().setPending(key).build().toByteArray(),
-                        isPending
-                                ? GroupPendingValue.newBuilder()
-                                        .setSinceMs(source.nowMs())
-                                        .build()
-                                        .toByteArray()
-                                : null);
-    }
-
-    private List<String> warnings(RestoreOptions options) {
-        return Restore.prepare(source.repository(), new TargetModel(), options)
-                .plan()
-                .warnings();
-    }
-
-    private TargetModel restore(RestoreOptions options) {
-        TargetModel target = new TargetModel();
-        Restore.prepare(source.repository(), target, options).run();
-        return target;
-    }
-
-    private static List<String> keys(TargetModel target) {
-        List<String> keys = new ArrayList<>();
-        for (TargetModel.Topic topic : target.topics) {
-            for (ArrivedBatch arrived : topic.logs().get(0).batches) {
-                assertThat(CommitTimes.of(arrived.batch())).isEqualTo(CommitTimes.NONE);
-                BatchRecords.of(arrived.batch())
-                        .forEach(record ->
-                                keys.add(new String(Objects.requireNonNull(record.keyCopy()), StandardCharsets.UTF_8)));
-            }
-        }
-        return keys;
-    }
-
-    private static List<Long> offsets(TargetModel target) {
-        return target.topics.stream()
-                .flatMap(topic -> topic.view().offsets().values().stream())
                 .toList();
     }
 }

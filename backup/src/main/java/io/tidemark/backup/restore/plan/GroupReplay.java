@@ -138,6 +138,11 @@ final class GroupReplay {
     }
 
     private void apply(TopicPlan topic, GroupOffsetKey key, @Nullable GroupOffsetValue value) {
+        lastTransactionMs = Math.max(lastTransactionMs, value == null ? 0 : value.getTransactionCommitMs());
+        // A topic that an earlier attempt has completed keeps its offsets.
+        if (topic.destination().action() == Destination.Action.DONE) {
+            return;
+        }
         String group = TopicNames.prefixed(groupPrefix, key.getGroupId());
         TopicPartition partition = new TopicPartition(topic.destination().name(), key.getPartition());
         SortedMap<TopicPartition, OffsetAndMetadata> offsets = groups.computeIfAbsent(group, id -> new TreeMap<>());
@@ -152,7 +157,6 @@ final class GroupReplay {
                     topic.partitions().get(key.getPartition()).endOffset());
             offsets.put(partition, new OffsetAndMetadata(offset, OptionalInt.empty(), value.getMetadata()));
             bytes += ENTRY_BYTES + value.getMetadata().length();
-            lastTransactionMs = Math.max(lastTransactionMs, value.getTransactionCommitMs());
             if (value.getLeaderEpoch() == MIRRORED) {
                 lastMirroredMs = Math.max(lastMirroredMs, value.getCommitTimestampMs());
             }

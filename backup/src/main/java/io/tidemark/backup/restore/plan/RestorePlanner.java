@@ -83,10 +83,7 @@ public final class RestorePlanner {
         }
         placement.finish(topics);
 
-        List<TopicPlan> pending = topics.stream()
-                .filter(topic -> topic.destination().action() != Destination.Action.DONE)
-                .toList();
-        GroupReplay replay = new GroupReplay(pending, options.scratchPrefix());
+        GroupReplay replay = new GroupReplay(topics, options.scratchPrefix());
         SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = replay.run(
                 selected, snapshot, groupLog.map(log -> rangesOf(log, ranges)).orElse(List.of()));
         checkTransactions(sources, groupLog, replay, timeMs);

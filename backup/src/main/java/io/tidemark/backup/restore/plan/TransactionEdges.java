@@ -92,14 +92,13 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
     }
 
     private void checkFork(Timeline timeline, long timeMs) {
-        Long sharedUntilMs =
-                Objects.requireNonNull(timeline.resume().transactions()).forkedAfterMs();
-        if (sharedUntilMs != null && timeMs > sharedUntilMs) {
+        Timeline.Transactions seen = Objects.requireNonNull(timeline.resume().transactions());
+        if (seen.forked() && timeMs > seen.sharedUntilMs()) {
             findings.omission("Partition " + catalog.nameOf(timeline)
-                    + " has records that the cluster lost later, and the backup may lack their transactions' other partitions."
-                    + (sharedUntilMs < 0
-                            ? ""
-                            : " The last time without this risk is " + Times.format(sharedUntilMs) + "."));
+                    + " has records that the cluster may have lost later, and the backup may lack the rest of their transactions."
+                    + (seen.sharedUntilMs() > 0
+                            ? " The last time without this risk is " + Times.format(seen.sharedUntilMs()) + "."
+                            : ""));
         }
     }
 
