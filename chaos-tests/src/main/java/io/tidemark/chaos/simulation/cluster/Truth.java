@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ public final class Truth {
 
     private final OriginalBatches originals = new OriginalBatches();
     private final IdentityHashMap<PartitionLog, ScannedLog> scannedLogs = new IdentityHashMap<>();
+    private final BooleanSupplier epochsMayRepeat;
     private long highWatermark;
     private long uncertainEndOffset;
     private long unseenFrom;
@@ -40,6 +42,16 @@ public final class Truth {
     private int lossEpoch = -1;
     private long losses;
     private long latestAnswered = -1;
+
+    /** For a cluster that gives each producer epoch out once. */
+    public Truth() {
+        this(() -> false);
+    }
+
+    /** @param epochsMayRepeat whether a transaction coordinator has lost state, and so may give an epoch to a second producer */
+    public Truth(BooleanSupplier epochsMayRepeat) {
+        this.epochsMayRepeat = epochsMayRepeat;
+    }
 
     public ScannedLog scanned(PartitionLog log) {
         return scannedLogs.computeIfAbsent(log, unused -> new ScannedLog((MemoryLog) log, originals));
@@ -183,7 +195,8 @@ public final class Truth {
         int first = RecordBatch.baseSequence(batch);
         Integer expected = nextSequences.put(producer, first + RecordBatch.lastOffsetDelta(batch) + 1);
         int wanted = expected == null ? 0 : expected;
-        return wanted == first || (expected == null && (losses > 0 || unseenTo > 0))
+        boolean isNewProducer = first == 0 && RecordBatch.isTransactional(batch) && epochsMayRepeat.getAsBoolean();
+        return wanted == first || isNewProducer || (expected == null && (losses > 0 || unseenTo > 0))
                 ? null
                 : "I15 sequences are contiguous: producer " + producerId + " epoch " + RecordBatch.producerEpoch(batch)
                         + " has sequence " + first + " at offset " + RecordBatch.baseOffset(batch) + " instead of "

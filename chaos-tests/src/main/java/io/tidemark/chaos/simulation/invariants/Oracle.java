@@ -123,7 +123,7 @@ public final class Oracle implements Witness {
 
     @Override
     public Truth truth(PartitionKey key) {
-        return truths.computeIfAbsent(key, unused -> new Truth());
+        return truths.computeIfAbsent(key, unused -> new Truth(() -> !stage.keepsTransactionState()));
     }
 
     @Override

@@ -47,6 +47,10 @@ final class ReadStability implements Invariant {
         if (now.highWatermark() <= truth.highWatermark()) {
             return null;
         }
+        if (before == null && !step.isLeader() && now.highWatermark() > truth.sharedEndOffset(step.log())) {
+            // The checkpoint covers what a leader committed after an unclean election had deposed it.
+            return null;
+        }
         // A round may move the high watermark and then end the role.
         boolean led = before != null && before.role() == ReplicaState.Role.LEADER;
         if (!step.isLeader() && !led && (step.mayHaveLost() || !step.ledMeanwhile())) {
