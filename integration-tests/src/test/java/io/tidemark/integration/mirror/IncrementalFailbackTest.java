@@ -2,7 +2,6 @@
 package io.tidemark.integration.mirror;
 
 import static io.tidemark.integration.mirror.LinkSite.eventually;
-import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILBACK;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,11 +20,9 @@ import io.tidemark.client.producer.TransactionalProducer;
 import io.tidemark.integration.kafka.DataClients;
 import io.tidemark.v1.ElectionKind;
 import io.tidemark.v1.MirrorLink;
-import io.tidemark.v1.MirrorSwitchOptions;
 import io.tidemark.v1.MirrorTail;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.Reassignment;
-import io.tidemark.v1.SwitchMirrorRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -92,7 +89,9 @@ class IncrementalFailbackTest {
                     .setEndOffset(4)
                     .setKeptAs("orders.diverged.1")
                     .build();
-            assertThat(west.mirrors.submit(request("orders").build()).getTailsList())
+            assertThat(west.mirrors
+                            .submit(LinkSite.incrementalFailback("orders").build())
+                            .getTailsList())
                     .containsExactly(tail);
             assertThat(east.topics("orders")).containsExactly("orders");
             MirrorLink link = west.failBackIncrementally("orders");
@@ -241,7 +240,9 @@ class IncrementalFailbackTest {
             assertThat(read(member, 3)).containsExactly("a", "b", "e");
             failOver("jobs", "w");
 
-            assertThat(west.mirrors.submit(request("jobs").build()).getWarningsList())
+            assertThat(west.mirrors
+                            .submit(LinkSite.incrementalFailback("jobs").build())
+                            .getWarningsList())
                     .anyMatch(warning -> warning.startsWith("jobs is copied in full: group jobs has members"));
         }
     }
@@ -254,7 +255,8 @@ class IncrementalFailbackTest {
                 .toArray(String[]::new);
         east.write("logs", tail);
         failOver("logs", "w");
-        west.mirrors.submit(request("logs").setExecute(true).build());
+        west.mirrors.submit(
+                LinkSite.incrementalFailback("logs").setExecute(true).build());
         eventually(() -> east.topic("logs.diverged.1"));
         west.cluster.kill(1);
         east.cluster.kill(1);
@@ -374,13 +376,6 @@ class IncrementalFailbackTest {
     private static void failOver(String name, String... values) {
         west.mirrors.failover(name);
         west.write(name, values);
-    }
-
-    private static SwitchMirrorRequest.Builder request(String name) {
-        return SwitchMirrorRequest.newBuilder()
-                .setName(name)
-                .setKind(MIRROR_SWITCH_FAILBACK)
-                .setOptions(MirrorSwitchOptions.newBuilder().setIncremental(true));
     }
 
     private static void assertTail(LinkSite site, String topic, String... values) {

@@ -180,13 +180,16 @@ final class LinkSite implements AutoCloseable {
                 .build());
     }
 
-    MirrorLink failBackIncrementally(String link) {
-        eventually(() -> mirrors.submit(SwitchMirrorRequest.newBuilder()
+    static SwitchMirrorRequest.Builder incrementalFailback(String link) {
+        return SwitchMirrorRequest.newBuilder()
                 .setName(link)
                 .setKind(MirrorSwitch.MIRROR_SWITCH_FAILBACK)
-                .setOptions(MirrorSwitchOptions.newBuilder().setIncremental(true))
-                .setExecute(true)
-                .build()));
+                .setOptions(MirrorSwitchOptions.newBuilder().setIncremental(true));
+    }
+
+    MirrorLink failBackIncrementally(String link) {
+        eventually(
+                () -> mirrors.submit(incrementalFailback(link).setExecute(true).build()));
         return mirrors.awaitSwitch(link, MirrorSwitch.MIRROR_SWITCH_FAILBACK, LIMIT.multipliedBy(3))
                 .getLink();
     }

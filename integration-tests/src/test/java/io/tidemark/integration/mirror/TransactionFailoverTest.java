@@ -427,6 +427,10 @@ class TransactionFailoverTest {
             tear(stuck);
             west.mirrors.failover("bank");
         }
+        assertThat(west.mirrors
+                        .submit(LinkSite.incrementalFailback("bank").build())
+                        .getWarningsList())
+                .anyMatch(warning -> warning.contains("return to their offsets at the cut"));
         west.failBackIncrementally("bank");
         eventually(() -> assertThat(east.mirrors.describe("bank").getPartitionsList())
                 .hasSize(3)
