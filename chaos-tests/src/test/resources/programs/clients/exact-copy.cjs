@@ -3,11 +3,16 @@
 const { setTimeout: pause } = require("node:timers/promises");
 const { Kafka, logLevel } = require("kafkajs");
 
+const PARTITIONS = 3;
 const kafka = new Kafka({ brokers: process.argv[2].split(","), logLevel: logLevel.ERROR });
 
 async function copy(producer, partition, messages) {
   const transaction = await producer.transaction();
-  await transaction.send({ topic: "out", messages: messages.map(({ value }) => ({ value })) });
+  // When KafkaJS retries a send, it skips the brokers that have responded, and so drops a partition that has moved to one.
+  for (let target = 0; target < PARTITIONS; target++) {
+    const share = messages.filter((_, index) => index % PARTITIONS === target);
+    await transaction.send({ topic: "out", messages: share.map(({ value }) => ({ value, partition: target })) });
+  }
   await pause(2 * messages.length);
   const partitions = [{ partition, offset: String(Number(messages.at(-1).offset) + 1) }];
   await transaction.sendOffsets({ consumerGroupId: "copy", topics: [{ topic: "in", partitions }] });
