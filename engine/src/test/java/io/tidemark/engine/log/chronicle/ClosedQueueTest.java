@@ -9,6 +9,7 @@ import io.tidemark.engine.log.TestBatches;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,14 +24,24 @@ class ClosedQueueTest {
     /** The queue rewrites the file's header, so a wrong one shows only while the queue is still closed. */
     @Test
     void theFileIsTheOneThatTheQueueWouldHaveWrittenRightAfterARest() throws IOException {
-        assertThat(write("rested", true, 2)).hasSameBinaryContentAs(write("open", false, 2));
+        assertSameContent(write("rested", true, 2), write("open", false, 2));
     }
 
     /** Passes two records that the queue indexes. */
     @Test
     void theFileIsTheOneThatTheQueueWouldHaveWritten() throws IOException {
         int batches = 2 * SegmentCycle.INDEX_SPACING + 100;
-        assertThat(write("rested", true, batches)).hasSameBinaryContentAs(write("open", false, batches));
+        assertSameContent(write("rested", true, batches), write("open", false, batches));
+    }
+
+    /** Space is reserved in the background, so the number of zeros after the last record varies. */
+    private static void assertSameContent(Path actual, Path expected) throws IOException {
+        int length = Math.toIntExact(Math.max(Files.size(actual), Files.size(expected)));
+        assertThat(Arrays.mismatch(
+                        Arrays.copyOf(Files.readAllBytes(actual), length),
+                        Arrays.copyOf(Files.readAllBytes(expected), length)))
+                .as("position of the first difference")
+                .isEqualTo(-1);
     }
 
     private Path write(String name, boolean rests, int batches) throws IOException {
