@@ -7,8 +7,11 @@ import io.tidemark.benchmarks.report.Comparison;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The systems by name. */
 public final class Systems {
@@ -64,9 +67,9 @@ public final class Systems {
                 throw new IllegalArgumentException("there is no distribution in " + setup.releaseHome()
                         + ": run build/install-release, or set --release-home");
             }
-            client = setup.releaseHome() + "/lib/*" + File.pathSeparator;
+            client = clientLibraries(setup.releaseHome());
         } else if (name.startsWith("tidemark") && System.getProperty("tidemark.home") != null) {
-            client = TidemarkHome.find() + "/lib/*" + File.pathSeparator;
+            client = clientLibraries(TidemarkHome.find());
         }
         if (name.contains("kafka")) {
             client = KafkaLibraries.fetchBroker(kafka).jar("kafka-clients-" + kafka.version())
@@ -75,6 +78,16 @@ public final class Systems {
         }
         options.addAll(List.of("-cp", client + System.getProperty("java.class.path")));
         return options;
+    }
+
+    /** A class path prefix. It leaves out the distribution's command line, because the load generator starts nodes with its own. */
+    static String clientLibraries(Path home) throws IOException {
+        try (Stream<Path> jars = Files.list(home.resolve("lib"))) {
+            return jars.filter(jar -> !jar.getFileName().toString().startsWith("tidemark-cli-"))
+                    .sorted()
+                    .map(jar -> jar + File.pathSeparator)
+                    .collect(Collectors.joining());
+        }
     }
 
     private static void requireKnown(String name) {
