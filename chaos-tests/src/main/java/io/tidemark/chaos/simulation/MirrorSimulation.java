@@ -63,14 +63,20 @@ final class MirrorSimulation {
     }
 
     static Simulation.Outcome run(long seed, boolean swarm, boolean transactions) {
+        return run(seed, swarm, transactions, false);
+    }
+
+    /** A {@code verbose} outcome has the trace of the source. */
+    static Simulation.Outcome run(long seed, boolean swarm, boolean transactions, boolean verbose) {
         SimulationConfig config = SimulationConfig.of(seed, swarm, transactions);
         List<MirrorSimulation> started = new ArrayList<>();
-        Simulation.observe(
+        Simulation.Outcome ofSource = Simulation.observe(
                 seed,
                 config,
                 without(FaultPlan.of(seed, config), EXCLUDED),
+                verbose,
                 source -> started.add(new MirrorSimulation(seed, source, config.withoutTransactions())));
-        return started.get(0).finish(seed);
+        return started.get(0).finish(seed, ofSource.lines());
     }
 
     /** Runs seeds until their number or a time limit other than 0 is reached, and returns whether all passed. */
@@ -174,7 +180,7 @@ final class MirrorSimulation {
         }
     }
 
-    private Simulation.Outcome finish(long seed) {
+    private Simulation.Outcome finish(long seed, List<String> lines) {
         World world = source.world();
         Operator operator = new Operator(target);
         long limitMs = world.nowMs() + CATCH_UP_MS;
@@ -199,7 +205,7 @@ final class MirrorSimulation {
                 world.hash() ^ target.world().hash(),
                 Violation.in(world),
                 target.world().coverage(),
-                List.of());
+                lines);
     }
 
     private @Nullable String missing() {

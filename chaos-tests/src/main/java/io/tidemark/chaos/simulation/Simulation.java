@@ -114,7 +114,12 @@ public final class Simulation implements Stage, SimQuorum.Cluster {
 
     /** Runs a plan after the observer has scheduled its own events. */
     public static Outcome observe(long seed, SimulationConfig config, FaultPlan plan, Consumer<Stage> observer) {
-        Simulation simulation = new Simulation(seed, config, plan, false);
+        return observe(seed, config, plan, false, observer);
+    }
+
+    static Outcome observe(
+            long seed, SimulationConfig config, FaultPlan plan, boolean verbose, Consumer<Stage> observer) {
+        Simulation simulation = new Simulation(seed, config, plan, verbose);
         observer.accept(simulation);
         return simulation.run();
     }

@@ -38,11 +38,10 @@ public final class SimulationMain {
         }
         boolean mirror = options.containsKey("mirror");
         if (mirror && options.containsKey("seed")) {
-            System.exit(
-                    MirrorSimulation.campaign(
-                                    Long.parseLong(options.get("seed")), 1, 0, swarm, transactions, System.out::println)
-                            ? 0
-                            : 1);
+            Simulation.Outcome outcome =
+                    MirrorSimulation.run(Long.parseLong(options.get("seed")), swarm, transactions, true);
+            print(outcome);
+            System.exit(outcome.violation() == null ? 0 : 1);
         }
         if (options.containsKey("seed")) {
             long seed = Long.parseLong(options.getOrDefault("seed", "1"));
@@ -66,18 +65,23 @@ public final class SimulationMain {
         System.exit(campaign.failures() == 0 ? 0 : 1);
     }
 
-    private static int one(Replay replay, boolean shrink) {
-        Simulation.Outcome outcome = replay.run(true);
+    private static void print(Simulation.Outcome outcome) {
         Violation violation = outcome.violation();
         outcome.lines().forEach(System.out::println);
         System.out.println(String.format(
                 Locale.ROOT,
                 "seed %d: %d steps, %d virtual ms, trace %016x, %s",
-                replay.seed(),
+                outcome.seed(),
                 outcome.steps(),
                 outcome.virtualMs(),
                 outcome.hash(),
                 violation == null ? "nothing broken" : violation));
+    }
+
+    private static int one(Replay replay, boolean shrink) {
+        Simulation.Outcome outcome = replay.run(true);
+        Violation violation = outcome.violation();
+        print(outcome);
         if (violation != null && shrink) {
             SimulationConfig config = replay.config();
             FaultPlan small =
