@@ -74,6 +74,15 @@ class MirrorSimulationTest {
 
     @Test
     @Tag("full")
+    void aMirrorThatLacksTheStartOfItsSourceReportsAnOldRecoveryPoint() {
+        Simulation.Outcome outcome = MirrorSimulation.run(1926796347, false, true);
+
+        assertThat(outcome.violation()).isNull();
+        assertThat(outcome.coverage()).containsKey("mirror SOURCE_STARTS_EARLIER");
+    }
+
+    @Test
+    @Tag("full")
     void aSeedRepeatsExactly() {
         assertThat(MirrorSimulation.run(1, false, false)).isEqualTo(MirrorSimulation.run(1, false, false));
     }

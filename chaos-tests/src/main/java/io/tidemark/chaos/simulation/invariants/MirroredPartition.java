@@ -162,9 +162,10 @@ public final class MirroredPartition {
                 status.recoveryPointMs(target.machines().get(0).clock().wallMs());
         // A failover or a power failure can move the source's log start back.
         boolean startsEarlier = original.logStartOffset() < copy.logStartOffset();
+        // A mirror that lacks those records must not claim to be complete.
+        boolean isCurrent = recoveryPointMs >= 0 && recoveryPointMs <= 1_000;
         if (status.state() != (startsEarlier ? CopyState.SOURCE_STARTS_EARLIER : CopyState.COPYING)
-                || recoveryPointMs < 0
-                || recoveryPointMs > 1_000
+                || isCurrent == startsEarlier
                 || status.lagRecords() != 0
                 || status.committedOffset() != original.logEndOffset()
                 || copy.logStartOffset() < original.logStartOffset()) {
