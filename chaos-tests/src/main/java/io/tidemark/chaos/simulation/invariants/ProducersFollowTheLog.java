@@ -58,6 +58,9 @@ final class ProducersFollowTheLog implements Invariant {
                 ScannedLog scanned = stage.oracle().truth(host.key()).scanned(log);
                 List<Snapshot> said = scanned.producers();
                 long compactedEnd = stage.oracle().truth(host.key()).originals().compactedEndOffset();
+                if (compactedEnd > 0 && mayHaveLoweredEpochs(stage)) {
+                    continue;
+                }
                 if (!mayLackMarkers(stage, host.key(), state) && !windows(said).equals(windows(host.producers()))) {
                     return "broker " + machine.node() + " " + host.label() + " knows " + host.producers()
                             + ", its log says " + said;
@@ -82,6 +85,11 @@ final class ProducersFollowTheLog implements Invariant {
         return stage.config().transactions()
                 && truth.originals().compactedEndOffset() > 0
                 && (state.logEndOffset() < truth.highWatermark() || mayHaveLost(stage, key));
+    }
+
+    /** A coordinator that has lost state writes markers with lower epochs, and compaction keeps only the last marker. */
+    private static boolean mayHaveLoweredEpochs(Stage stage) {
+        return stage.config().transactions() && !stage.keepsTransactionState();
     }
 
     private static boolean mayHaveLost(Stage stage, PartitionKey key) {
