@@ -88,9 +88,7 @@ final class LeaderReads {
             return false;
         } else if (fetch.wantsProducers() && fetch.fetchOffset() <= log.logEndOffset()) {
             answerOutOfRange(fetch, fetch.fetchOffset(), true, out);
-        } else if (fetch.lastFetchedEpoch().isPresent()) {
-            return true;
-        } else if (fetch.fetchOffset() > log.logEndOffset()) {
+        } else if (fetch.lastFetchedEpoch().isEmpty() && fetch.fetchOffset() > log.logEndOffset()) {
             answerOutOfRange(fetch, log.logStartOffset(), false, out);
         } else {
             return true;
