@@ -2,17 +2,14 @@
 package io.tidemark.backup.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.model.Stored;
 import io.tidemark.backup.repository.Repair;
 import io.tidemark.backup.restore.plan.RestoreOptions;
-import io.tidemark.backup.run.BackupOptions;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -119,8 +116,7 @@ class RestoreTransactionsTest extends TransactionalSource {
         source.shiftClock(5_000);
 
         for (int run = 0; run < 2; run++) {
-            assertThatThrownBy(() -> source.backUp(BackupOptions.defaults().withTimeout(Duration.ofMillis(50))))
-                    .hasMessageContaining("made no progress");
+            backUpUntilStuck();
             assertThat(source.repository().catalog().lastRestorableMs().orElseThrow())
                     .isLessThan(pendingMs);
         }
@@ -142,8 +138,7 @@ class RestoreTransactionsTest extends TransactionalSource {
         long commitMs = source.nowMs();
         commit(second, commitMs);
         setPending(true);
-        assertThatThrownBy(() -> source.backUp(BackupOptions.defaults().withTimeout(Duration.ofMillis(50))))
-                .hasMessageContaining("made no progress");
+        backUpUntilStuck();
         List<String> earlierPacks = Stored.keys(source.store, Layout.PACKS);
         commitOffset(1, commitMs);
         setPending(false);

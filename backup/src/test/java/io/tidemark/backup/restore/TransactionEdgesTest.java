@@ -2,7 +2,6 @@
 package io.tidemark.backup.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.restore.plan.RestoreOptions;
@@ -10,7 +9,6 @@ import io.tidemark.backup.run.BackupOptions;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.v1.GroupOffsetValue;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -160,15 +158,13 @@ class TransactionEdgesTest extends TransactionalSource {
         long commitMs = source.nowMs();
         commit(lost, commitMs);
         credits.failingReads = Integer.MAX_VALUE;
-        assertThatThrownBy(() -> source.backUp(BackupOptions.defaults().withTimeout(Duration.ofMillis(50))))
-                .hasMessageContaining("made no progress");
+        backUpUntilStuck();
         credits.failingReads = 0;
         debits.truncate();
         credits.truncate();
         // One run reads only the partition in which the loss does not show.
         debits.failingReads = Integer.MAX_VALUE;
-        assertThatThrownBy(() -> source.backUp(BackupOptions.defaults().withTimeout(Duration.ofMillis(50))))
-                .hasMessageContaining("made no progress");
+        backUpUntilStuck();
         debits.failingReads = 0;
         source.backUp();
 

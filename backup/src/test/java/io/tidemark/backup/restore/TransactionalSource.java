@@ -2,9 +2,11 @@
 package io.tidemark.backup.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.restore.plan.RestoreOptions;
+import io.tidemark.backup.run.BackupOptions;
 import io.tidemark.backup.source.TopicIds;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.CommitTimes;
@@ -16,6 +18,7 @@ import io.tidemark.v1.GroupProducerKey;
 import io.tidemark.v1.GroupRecordKey;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +100,12 @@ abstract class TransactionalSource {
         return Restore.prepare(source.repository(), new TargetModel(), options)
                 .plan()
                 .warnings();
+    }
+
+    /** Runs a backup that stores what it can and then times out. */
+    void backUpUntilStuck() {
+        assertThatThrownBy(() -> source.backUp(BackupOptions.defaults().withTimeout(Duration.ofMillis(50))))
+                .hasMessageContaining("made no progress");
     }
 
     TargetModel restore(RestoreOptions options) {
