@@ -69,6 +69,9 @@ public final class ErrorCounter implements ServerInterceptor {
         public void sendMessage(R message) {
             if (message instanceof ProduceStreamResponse streamed) {
                 count(streamed.getProduce());
+                for (int i = 0; i < streamed.getMoreCount(); i++) {
+                    count(streamed.getMore(i).getProduce());
+                }
             } else if (message instanceof ProduceResponse produced) {
                 count(produced);
             } else if (message instanceof FetchResponse fetched) {
@@ -117,7 +120,9 @@ public final class ErrorCounter implements ServerInterceptor {
         }
 
         private void count(String code) {
-            metrics.requestFailed(PROTOCOL, String.valueOf(getMethodDescriptor().getBareMethodName()), code);
+            String method = String.valueOf(getMethodDescriptor().getBareMethodName());
+            // Existing alerts on Fetch must keep seeing the Java consumer.
+            metrics.requestFailed(PROTOCOL, method.equals("FetchStream") ? "Fetch" : method, code);
         }
     }
 }

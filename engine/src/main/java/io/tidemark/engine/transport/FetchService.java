@@ -8,6 +8,7 @@ import io.tidemark.engine.request.FetchRequests;
 import io.tidemark.engine.request.LentResponse;
 import io.tidemark.engine.request.OffsetRequests;
 import io.tidemark.engine.request.Refusal;
+import io.tidemark.engine.request.RequestTimeQuota;
 import io.tidemark.engine.request.Responder;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
@@ -19,6 +20,7 @@ import io.tidemark.v1.ListOffsetsResponse;
 public final class FetchService extends FetchServiceGrpc.FetchServiceImplBase {
     private final FetchRequests fetches;
     private final OffsetRequests offsets;
+    private final RequestTimeQuota quota;
 
     /**
      * Serves every caller, without authorization and with budgets of its own.
@@ -34,6 +36,7 @@ public final class FetchService extends FetchServiceGrpc.FetchServiceImplBase {
     public FetchService(DataPath path) {
         this.fetches = new FetchRequests(path);
         this.offsets = new OffsetRequests(path);
+        this.quota = path.quotas().requests();
     }
 
     @Override
@@ -47,6 +50,13 @@ public final class FetchService extends FetchServiceGrpc.FetchServiceImplBase {
                 : fetches.borrow(CallContext.current(), request, new LentResponder(lending, call));
         call.setOnCancelHandler(fetch::close);
         call.setOnCloseHandler(fetch::close);
+    }
+
+    @Override
+    public StreamObserver<FetchRequest> fetchStream(StreamObserver<FetchResponse> observer) {
+        return new FetchStream(
+                        CallContext.current(), fetches, quota, (ServerCallStreamObserver<FetchResponse>) observer)
+                .start();
     }
 
     @Override

@@ -28,6 +28,7 @@ final class LendingCalls implements ServerInterceptor {
     private static final Context.Key<Call<?, ?>> CALL = Context.key("tidemark-lending");
     private static final Set<String> METHODS = Set.of(
             FetchServiceGrpc.getFetchMethod().getFullMethodName(),
+            FetchServiceGrpc.getFetchStreamMethod().getFullMethodName(),
             ReplicaServiceGrpc.getReplicaFetchMethod().getFullMethodName());
 
     /** The call that this thread is handling; null if it cannot send lent batches. Read it in the service method. */

@@ -16,22 +16,28 @@ import io.tidemark.v1.ProduceRequest;
 import io.tidemark.v1.ProduceServiceGrpc;
 import io.tidemark.v1.ProduceStreamRequest;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Receives the large batches of produce streams into pooled memory. As the outermost interceptor, it passes on only the
- * message, and holds the batch until the others and the service have handled or dropped that.
+ * message, and holds the batches until the others and the service have handled or dropped that.
  */
 final class PooledWrites implements ServerInterceptor {
     private static final String METHOD =
             ProduceServiceGrpc.getProduceStreamMethod().getFullMethodName();
-    private static final SplitMessage.Layout LAYOUT =
-            new SplitMessage.Layout(ProduceStreamRequest.PRODUCE_FIELD_NUMBER, ProduceRequest.BATCH_FIELD_NUMBER, 1);
-    private static final ThreadLocal<@Nullable PooledBytes> BATCH = new ThreadLocal<>();
+    private static final List<SplitMessage.Layout> LAYOUTS = List.of(
+            new SplitMessage.Layout(ProduceStreamRequest.PRODUCE_FIELD_NUMBER, ProduceRequest.BATCH_FIELD_NUMBER, 1),
+            new SplitMessage.Layout(
+                    ProduceStreamRequest.WRITES_FIELD_NUMBER,
+                    ProduceRequest.BATCH_FIELD_NUMBER,
+                    ProduceStream.WRITES_MAX));
+    private static final ThreadLocal<List<PooledBytes>> BATCHES = ThreadLocal.withInitial(List::of);
 
-    /** The batch of the message that this thread is delivering; null if it is in the message. Read it before anything else. */
-    static @Nullable PooledBytes currentBatch() {
-        return BATCH.get();
+    /**
+     * The batch of each write in the message that this thread is delivering; none if they are in the message. Read it before
+     * anything else.
+     */
+    static List<PooledBytes> currentBatches() {
+        return BATCHES.get();
     }
 
     /** The same service on the wire. Its server needs this interceptor. */
@@ -57,7 +63,7 @@ final class PooledWrites implements ServerInterceptor {
         MethodDescriptor<Q, R> method = stock.getMethodDescriptor();
         return ServerMethodDefinition.create(
                 method.toBuilder(
-                                new PoolingMarshaller<>(method.getRequestMarshaller(), pool, LAYOUT),
+                                new PoolingMarshaller<>(method.getRequestMarshaller(), pool, LAYOUTS),
                                 method.getResponseMarshaller())
                         .build(),
                 (ServerCallHandler<Received<Q>, R>) stock.getServerCallHandler());
@@ -76,14 +82,14 @@ final class PooledWrites implements ServerInterceptor {
             public void onMessage(Q message) {
                 Received<Q> received = (Received<Q>) message;
                 PooledBytes pooled = received.pooled();
-                BATCH.set(
-                        pooled == null || received.batches().isEmpty()
-                                ? null
-                                : pooled.part(received.batches().get(0)));
+                BATCHES.set(
+                        pooled == null
+                                ? List.of()
+                                : received.batches().stream().map(pooled::part).toList());
                 try {
                     super.onMessage(received.message());
                 } finally {
-                    BATCH.set(null);
+                    BATCHES.set(List.of());
                     received.release();
                 }
             }

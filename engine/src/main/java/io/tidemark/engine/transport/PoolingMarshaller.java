@@ -12,12 +12,13 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * Copies a large message from the network buffers to pooled direct memory, where its batches stay. The rest of it, and any
  * message that gets no pooled memory, is parsed by {@code stock}.
  */
-record PoolingMarshaller<M>(MethodDescriptor.Marshaller<M> stock, BatchBuffers pool, SplitMessage.Layout layout)
+record PoolingMarshaller<M>(MethodDescriptor.Marshaller<M> stock, BatchBuffers pool, List<SplitMessage.Layout> layouts)
         implements MethodDescriptor.Marshaller<Received<M>> {
     @Override
     public Received<M> parse(InputStream message) {
@@ -31,7 +32,7 @@ record PoolingMarshaller<M>(MethodDescriptor.Marshaller<M> stock, BatchBuffers p
             if (pooled == null) {
                 return new Received<>(stock.parse(message));
             }
-            SplitMessage split = SplitMessage.of(fill(pooled.bytes(), message), layout);
+            SplitMessage split = SplitMessage.of(fill(pooled.bytes(), message), layouts);
             Received<M> received = new Received<>(stock.parse(new Rest(split.rest())), split.batches(), pooled);
             pooled = null;
             return received;

@@ -6,6 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.OffsetRequests;
 import io.tidemark.engine.request.ProduceRequests;
+import io.tidemark.engine.request.RequestTimeQuota;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.ProducerIds;
 import io.tidemark.engine.runtime.TopicSettings;
@@ -23,6 +24,7 @@ import io.tidemark.v1.ProduceStreamResponse;
 public final class ProduceService extends ProduceServiceGrpc.ProduceServiceImplBase {
     private final ProduceRequests writes;
     private final OffsetRequests offsets;
+    private final RequestTimeQuota quota;
 
     /**
      * Serves every caller, without authorization and with budgets of its own.
@@ -38,6 +40,7 @@ public final class ProduceService extends ProduceServiceGrpc.ProduceServiceImplB
     public ProduceService(DataPath path, TopicSettings settings, ProducerIds producerIds, Clock clock) {
         this.writes = new ProduceRequests(path, settings, producerIds, clock);
         this.offsets = new OffsetRequests(path);
+        this.quota = path.quotas().requests();
     }
 
     @Override
@@ -47,8 +50,8 @@ public final class ProduceService extends ProduceServiceGrpc.ProduceServiceImplB
 
     @Override
     public StreamObserver<ProduceStreamRequest> produceStream(StreamObserver<ProduceStreamResponse> observer) {
-        return new ProduceStream(
-                        CallContext.current(), writes, (ServerCallStreamObserver<ProduceStreamResponse>) observer)
+        return new ProduceStream(CallContext.current(), writes, quota, (ServerCallStreamObserver<ProduceStreamResponse>)
+                        observer)
                 .start();
     }
 

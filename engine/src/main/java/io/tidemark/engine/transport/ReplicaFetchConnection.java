@@ -68,7 +68,7 @@ final class ReplicaFetchConnection
     void start(Channel channel, BatchBuffers buffers) {
         var method = REPLICA_FETCH.toBuilder(
                         REPLICA_FETCH.getRequestMarshaller(),
-                        new PoolingMarshaller<>(REPLICA_FETCH.getResponseMarshaller(), buffers, LAYOUT))
+                        new PoolingMarshaller<>(REPLICA_FETCH.getResponseMarshaller(), buffers, List.of(LAYOUT)))
                 .build();
         // beforeStart keeps the stream; the returned observer is the same.
         ClientCalls.asyncBidiStreamingCall(channel.newCall(method, CallOptions.DEFAULT), this);

@@ -34,6 +34,15 @@ public final class RequestTimeCalls implements ServerInterceptor {
                 calls.around(services.direct()), calls.around(services.pooled()), services.observers());
     }
 
+    /** Whether the caller may start no call, and no fetch on a stream that it opened earlier. */
+    static boolean isFarAhead(RequestTimeQuota quota, RequestContext caller) {
+        return quota.debtMs(caller) > REFUSED_FROM_MS;
+    }
+
+    static String exceeded(RequestContext caller) {
+        return "the request quota of " + caller.principal() + " is exceeded";
+    }
+
     private List<BindableService> around(List<BindableService> services) {
         return services.stream()
                 .<BindableService>map(service -> () -> ServerInterceptors.intercept(service, this))
@@ -51,10 +60,8 @@ public final class RequestTimeCalls implements ServerInterceptor {
             return next.startCall(call, headers);
         }
         RequestContext caller = CallContext.current();
-        if (quota.debtMs(caller) > REFUSED_FROM_MS) {
-            call.close(
-                    CallLimits.exhausted("the request quota of " + caller.principal() + " is exceeded"),
-                    new Metadata());
+        if (isFarAhead(quota, caller)) {
+            call.close(CallLimits.exhausted(exceeded(caller)), new Metadata());
             return new ServerCall.Listener<>() {};
         }
         return new SimpleForwardingServerCallListener<>(next.startCall(delayed(call, caller), headers)) {

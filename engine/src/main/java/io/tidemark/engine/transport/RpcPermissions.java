@@ -39,7 +39,7 @@ final class RpcPermissions {
         declare(produce, Permission.TOPIC_WRITE, "Produce", "ProduceStream");
         declare(produce, Permission.CLUSTER_IDEMPOTENT_WRITE, "InitProducerId");
         declare(produce, Permission.TOPIC_DELETE, "DeleteRecords");
-        declare(FetchServiceGrpc.SERVICE_NAME, Permission.TOPIC_READ, "Fetch");
+        declare(FetchServiceGrpc.SERVICE_NAME, Permission.TOPIC_READ, "Fetch", "FetchStream");
         declare(FetchServiceGrpc.SERVICE_NAME, Permission.TOPIC_DESCRIBE, "ListOffsets");
         declare(TransferServiceGrpc.SERVICE_NAME, Permission.TOPIC_IMPORT, "Import");
         declare(LagServiceGrpc.SERVICE_NAME, Permission.CLUSTER_ACTION, "ReadLag");

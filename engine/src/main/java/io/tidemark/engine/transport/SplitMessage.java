@@ -47,6 +47,17 @@ final class SplitMessage {
         }
     }
 
+    /** Splits by the first layout whose entries the message has. */
+    static SplitMessage of(ByteBuffer message, List<Layout> layouts) {
+        for (Layout layout : layouts) {
+            SplitMessage split = of(message, layout);
+            if (!split.batches.isEmpty()) {
+                return split;
+            }
+        }
+        return new SplitMessage(message);
+    }
+
     /** One view for each entry, which is empty if the entry has no batches; none if the message was left whole. */
     List<ByteBuffer> batches() {
         return batches;

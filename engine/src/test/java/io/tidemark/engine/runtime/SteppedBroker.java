@@ -18,6 +18,8 @@ import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.ProduceRequests;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.RequestTimeQuota;
+import io.tidemark.engine.request.TestQuotas;
 import io.tidemark.engine.transport.ProduceService;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
@@ -48,6 +50,7 @@ public final class SteppedBroker implements AutoCloseable {
     private final RecordingMetadata metadata = new RecordingMetadata();
     private final ManualClock clock = new ManualClock();
     private final Map<String, Long> rates = new HashMap<>();
+    private volatile long requestNanosPerSecond;
     private final List<Runnable> ticks = new ArrayList<>();
     private final PartitionEngine engine;
     private final DataPath path;
@@ -88,7 +91,7 @@ public final class SteppedBroker implements AutoCloseable {
                 NodeMemory.of(limits),
                 metrics,
                 Runnable::run,
-                new ClientQuotas(quota(), quota()));
+                new ClientQuotas(quota(), quota(), requestTimeQuota()));
         writes = new ProduceRequests(path, topics, new ProducerIds(metadata), clock);
         produceService = new ProduceService(path, topics, new ProducerIds(metadata), clock);
         engine.directory().onLease(Long.MAX_VALUE);
@@ -99,6 +102,16 @@ public final class SteppedBroker implements AutoCloseable {
 
     private ByteRateQuota quota() {
         return new ByteRateQuota(user -> rates.getOrDefault(user, 0L), clock, ticks::add, 1 << 20, throttleMs -> {});
+    }
+
+    private RequestTimeQuota requestTimeQuota() {
+        return TestQuotas.requestTime(
+                new ByteRateQuota(user -> requestNanosPerSecond, clock, ticks::add, 1 << 20, throttleMs -> {}));
+    }
+
+    /** Sets every user's {@code request_percentage}. */
+    public void limitRequestTime(int percent) {
+        requestNanosPerSecond = percent * 10_000_000L;
     }
 
     /** Sets both quotas of a user; 0 removes them. */
