@@ -6,7 +6,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
-import io.tidemark.v1.FetchServiceGrpc;
 import io.tidemark.wire.AliasingMarshaller;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,9 +24,9 @@ final class FetchResponseParser implements MethodDescriptor.Marshaller<FetchResp
         this.inOneArray = inOneArray;
     }
 
-    /** The fetch method with this parser. It is the same on the wire. */
-    static MethodDescriptor<FetchRequest, FetchResponse> fetchMethod() {
-        var method = AliasingMarshaller.aliasing(FetchServiceGrpc.getFetchMethod());
+    /** A fetch method with this parser. It is the same on the wire. */
+    static MethodDescriptor<FetchRequest, FetchResponse> parsing(MethodDescriptor<FetchRequest, FetchResponse> stock) {
+        var method = AliasingMarshaller.aliasing(stock);
         return method.toBuilder(method.getRequestMarshaller(), new FetchResponseParser(method.getResponseMarshaller()))
                 .build();
     }

@@ -2,7 +2,7 @@
 package io.tidemark.client.consumer;
 
 import io.grpc.ManagedChannel;
-import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.metadata.CallFault;
@@ -16,7 +16,6 @@ import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.client.metadata.ThreadInbox;
 import io.tidemark.client.metadata.TopicView;
 import io.tidemark.client.metadata.UnaryCall;
-import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
 import io.tidemark.v1.Isolation;
 import io.tidemark.v1.LeaderHint;
@@ -25,6 +24,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,8 +37,6 @@ final class Fetcher {
     /** How long a response may exceed the requested wait before the leader is suspected. */
     private static final int SLOW_ANSWER_MS = 250;
 
-    private static final MethodDescriptor<FetchRequest, FetchResponse> FETCH = FetchResponseParser.fetchMethod();
-
     private final FetchSettings settings;
     private final ClusterMetadata metadata;
     private final Connections connections;
@@ -46,6 +44,7 @@ final class Fetcher {
     private final ConsumerMetrics metrics;
     private final FetchDecisions decisions;
     private final Map<FetchPlan.Target, OpenFetch> open = new HashMap<>();
+    private final Map<FetchPlan.Target, FetchLink> links = new HashMap<>();
     private final Map<FetchPlan.Target, Integer> sentCounts = new HashMap<>();
 
     Fetcher(
@@ -65,8 +64,8 @@ final class Fetcher {
                 settings.isolation() == Isolation.ISOLATION_READ_COMMITTED);
     }
 
-    private record OpenFetch(
-            FetchPlan plan, ManagedChannel channel, CompletableFuture<FetchResponse> answer, long overdueMs) {}
+    /** @param dueMs when the broker's wait for records ends */
+    private record OpenFetch(FetchPlan plan, FetchLink link, CompletableFuture<FetchResponse> answer, long dueMs) {}
 
     /** Sends a fetch to every leader that has partitions to read and no fetch in flight. */
     void sendFetches(Collection<FetchState> states, long nowMs) {
@@ -80,6 +79,30 @@ final class Fetcher {
                 send(plan, nowMs);
             }
         }
+        closeStreamsExcept(plans.keySet());
+    }
+
+    /** An idle stream would count against the broker's limit on calls. */
+    private void closeStreamsExcept(Set<FetchPlan.Target> wanted) {
+        links.forEach((target, link) -> {
+            if (!wanted.contains(target) && !open.containsKey(target)) {
+                link.closeStream();
+            }
+        });
+    }
+
+    private FetchLink link(FetchPlan plan) {
+        ManagedChannel channel = connections.channel(plan.node(), Lane.FETCH);
+        FetchLink link = links.get(plan.target());
+        if (link != null && link.channel().equals(channel)) {
+            return link;
+        }
+        if (link != null) {
+            link.closeStream();
+        }
+        FetchLink replacement = new FetchLink(channel);
+        links.put(plan.target(), replacement);
+        return replacement;
     }
 
     private Map<FetchPlan.Target, FetchPlan> plan(Collection<FetchState> states, long nowMs) {
@@ -123,12 +146,12 @@ final class Fetcher {
     }
 
     private void send(FetchPlan plan, long nowMs) {
-        ManagedChannel channel = connections.channel(plan.node(), Lane.FETCH);
+        FetchLink link = link(plan);
         plan.rotate(sentCounts.merge(plan.target(), 1, Integer::sum) - 1);
         int waitMs = plan.waitMs(settings);
         CompletableFuture<FetchResponse> answer =
-                UnaryCall.start(channel, FETCH, plan.request(settings), (long) waitMs + settings.requestTimeoutMs());
-        OpenFetch fetch = new OpenFetch(plan, channel, answer, nowMs + waitMs + SLOW_ANSWER_MS);
+                link.fetch(plan.request(settings), (long) waitMs + settings.requestTimeoutMs(), nowMs);
+        OpenFetch fetch = new OpenFetch(plan, link, answer, nowMs + waitMs);
         open.put(plan.target(), fetch);
         plan.onSent();
         metrics.fetches.increment();
@@ -140,7 +163,9 @@ final class Fetcher {
         for (OpenFetch fetch : List.copyOf(open.values())) {
             if (fetch.plan().isOutdated(metadata.view())) {
                 giveUp(fetch);
-            } else if (nowMs >= fetch.overdueMs()) {
+            } else if (nowMs >= fetch.dueMs() + settings.requestTimeoutMs()) {
+                timeOut(fetch);
+            } else if (nowMs >= fetch.dueMs() + SLOW_ANSWER_MS) {
                 fetch.plan().topics().forEach(metadata::requestUpdate);
                 if (fetch.plan().target().isNear()) {
                     // No leader change will reveal that this replica is hung.
@@ -151,10 +176,20 @@ final class Fetcher {
         }
     }
 
+    /** Does nothing to a fetch whose response is waiting in the inbox. */
+    private static void timeOut(OpenFetch fetch) {
+        Status late = Status.DEADLINE_EXCEEDED.withDescription("no response within request.timeout.ms");
+        if (fetch.answer().completeExceptionally(late.asRuntimeException())) {
+            fetch.link().closeStream();
+        }
+    }
+
     private void giveUp(OpenFetch fetch) {
         open.remove(fetch.plan().target(), fetch);
         fetch.plan().onDone();
-        fetch.answer().cancel(false);
+        if (fetch.answer().cancel(false)) {
+            fetch.link().closeStream();
+        }
     }
 
     private void onDone(OpenFetch fetch, @Nullable FetchResponse response, @Nullable Throwable failure) {
@@ -163,6 +198,9 @@ final class Fetcher {
         }
         fetch.plan().onDone();
         long nowMs = MonotonicClock.nowMs();
+        if (failure != null && fetch.link().fallsBackAfter(failure)) {
+            return;
+        }
         if (response == null) {
             metrics.failedFetches.increment();
             onCallFailed(
@@ -178,7 +216,7 @@ final class Fetcher {
     private void onCallFailed(OpenFetch fetch, CallFault fault, long nowMs) {
         LOG.debug("Fetch from {} failed: {}", fetch.plan().node(), fault.message());
         if (fault.isConnectionFault()) {
-            connections.drop(fetch.plan().node(), Lane.FETCH, fetch.channel());
+            connections.drop(fetch.plan().node(), Lane.FETCH, fetch.link().channel());
         }
         fetch.plan().topics().forEach(metadata::requestUpdate);
         if (fault.isAccessFailure() && !fetch.plan().target().isNear()) {

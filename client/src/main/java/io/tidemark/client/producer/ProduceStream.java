@@ -13,8 +13,10 @@ import io.tidemark.v1.ProduceRequest;
 import io.tidemark.v1.ProduceServiceGrpc;
 import io.tidemark.v1.ProduceStreamRequest;
 import io.tidemark.v1.ProduceStreamResponse;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,9 @@ final class ProduceStream implements ClientResponseObserver<ProduceStreamRequest
      */
     private static final int READY_THRESHOLD_BYTES = 1 << 20;
 
+    /** Batches share a message up to this size. The broker starts on the first only when it has received them all. */
+    private static final int SHARED_MESSAGE_BYTES = 1 << 20;
+
     final long streamId;
     final int brokerId;
     final NodeAddress address;
@@ -37,6 +42,9 @@ final class ProduceStream implements ClientResponseObserver<ProduceStreamRequest
     private final Listener listener;
     private final Map<Long, Attempt> attempts = new LinkedHashMap<>();
     private @Nullable ClientCallStreamObserver<ProduceStreamRequest> requests;
+    private final List<ProduceRequest> unsent = new ArrayList<>();
+    private int unsentBytes;
+    private int writesMax = 1;
     private long lastSequence;
     private boolean isOpen;
 
@@ -82,6 +90,7 @@ final class ProduceStream implements ClientResponseObserver<ProduceStreamRequest
         return isOpen && requests != null && requests.isReady();
     }
 
+    /** The batch may wait for {@link #flush}. */
     void send(SendBatch send, PartitionLane lane, ByteString bytes, AckTerms terms, long nowMs) {
         TopicPartition partition = lane.partition();
         ProduceRequest produce = ProduceRequest.newBuilder()
@@ -94,13 +103,33 @@ final class ProduceStream implements ClientResponseObserver<ProduceStreamRequest
                 .setTransactionalId(terms.transactionalId())
                 .setBatch(bytes)
                 .build();
-        attempts.put(++lastSequence, new Attempt(lane, send.attemptId(), nowMs));
-        if (requests != null) {
-            requests.onNext(ProduceStreamRequest.newBuilder()
-                    .setSequence(lastSequence)
-                    .setProduce(produce)
-                    .build());
+        if (unsentBytes + bytes.size() > SHARED_MESSAGE_BYTES) {
+            flush();
         }
+        attempts.put(++lastSequence, new Attempt(lane, send.attemptId(), nowMs));
+        unsent.add(produce);
+        unsentBytes += bytes.size();
+        if (unsent.size() >= writesMax || unsentBytes >= SHARED_MESSAGE_BYTES) {
+            flush();
+        }
+    }
+
+    /** Sends the waiting batches in one message. */
+    void flush() {
+        if (unsent.isEmpty() || requests == null) {
+            return;
+        }
+        ProduceStreamRequest.Builder message =
+                ProduceStreamRequest.newBuilder().setSequence(lastSequence - unsent.size() + 1);
+        requests.onNext(
+                (unsent.size() == 1 ? message.setProduce(unsent.get(0)) : message.addAllWrites(unsent)).build());
+        unsent.clear();
+        unsentBytes = 0;
+    }
+
+    /** Applies the broker's limit on the writes in one message; 0 changes nothing. */
+    void allowWrites(int count) {
+        writesMax = count > 0 ? count : writesMax;
     }
 
     /** What every request of a producer carries. The transactional id is empty for a plain producer. */
@@ -121,7 +150,10 @@ final class ProduceStream implements ClientResponseObserver<ProduceStreamRequest
         return attempts.values();
     }
 
+    /** Batches that wait for {@link #flush} stay open attempts, and are retried when the stream is reported lost. */
     void cancel(String reason) {
+        unsent.clear();
+        unsentBytes = 0;
         if (requests != null) {
             requests.cancel(reason, null);
         }

@@ -67,6 +67,14 @@ final class ProduceStreams {
         return streams;
     }
 
+    void flush() {
+        for (Link link : links.values()) {
+            if (link.stream != null) {
+                link.stream.flush();
+            }
+        }
+    }
+
     void onOpen(ProduceStream stream) {
         stream.markOpen();
         Link link = links.get(stream.brokerId);

@@ -142,6 +142,7 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
                 each.remove();
             }
         }
+        streams.flush();
         if (wantsProducerId && !context.terms().isTransactional()) {
             producerIds.ask(nowMs, this);
         }
@@ -230,14 +231,16 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
     @Override
     public void onReply(ProduceStream stream, ProduceStreamResponse response) {
         inbox.add(() -> {
-            Attempt attempt = stream.take(response.getSequence());
-            if (attempt != null) {
-                onReply(attempt, response.getProduce());
-            }
+            stream.allowWrites(response.getWritesMax());
+            onReply(stream.take(response.getSequence()), response.getProduce());
+            response.getMoreList().forEach(next -> onReply(stream.take(next.getSequence()), next.getProduce()));
         });
     }
 
-    private void onReply(Attempt attempt, ProduceResponse response) {
+    private void onReply(@Nullable Attempt attempt, ProduceResponse response) {
+        if (attempt == null) {
+            return;
+        }
         context.metrics().responses.increment();
         context.metrics().responseTimeMs.add(MonotonicClock.nowMs() - attempt.sentMs());
         if (response.hasCurrentLeader()) {

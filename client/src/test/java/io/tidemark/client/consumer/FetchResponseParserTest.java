@@ -15,6 +15,7 @@ import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Batches;
 import io.tidemark.record.Compression;
 import io.tidemark.v1.FetchResponse;
+import io.tidemark.v1.FetchServiceGrpc;
 import io.tidemark.v1.FetchedPartition;
 import io.tidemark.wire.FieldBytes;
 import java.io.ByteArrayInputStream;
@@ -92,7 +93,8 @@ class FetchResponseParserTest {
         Received message =
                 new Received(response(batches(300).concat(batches(60_000))).toByteArray());
 
-        FetchResponse parsed = FetchResponseParser.fetchMethod().parseResponse(message);
+        FetchResponse parsed =
+                FetchResponseParser.parsing(FetchServiceGrpc.getFetchMethod()).parseResponse(message);
 
         assertThat(FieldBytes.pieces(parsed.getPartitions(0).getBatches()))
                 .allMatch(piece -> message.targets.contains(piece.array()));
@@ -172,7 +174,7 @@ class FetchResponseParserTest {
     }
 
     private static FetchResponse parse(byte[] message) {
-        return FetchResponseParser.fetchMethod().parseResponse(new Received(message));
+        return FetchResponseParser.parsing(FetchServiceGrpc.getFetchMethod()).parseResponse(new Received(message));
     }
 
     private static final class Received extends ByteArrayInputStream implements KnownLength {

@@ -6,6 +6,7 @@ import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.LeaderHint;
 import io.tidemark.v1.PartitionRecord;
@@ -34,6 +35,15 @@ public final class FakeCluster implements AutoCloseable {
     private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(2);
     final AtomicInteger nextProducerId = new AtomicInteger(1000);
     final AtomicInteger produceRequests = new AtomicInteger();
+    /** The most writes that one message had. */
+    final AtomicInteger mostWrites = new AtomicInteger();
+
+    final AtomicInteger fetchCalls = new AtomicInteger();
+    final AtomicInteger openFetchStreams = new AtomicInteger();
+    /** Whether the brokers lack fetch streams and shared produce messages, as those of 0.2.0 do. */
+    volatile boolean isOld;
+    /** Whether fetches get no response. */
+    volatile boolean ignoresFetches;
     /** What to do with the n-th write of a partition. */
     volatile BiFunction<TopicPartition, Integer, ProduceFault> produceFaults = (partition, n) -> ProduceFault.NONE;
     /** What to answer to reads of a partition by a broker; null for the truth. */
@@ -76,6 +86,31 @@ public final class FakeCluster implements AutoCloseable {
         for (int id = 1; id <= brokerCount; id++) {
             start(id);
         }
+    }
+
+    public NodeAddress address(int brokerId) {
+        return new NodeAddress("127.0.0.1", Objects.requireNonNull(ports.get(brokerId)));
+    }
+
+    public void actAsOldRelease() {
+        isOld = true;
+    }
+
+    public void ignoreFetches(boolean ignores) {
+        ignoresFetches = ignores;
+    }
+
+    public int mostWritesInAMessage() {
+        return mostWrites.get();
+    }
+
+    /** Unary fetches and fetch streams that were started. */
+    public int fetchCalls() {
+        return fetchCalls.get();
+    }
+
+    public int openFetchStreams() {
+        return openFetchStreams.get();
     }
 
     /** Starts a broker, on its old port when it has one. */

@@ -37,12 +37,40 @@ final class FakeFetchService extends FetchServiceGrpc.FetchServiceImplBase {
     public void fetch(FetchRequest request, StreamObserver<FetchResponse> out) {
         ServerCallStreamObserver<FetchResponse> observer = (ServerCallStreamObserver<FetchResponse>) out;
         observer.setOnCancelHandler(() -> {});
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.getMaxWaitMs());
-        answerOrWait(request, observer, deadlineNanos);
+        cluster.fetchCalls.incrementAndGet();
+        answerOrWait(request, observer, deadlineNanos(request), observer::onCompleted);
     }
 
-    private void answerOrWait(FetchRequest request, ServerCallStreamObserver<FetchResponse> out, long deadlineNanos) {
-        if (out.isCancelled()) {
+    @Override
+    public StreamObserver<FetchRequest> fetchStream(StreamObserver<FetchResponse> out) {
+        if (cluster.isOld) {
+            return super.fetchStream(out);
+        }
+        ServerCallStreamObserver<FetchResponse> observer = (ServerCallStreamObserver<FetchResponse>) out;
+        observer.setOnCancelHandler(cluster.openFetchStreams::decrementAndGet);
+        cluster.fetchCalls.incrementAndGet();
+        cluster.openFetchStreams.incrementAndGet();
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(FetchRequest request) {
+                answerOrWait(request, observer, deadlineNanos(request), () -> {});
+            }
+
+            @Override
+            public void onError(Throwable failure) {}
+
+            @Override
+            public void onCompleted() {}
+        };
+    }
+
+    private static long deadlineNanos(FetchRequest request) {
+        return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.getMaxWaitMs());
+    }
+
+    private void answerOrWait(
+            FetchRequest request, ServerCallStreamObserver<FetchResponse> out, long deadlineNanos, Runnable then) {
+        if (out.isCancelled() || cluster.ignoresFetches) {
             return;
         }
         FetchResponse response = read(request);
@@ -51,10 +79,12 @@ final class FakeFetchService extends FetchServiceGrpc.FetchServiceImplBase {
                         || answer.hasPreferredReplica()
                         || answer.getError() != ErrorCode.ERROR_CODE_UNSPECIFIED);
         if (hasNews || System.nanoTime() >= deadlineNanos) {
-            out.onNext(response);
-            out.onCompleted();
+            synchronized (out) {
+                out.onNext(response);
+                then.run();
+            }
         } else {
-            cluster.later(() -> answerOrWait(request, out, deadlineNanos), STEP_MS);
+            cluster.later(() -> answerOrWait(request, out, deadlineNanos, then), STEP_MS);
         }
     }
 

@@ -16,12 +16,14 @@ import io.tidemark.v1.ProduceResponse;
 import io.tidemark.v1.ProduceServiceGrpc;
 import io.tidemark.v1.ProduceStreamRequest;
 import io.tidemark.v1.ProduceStreamResponse;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Writes of one broker. */
 final class FakeProduceService extends ProduceServiceGrpc.ProduceServiceImplBase {
     private static final int LATE_MS = 15;
+    private static final int WRITES_MAX = 8;
 
     private final FakeCluster cluster;
     private final int brokerId;
@@ -69,6 +71,9 @@ final class FakeProduceService extends ProduceServiceGrpc.ProduceServiceImplBase
 
     private final class Session implements StreamObserver<ProduceStreamRequest> {
         private final StreamObserver<ProduceStreamResponse> out;
+        /** Collects the outcomes of the message that is being handled. */
+        private ProduceStreamResponse.@Nullable Builder collected;
+
         private boolean isBroken;
 
         Session(StreamObserver<ProduceStreamResponse> out) {
@@ -78,9 +83,17 @@ final class FakeProduceService extends ProduceServiceGrpc.ProduceServiceImplBase
         @Override
         public void onNext(ProduceStreamRequest request) {
             synchronized (cluster) {
-                if (!isBroken) {
-                    handle(request.getSequence(), request.getProduce());
+                List<ProduceRequest> writes = cluster.isOld || request.getWritesCount() == 0
+                        ? List.of(request.getProduce())
+                        : request.getWritesList();
+                cluster.mostWrites.accumulateAndGet(writes.size(), Math::max);
+                ProduceStreamResponse.Builder response = ProduceStreamResponse.newBuilder();
+                collected = response;
+                for (int i = 0; i < writes.size() && !isBroken; i++) {
+                    handle(request.getSequence() + i, writes.get(i));
                 }
+                collected = null;
+                send(response);
             }
         }
 
@@ -137,11 +150,18 @@ final class FakeProduceService extends ProduceServiceGrpc.ProduceServiceImplBase
         }
 
         private void answer(long sequence, ProduceResponse response) {
-            if (!isBroken) {
-                out.onNext(ProduceStreamResponse.newBuilder()
-                        .setSequence(sequence)
-                        .setProduce(response)
-                        .build());
+            if (collected == null) {
+                send(ProduceStreamResponse.newBuilder().setSequence(sequence).setProduce(response));
+            } else if (collected.hasProduce()) {
+                collected.addMoreBuilder().setSequence(sequence).setProduce(response);
+            } else {
+                collected.setSequence(sequence).setProduce(response);
+            }
+        }
+
+        private void send(ProduceStreamResponse.Builder response) {
+            if (!isBroken && response.hasProduce()) {
+                out.onNext(response.setWritesMax(cluster.isOld ? 0 : WRITES_MAX).build());
             }
         }
 

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.client.consumer;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.tidemark.v1.FetchRequest;
+import io.tidemark.v1.FetchResponse;
+import io.tidemark.v1.FetchServiceGrpc;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A stream of fetches to one broker, one at a time. The consumer thread sends, and responses arrive on a transport thread. */
+final class FetchStream extends ClientCall.Listener<FetchResponse> {
+    private static final MethodDescriptor<FetchRequest, FetchResponse> METHOD =
+            FetchResponseParser.parsing(FetchServiceGrpc.getFetchStreamMethod());
+
+    private final ClientCall<FetchRequest, FetchResponse> call;
+    private @Nullable CompletableFuture<FetchResponse> waiting;
+    private boolean isClosed;
+
+    private FetchStream(ManagedChannel channel) {
+        this.call = channel.newCall(METHOD, CallOptions.DEFAULT);
+    }
+
+    /** Opens a stream with its first fetch, which learns why if the stream cannot be opened. */
+    static FetchStream open(ManagedChannel channel, FetchRequest first, CompletableFuture<FetchResponse> answer) {
+        FetchStream stream = new FetchStream(channel);
+        stream.expect(answer);
+        stream.call.start(stream, new Metadata());
+        stream.call.request(Integer.MAX_VALUE);
+        stream.call.sendMessage(first);
+        return stream;
+    }
+
+    /** Returns false, and sends nothing, if the stream has ended or is still busy with an abandoned fetch. */
+    boolean send(FetchRequest request, CompletableFuture<FetchResponse> answer) {
+        if (!expect(answer)) {
+            return false;
+        }
+        call.sendMessage(request);
+        return true;
+    }
+
+    private synchronized boolean expect(CompletableFuture<FetchResponse> answer) {
+        if (isClosed || waiting != null) {
+            return false;
+        }
+        waiting = answer;
+        return true;
+    }
+
+    private synchronized @Nullable CompletableFuture<FetchResponse> takeWaiting(boolean closes) {
+        CompletableFuture<FetchResponse> answer = waiting;
+        waiting = null;
+        isClosed |= closes;
+        return answer;
+    }
+
+    /** A fetch in flight gets no outcome. */
+    void close() {
+        synchronized (this) {
+            waiting = null;
+            isClosed = true;
+        }
+        call.cancel("no longer wanted", null);
+    }
+
+    @Override
+    public void onMessage(FetchResponse response) {
+        CompletableFuture<FetchResponse> answer = takeWaiting(false);
+        if (answer != null) {
+            answer.complete(response);
+        }
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+        CompletableFuture<FetchResponse> answer = takeWaiting(true);
+        if (answer != null) {
+            Status failure = status.isOk() ? Status.UNAVAILABLE.withDescription("the broker ended the stream") : status;
+            answer.completeExceptionally(failure.asRuntimeException(trailers));
+        }
+    }
+}
