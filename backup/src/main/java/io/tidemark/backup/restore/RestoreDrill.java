@@ -2,6 +2,7 @@
 package io.tidemark.backup.restore;
 
 import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.restore.plan.RestoreOwner;
@@ -69,6 +70,12 @@ public final class RestoreDrill {
             Restore restore = Restore.prepare(repository, target, options.withScratchPrefix(PREFIX));
             RestorePlan plan = restore.plan();
             warnings.addAll(plan.warnings());
+            if (repository.catalog().topics().stream()
+                    .noneMatch(topic -> topic.name().equals(TopicSettings.GROUP_OFFSETS))) {
+                warnings.add(
+                        "The repository has no group offsets, so the drill restores none. If the cluster has consumer"
+                                + " groups, the backup needs Read on the topic " + TopicSettings.GROUP_OFFSETS + ".");
+            }
             if (plan.problems().isEmpty()) {
                 topics = plan.pending().stream().map(TopicPlan::sourceId).toList();
             }

@@ -29,6 +29,7 @@ final class BackupLoop implements AutoCloseable {
     private static final int EXTENSIONS_MAX = 3;
 
     private static final long LISTING_RETRY_MS = 200;
+    private static final int REPLACED_TAG_LENGTH = 8;
 
     private final BackupSource source;
     private final BackupOptions options;
@@ -160,6 +161,7 @@ final class BackupLoop implements AutoCloseable {
             long afterMs = source.nowMs();
             requireVisible(topics.keySet());
             requireSameHistory(topics.keySet());
+            reportPossiblyRenamed(topics);
             source.acls().ifPresent(current -> acls.save(beforeMs, current));
             capture.onListing(topics, new Window(Math.min(beforeMs, afterMs), afterMs));
             listingProblem = null;
@@ -182,6 +184,30 @@ final class BackupLoop implements AutoCloseable {
                         "no longer authorized to see " + topic.name()
                                 + "; grant Read on it, or leave it out of the topic filter",
                         Outcome.NOT_WRITTEN);
+            }
+        }
+    }
+
+    /**
+     * The cluster does not reveal the topics that a user may not see, so a rename to such a name looks like a deletion. A
+     * restore with --replace renames the old topic in this way, and gives its name to another.
+     */
+    private void reportPossiblyRenamed(Map<UUID, TopicSettings> listed) {
+        for (TopicHistory topic : capture.catalog().topics()) {
+            if (!topic.isActive() || listed.containsKey(topic.id()) || !options.selects(topic.name())) {
+                continue;
+            }
+            String replaced = topic.name() + ".replaced-";
+            if (!source.isHidden(replaced + topic.id().toString().substring(0, REPLACED_TAG_LENGTH))) {
+                continue;
+            }
+            String message = "Topic " + topic.name() + " now counts as deleted, but it may have been renamed to a name"
+                    + " that this user cannot see, and its latest records may not be backed up. Grant Read on its new"
+                    + " name; after a restore with --replace, that begins with " + replaced;
+            if (listed.values().stream().anyMatch(other -> other.name().equals(topic.name()))) {
+                options.listener.onOmission(message);
+            } else {
+                options.listener.onWarning(message);
             }
         }
     }

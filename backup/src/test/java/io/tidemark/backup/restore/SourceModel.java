@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ final class SourceModel implements BackupSource {
     private final Map<UUID, Topic> topics = new LinkedHashMap<>();
     private final Random random;
     boolean hidesGroups;
+    Predicate<String> hides = name -> false;
     private long clockMs = 1_800_000_000_000L;
 
     /** What clients can see of a topic. Group offsets are keyed by "group/partition". */
@@ -207,7 +209,7 @@ final class SourceModel implements BackupSource {
 
     @Override
     public boolean isHidden(String topic) {
-        return hidesGroups && topic.equals(TopicSettings.GROUP_OFFSETS);
+        return hides.test(topic) || (hidesGroups && topic.equals(TopicSettings.GROUP_OFFSETS));
     }
 
     @Override

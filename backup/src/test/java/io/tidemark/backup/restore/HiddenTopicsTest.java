@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.backup.restore.plan.RestoreOptions;
+import io.tidemark.backup.run.BackupListener;
+import io.tidemark.backup.run.BackupOptions;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class HiddenTopicsTest implements BackupListener {
+    private final SourceModel source = new SourceModel(1);
+    private final SourceModel.Topic orders = source.create("orders", 1);
+    private final List<String> warnings = new ArrayList<>();
+    private final List<String> omissions = new ArrayList<>();
+
+    @Override
+    public void onWarning(String message) {
+        warnings.add(message);
+    }
+
+    @Override
+    public void onOmission(String message) {
+        omissions.add(message);
+    }
+
+    private void backUp() {
+        source.backUp(BackupOptions.defaults().withListener(this));
+    }
+
+    private void replaceOrders() {
+        orders.name = "orders.replaced-" + orders.id.toString().substring(0, 8);
+        source.create("orders", 1);
+    }
+
+    @Test
+    void aReplacedTopicThatTheUserCannotSeeIsReportedAsAnOmissionOnce() {
+        source.hides = name -> name.startsWith("orders.");
+        backUp();
+        replaceOrders();
+
+        backUp();
+        backUp();
+
+        assertThat(omissions).singleElement().asString().contains("counts as deleted", "orders.replaced-");
+    }
+
+    @Test
+    void anotherRenameOutOfSightGivesAWarning() {
+        source.hides = name -> name.startsWith("orders.");
+        backUp();
+        orders.name = "orders.old";
+
+        backUp();
+
+        assertThat(warnings).singleElement().asString().contains("may have been renamed");
+        assertThat(omissions).isEmpty();
+    }
+
+    @Test
+    void aUserWhoSeesTheReplacedTopicGetsNoReport() {
+        backUp();
+        replaceOrders();
+
+        backUp();
+
+        assertThat(warnings).isEmpty();
+        assertThat(omissions).isEmpty();
+    }
+
+    @Test
+    void aDrillWarnsUntilTheRepositoryHasGroupOffsets() {
+        source.hidesGroups = true;
+        backUp();
+        assertThat(drillWarnings()).singleElement().asString().contains("no group offsets");
+
+        source.hidesGroups = false;
+        backUp();
+
+        assertThat(drillWarnings()).noneMatch(warning -> warning.contains("no group offsets"));
+    }
+
+    private List<String> drillWarnings() {
+        RestoreDrill drill = new RestoreDrill(source.repository(), new TargetModel());
+        drill.run(RestoreOptions.defaults(), RestoreProgress.NONE);
+        return drill.warnings();
+    }
+}
