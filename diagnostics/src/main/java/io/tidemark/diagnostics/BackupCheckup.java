@@ -19,7 +19,8 @@ import java.util.Set;
 
 /** Checks the results that backups and restore drills have recorded, and what restores have left to do. */
 final class BackupCheckup {
-    static final Set<String> INTERNAL_TOPICS = Set.of("__consumer_offsets", ReservedNames.TRANSACTION_TOPIC);
+    static final String GROUP_OFFSETS = "__consumer_offsets";
+    static final Set<String> INTERNAL_TOPICS = Set.of(GROUP_OFFSETS, ReservedNames.TRANSACTION_TOPIC);
 
     private final DescribeBackupsResponse backups;
     private final Duration maxAge;
@@ -61,6 +62,26 @@ final class BackupCheckup {
         return findings;
     }
 
+    /** A restore from a backup whose user cannot read the topic of group offsets loses every consumer's position. */
+    Optional<Finding> groups(TopicDescription topic, TopicDescription groupOffsets) {
+        if (INTERNAL_TOPICS.contains(topic.getName()) || !isRecent(topic) || isRecent(groupOffsets)) {
+            return Optional.empty();
+        }
+        return Optional.of(new Finding(
+                FindingCode.TOPIC_BACKUP_LACKS_GROUPS,
+                Resource.topic(topic.getName()),
+                "is backed up without recent group offsets, so its consumers would lose their positions",
+                "run the backup again, as a user with Read on " + GROUP_OFFSETS));
+    }
+
+    private boolean isRecent(TopicDescription topic) {
+        return isRecent(status(topic).getRestorableUntilMs());
+    }
+
+    private boolean isRecent(long untilMs) {
+        return untilMs > 0 && backups.getWallTimeMs() - untilMs <= maxAge.toMillis();
+    }
+
     BackupStatus status(TopicDescription topic) {
         return byTopicId.getOrDefault(topic.getTopicId(), BackupStatus.getDefaultInstance());
     }
@@ -92,7 +113,7 @@ final class BackupCheckup {
                     "run 'tidemark backup run --repo DIR'");
         }
         Instant until = Instant.ofEpochMilli(untilMs);
-        if (backups.getWallTimeMs() - untilMs > maxAge.toMillis()) {
+        if (!isRecent(untilMs)) {
             return new Finding(
                     FindingCode.TOPIC_NO_RECENT_BACKUP,
                     topic,

@@ -53,7 +53,7 @@ record Checklist(
         points.put(Point.SAFETY_MARGIN, weakest(replicas::margin));
         points.put(Point.LEADER_LOSS, drill(Drill.LEADER_LOSS, recorded.getLeaderLossDrill()));
         points.put(Point.SECOND_CLUSTER, rehearsed(mirror(), drill(Drill.FAILOVER, recorded.getFailoverDrill())));
-        points.put(Point.INDEPENDENT_RECOVERY, rehearsed(backup(), drill(Drill.RESTORE, recorded.getDrill())));
+        points.put(Point.INDEPENDENT_RECOVERY, rehearsed(recovery(), drill(Drill.RESTORE, recorded.getDrill())));
         return new TopicSafety(topic.getName(), survives, points, drills);
     }
 
@@ -105,6 +105,13 @@ record Checklist(
         return found(doubtful, FindingCode.TOPIC_NO_RECENT_BACKUP, FindingCode.TOPIC_RESTORE_DRILL_FAILED)
                 .or(() -> found(Verdict.YES, FindingCode.TOPIC_BACKED_UP))
                 .orElse(NOT_RECORDED);
+    }
+
+    /** A cluster that survives a bad write still has its groups; one that is rebuilt from the backup needs theirs. */
+    private Answer recovery() {
+        return backup().verdict() == Verdict.YES
+                ? found(Verdict.PARTLY, FindingCode.TOPIC_BACKUP_LACKS_GROUPS).orElseGet(this::backup)
+                : backup();
     }
 
     private static Answer boundary(Map<Failure, Answer> survives) {

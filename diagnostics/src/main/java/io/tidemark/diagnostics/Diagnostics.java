@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -99,9 +100,12 @@ public final class Diagnostics {
         Map<List<String>, Map<String, String>> configsByOverrides = new HashMap<>();
         Function<TopicDescription, Map<String, String>> configsOf = topic ->
                 configsByOverrides.computeIfAbsent(TopicCheckup.overrides(topic), unused -> configs(topic.getName()));
+        Optional<TopicDescription> groupOffsets =
+                groupOffsets(topics.isEmpty() ? described : describe(quorum, cluster, List.of()));
         for (TopicDescription topic : described) {
             findings.addAll(new TopicCheckup(topic, configsOf.apply(topic), racks).run());
             findings.addAll(backups.run(topic));
+            groupOffsets.flatMap(offsets -> backups.groups(topic, offsets)).ifPresent(findings::add);
             findings.addAll(sites.run(topic));
         }
         TransactionCheckup.durability(described, configsOf).ifPresent(findings::add);
@@ -130,6 +134,13 @@ public final class Diagnostics {
     public List<Finding> stopBlockers(int nodeId) {
         QuorumHealth quorum = QuorumHealth.check(admin);
         return StopCheck.blockers(nodeId, describe(quorum, admin.describeCluster(), List.of()), quorum);
+    }
+
+    /** Empty if the cluster has had no group, or the caller may not see their topic. */
+    private static Optional<TopicDescription> groupOffsets(List<TopicDescription> all) {
+        return all.stream()
+                .filter(topic -> topic.getName().equals(BackupCheckup.GROUP_OFFSETS))
+                .findFirst();
     }
 
     private static Map<Integer, String> racks(DescribeClusterResponse cluster) {

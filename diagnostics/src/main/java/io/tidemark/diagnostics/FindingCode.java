@@ -51,6 +51,8 @@ public enum FindingCode {
     TOPIC_NO_RECENT_BACKUP(Severity.WARNING),
     /** The time up to which a topic is backed up. */
     TOPIC_BACKED_UP(Severity.INFO),
+    /** A topic is backed up, but the offsets of the cluster's consumer groups are not. */
+    TOPIC_BACKUP_LACKS_GROUPS(Severity.WARNING),
     /** The last restore drill of a topic failed. */
     TOPIC_RESTORE_DRILL_FAILED(Severity.WARNING),
     /** When the last restore drill of a topic passed, and how long it took. */

@@ -40,6 +40,30 @@ class BackupCheckupTest {
     }
 
     @Test
+    void aRecentBackupNeedsRecentGroupOffsets() {
+        assertThat(lacksGroups(9_000, 9_000)).isFalse();
+        assertThat(lacksGroups(9_000, 8_999)).isTrue();
+        assertThat(lacksGroups(9_000, 0)).isTrue();
+        assertThat(lacksGroups(0, 0)).isFalse();
+    }
+
+    private static boolean lacksGroups(long topicUntilMs, long groupsUntilMs) {
+        TopicDescription offsets = TopicDescription.newBuilder()
+                .setName(BackupCheckup.GROUP_OFFSETS)
+                .setTopicId(ByteString.copyFromUtf8("offsets"))
+                .build();
+        DescribeBackupsResponse backups = DescribeBackupsResponse.newBuilder()
+                .setSupported(true)
+                .setWallTimeMs(10_000)
+                .addStatuses(until(topicUntilMs))
+                .addStatuses(until(groupsUntilMs).setTopicId(offsets.getTopicId()))
+                .build();
+        return new BackupCheckup(backups, Duration.ofSeconds(1))
+                .groups(ORDERS, offsets)
+                .isPresent();
+    }
+
+    @Test
     void theBackupOfAnotherTopicIdDoesNotCount() {
         assertThat(codes(until(9_000).setTopicId(ByteString.copyFromUtf8("old"))))
                 .containsExactly(FindingCode.TOPIC_NO_RECENT_BACKUP);
