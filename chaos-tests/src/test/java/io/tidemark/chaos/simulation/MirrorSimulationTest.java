@@ -83,6 +83,12 @@ class MirrorSimulationTest {
 
     @Test
     @Tag("full")
+    void aDeposedSourceLeaderDoesNotStopACopyThatHasSkippedPastItsLogEnd() {
+        assertThat(MirrorSimulation.run(1255111729, false, true).violation()).isNull();
+    }
+
+    @Test
+    @Tag("full")
     void aSeedRepeatsExactly() {
         assertThat(MirrorSimulation.run(1, false, false)).isEqualTo(MirrorSimulation.run(1, false, false));
     }

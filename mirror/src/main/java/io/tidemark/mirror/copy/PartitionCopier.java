@@ -30,6 +30,7 @@ final class PartitionCopier {
     private final ImportQueue queue;
     private final RecoveryPoint recoveryPoint;
     private final HistoryCheck continuity = new HistoryCheck();
+    private final Divergence divergence;
     private final LocalEnd localEnd;
     private final CutProgress cut;
     private final TornCuts torn;
@@ -59,19 +60,16 @@ final class PartitionCopier {
     /** Batches below this offset are imported one by one, so that all before a rejected one are copied. */
     private long suspectEndOffset;
 
-    /** An upper bound on the source's epochs below the fork. */
-    private int forkEpoch;
-
     /** A {@code timed} source keeps arrival times. */
     PartitionCopier(
             CopyTask task, @Nullable MirrorPartitionRecord stored, boolean timed, CopyLimits limits, Clock clock) {
         this.localEnd = new LocalEnd(continuity, !timed);
         this.task = task;
-        this.forkEpoch = task.fork().sourceEpoch();
         this.limits = limits;
         this.clock = clock;
         this.respondedMs = clock.monotonicMs();
         this.checkpoint = new Checkpoint(task, stored, respondedMs);
+        this.divergence = new Divergence(task, checkpoint);
         this.queue = new ImportQueue(task);
         this.cut = new CutProgress(checkpoint.row(), clock.wallMs());
         this.torn = new TornCuts(checkpoint);
@@ -126,14 +124,8 @@ final class PartitionCopier {
         if (continuity.isProbing()) {
             return new SourceFetch.Position(task.source(), continuity.probeOffset(), Checkpoint.NO_EPOCH);
         }
-        int lastEpoch = endsWithOwnRecord() ? forkEpoch : checkpoint.epochAt(queue.endOffset() - 1);
-        return new SourceFetch.Position(task.source(), queue.endOffset(), lastEpoch);
-    }
-
-    /** Whether the last record predates a switchover, so that its exact epoch in the source is unknown. */
-    private boolean endsWithOwnRecord() {
-        long last = queue.endOffset() - 1;
-        return last >= 0 && last < task.fork().offset() && checkpoint.epochAt(last) == Checkpoint.NO_EPOCH;
+        return new SourceFetch.Position(
+                task.source(), queue.endOffset(), divergence.lastEpoch(task, queue.endOffset()));
     }
 
     /** Anything can happen to the source during a pause, so the partition counts as copying again only once it responds. */
@@ -179,12 +171,14 @@ final class PartitionCopier {
         } else if (read instanceof SourceRead.Diverged diverged) {
             onDiverged(diverged);
         } else if (read instanceof SourceRead.BelowStart below) {
+            divergence.onAgreement();
             skipTo(below.logStartOffset(), answered);
         } else if (read instanceof SourceRead.Records records) {
             if (!continuity.admits(records.session())) {
                 source.doubt();
                 return;
             }
+            divergence.onAgreement();
             onRecords(records, answered);
             behind = responseBytes > 0 && queue.endOffset() < records.lastStableOffset();
         }
@@ -216,15 +210,18 @@ final class PartitionCopier {
     }
 
     private void onDiverged(SourceRead.Diverged diverged) {
-        if (endsWithOwnRecord()
-                && diverged.endOffset() >= queue.endOffset()
-                && diverged.epoch() >= 0
-                && diverged.epoch() < forkEpoch) {
-            // Nothing is lost: the source only forgets epochs that have no records.
-            forkEpoch = diverged.epoch();
-            return;
+        long nowMs = clock.monotonicMs();
+        long endOffset = queue.endOffset();
+        long keptFromOffset = Math.max(sourceStartOffset, queue.logStartOffset());
+        switch (divergence.judge(diverged, task, endOffset, keptFromOffset, nowMs)) {
+            case TRUNCATED -> checkpoint.stop(StopReasons.truncated(task.source(), diverged.endOffset(), endOffset));
+            case UNCONFIRMED ->
+                source.fail(
+                        CopyState.SOURCE_UNAVAILABLE,
+                        task.source() + " ends below offset " + endOffset + "; waiting to see whether it lost records",
+                        nowMs);
+            case NOTHING_LOST -> {}
         }
-        checkpoint.stop(StopReasons.truncated(task.source(), diverged.endOffset(), queue.endOffset()));
     }
 
     private void onFailed(SourceRead.Failed failed) {

@@ -249,6 +249,49 @@ class CopyLoopTest {
         assertThat(target.live()).isEqualTo(copied);
     }
 
+    private void skipToAnEmptySourceThatThenEndsEarlier() {
+        copy(10);
+        source.end = 25;
+        source.start = 25;
+        rig.run(1_000);
+        source.endsEarlier = true;
+    }
+
+    @Test
+    void aDeposedLeaderDoesNotStopACopyThatHasSkippedPastItsLogEnd() {
+        skipToAnEmptySourceThatThenEndsEarlier();
+        for (int election = 0; election < 2; election++) {
+            source.endsEarlier = true;
+            rig.run(Divergence.CONFIRMATION_MS / 2);
+            assertThat(rig.status().state()).isEqualTo(CopyState.SOURCE_UNAVAILABLE);
+            source.endsEarlier = false;
+            rig.run(Divergence.CONFIRMATION_MS);
+        }
+
+        copy(5);
+
+        rig.assertCopied();
+    }
+
+    @Test
+    void aSourceThatKeepsEndingBelowASkippedRangeStopsTheCopy() {
+        skipToAnEmptySourceThatThenEndsEarlier();
+
+        rig.run(3 * Divergence.CONFIRMATION_MS);
+
+        assertThat(rig.status().state()).isEqualTo(CopyState.SOURCE_TRUNCATED);
+    }
+
+    @Test
+    void aSourceThatEndsBelowCopiedRecordsStopsTheCopyAtOnce() {
+        copy(10);
+        source.endsEarlier = true;
+
+        rig.run(1_000);
+
+        assertThat(rig.status().state()).isEqualTo(CopyState.SOURCE_TRUNCATED);
+    }
+
     @Test
     void theLagFollowsASourceThatIsTruncatedAboveTheCopiedOffset() {
         source.append(1_000, 430);

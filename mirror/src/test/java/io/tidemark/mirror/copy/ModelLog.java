@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
 final class ModelLog {
     final List<ByteBuffer> batches = new ArrayList<>();
     long start;
+
+    /** Whether the responding leader finds every position beyond its log end. */
+    boolean endsEarlier;
+
     long end;
     long compactedEnd;
     /** Batches below it lack records, even while the pass that removed them is still running. */
@@ -75,6 +79,9 @@ final class ModelLog {
     }
 
     SourceRead read(SourceFetch.Position position, int maxBytes, boolean first, SourceRead.@Nullable History history) {
+        if (endsEarlier) {
+            return new SourceRead.Diverged(position.offset() - 1);
+        }
         if (position.offset() < start) {
             return new SourceRead.BelowStart(start);
         }
