@@ -37,8 +37,8 @@ final class Divergence {
         return last >= 0 && last < task.fork().offset() && checkpoint.epochAt(last) == Checkpoint.NO_EPOCH;
     }
 
-    /** The source has accepted the copy's position. */
-    void onAgreement() {
+    /** Only an unbroken series of responses confirms a truncation. */
+    void interrupt() {
         doubtedSinceMs = Long.MAX_VALUE;
     }
 
@@ -57,6 +57,11 @@ final class Divergence {
         }
         // A copy that has skipped to the source's log start has no epoch to fence a deposed leader, whose log ends
         // earlier.
+        if (checkpoint.row().getUnverifiedEndOffset() < endOffset) {
+            // If the truncation is real, a failback must not take the source's new records below this offset for
+            // copied.
+            checkpoint.putUnverified(endOffset);
+        }
         doubtedSinceMs = Math.min(doubtedSinceMs, nowMs);
         return nowMs - doubtedSinceMs < CONFIRMATION_MS ? Verdict.UNCONFIRMED : Verdict.TRUNCATED;
     }

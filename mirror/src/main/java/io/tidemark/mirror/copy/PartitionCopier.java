@@ -133,6 +133,7 @@ final class PartitionCopier {
         paused = true;
         flight = null;
         standstill.reset();
+        divergence.interrupt();
         source.doubt();
     }
 
@@ -164,6 +165,9 @@ final class PartitionCopier {
         flight = null;
         behind = true;
         standstill.onRead(read, queue.endOffset(), clock.monotonicMs());
+        if (!(read instanceof SourceRead.Diverged)) {
+            divergence.interrupt();
+        }
         if (read instanceof SourceRead.Failed failed) {
             onFailed(failed);
         } else if (continuity.isProbing()) {
@@ -171,14 +175,12 @@ final class PartitionCopier {
         } else if (read instanceof SourceRead.Diverged diverged) {
             onDiverged(diverged);
         } else if (read instanceof SourceRead.BelowStart below) {
-            divergence.onAgreement();
             skipTo(below.logStartOffset(), answered);
         } else if (read instanceof SourceRead.Records records) {
             if (!continuity.admits(records.session())) {
                 source.doubt();
                 return;
             }
-            divergence.onAgreement();
             onRecords(records, answered);
             behind = responseBytes > 0 && queue.endOffset() < records.lastStableOffset();
         }

@@ -274,6 +274,20 @@ class CopyLoopTest {
     }
 
     @Test
+    void anUnconfirmedTruncationIsStoredForAFailbackAndAnOutageDoesNotConfirmIt() {
+        skipToAnEmptySourceThatThenEndsEarlier();
+        rig.run(1_000);
+        rig.sourceFailure = SourceRead.Cause.UNAVAILABLE;
+        rig.run(2 * Divergence.CONFIRMATION_MS);
+        rig.sourceFailure = null;
+        rig.run(Divergence.CONFIRMATION_MS / 2);
+
+        assertThat(rig.status().state()).isEqualTo(CopyState.SOURCE_UNAVAILABLE);
+        assertThat(Objects.requireNonNull(rig.rows.get(0)).getUnverifiedEndOffset())
+                .isEqualTo(25);
+    }
+
+    @Test
     void aSourceThatKeepsEndingBelowASkippedRangeStopsTheCopy() {
         skipToAnEmptySourceThatThenEndsEarlier();
 

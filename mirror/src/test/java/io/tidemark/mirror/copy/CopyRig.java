@@ -49,7 +49,7 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
 
     private final Random random = new Random(1);
     private final TreeMap<Long, List<Runnable>> events = new TreeMap<>();
-    private final Map<Integer, MirrorPartitionRecord> rows = new HashMap<>();
+    final Map<Integer, MirrorPartitionRecord> rows = new HashMap<>();
     private CopyLoop loop = new CopyLoop(this, LIMITS, this);
     private int leaderEpoch;
     private long nowMs;
