@@ -198,13 +198,17 @@ final class BackupLoop implements AutoCloseable {
                 continue;
             }
             String replaced = topic.name() + ".replaced-";
-            if (!source.isHidden(replaced + topic.id().toString().substring(0, REPLACED_TAG_LENGTH))) {
+            String tag = topic.id().toString().substring(0, REPLACED_TAG_LENGTH);
+            boolean hidesReplaced = source.isHidden(replaced + tag);
+            // Only a user who sees every name can tell, and the tag stands for an arbitrary one.
+            if (!hidesReplaced && !source.isHidden(tag)) {
                 continue;
             }
             String message = "Topic " + topic.name() + " now counts as deleted, but it may have been renamed to a name"
                     + " that this user cannot see, and its latest records may not be backed up. Grant Read on its new"
                     + " name; after a restore with --replace, that begins with " + replaced;
-            if (listed.values().stream().anyMatch(other -> other.name().equals(topic.name()))) {
+            if (hidesReplaced
+                    && listed.values().stream().anyMatch(other -> other.name().equals(topic.name()))) {
                 options.listener.onOmission(message);
             } else {
                 options.listener.onWarning(message);

@@ -49,9 +49,9 @@ class HiddenTopicsTest implements BackupListener {
 
     @Test
     void anotherRenameOutOfSightGivesAWarning() {
-        source.hides = name -> name.startsWith("orders.");
+        source.hides = name -> !name.startsWith("orders") && !name.startsWith("__");
         backUp();
-        orders.name = "orders.old";
+        orders.name = "archive";
 
         backUp();
 
