@@ -74,7 +74,18 @@ final class BackupCheckup {
                 "run the backup again, as a user with Read on " + GROUP_OFFSETS));
     }
 
-    private boolean isRecent(TopicDescription topic) {
+    /** For a caller that may not see the topic of group offsets, and so not its backup either. */
+    Optional<Finding> hiddenGroups(TopicDescription topic) {
+        return isRecent(topic)
+                ? Optional.of(new Finding(
+                        FindingCode.TOPIC_BACKUP_LACKS_GROUPS,
+                        Resource.topic(topic.getName()),
+                        "is backed up, but this user cannot see whether the group offsets are",
+                        "run 'tidemark doctor' as a user with Describe on " + GROUP_OFFSETS))
+                : Optional.empty();
+    }
+
+    boolean isRecent(TopicDescription topic) {
         return isRecent(status(topic).getRestorableUntilMs());
     }
 

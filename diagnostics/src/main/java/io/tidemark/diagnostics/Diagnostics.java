@@ -100,12 +100,12 @@ public final class Diagnostics {
         Map<List<String>, Map<String, String>> configsByOverrides = new HashMap<>();
         Function<TopicDescription, Map<String, String>> configsOf = topic ->
                 configsByOverrides.computeIfAbsent(TopicCheckup.overrides(topic), unused -> configs(topic.getName()));
-        Optional<TopicDescription> groupOffsets =
-                groupOffsets(topics.isEmpty() ? described : describe(quorum, cluster, List.of()));
+        Function<TopicDescription, Optional<Finding>> groups =
+                groupsCheck(backups, topics.isEmpty() ? described : describe(quorum, cluster, List.of()));
         for (TopicDescription topic : described) {
             findings.addAll(new TopicCheckup(topic, configsOf.apply(topic), racks).run());
             findings.addAll(backups.run(topic));
-            groupOffsets.flatMap(offsets -> backups.groups(topic, offsets)).ifPresent(findings::add);
+            groups.apply(topic).ifPresent(findings::add);
             findings.addAll(sites.run(topic));
         }
         TransactionCheckup.durability(described, configsOf).ifPresent(findings::add);
@@ -136,11 +136,17 @@ public final class Diagnostics {
         return StopCheck.blockers(nodeId, describe(quorum, admin.describeCluster(), List.of()), quorum);
     }
 
-    /** Empty if the cluster has had no group, or the caller may not see their topic. */
-    private static Optional<TopicDescription> groupOffsets(List<TopicDescription> all) {
-        return all.stream()
-                .filter(topic -> topic.getName().equals(BackupCheckup.GROUP_OFFSETS))
-                .findFirst();
+    /** The topic of group offsets is not listed if the cluster has had no group, or if the caller may not see it. */
+    private Function<TopicDescription, Optional<Finding>> groupsCheck(
+            BackupCheckup backups, List<TopicDescription> all) {
+        for (TopicDescription offsets : all) {
+            if (offsets.getName().equals(BackupCheckup.GROUP_OFFSETS)) {
+                return topic -> backups.groups(topic, offsets);
+            }
+        }
+        boolean isHidden = all.stream().anyMatch(backups::isRecent)
+                && !admin.security().mayDescribeTopic(BackupCheckup.GROUP_OFFSETS);
+        return isHidden ? backups::hiddenGroups : topic -> Optional.empty();
     }
 
     private static Map<Integer, String> racks(DescribeClusterResponse cluster) {

@@ -51,7 +51,7 @@ public enum FindingCode {
     TOPIC_NO_RECENT_BACKUP(Severity.WARNING),
     /** The time up to which a topic is backed up. */
     TOPIC_BACKED_UP(Severity.INFO),
-    /** A topic is backed up, but the offsets of the cluster's consumer groups are not. */
+    /** A topic is backed up, but the offsets of the cluster's consumer groups are not, or the caller cannot see whether they are. */
     TOPIC_BACKUP_LACKS_GROUPS(Severity.WARNING),
     /** The last restore drill of a topic failed. */
     TOPIC_RESTORE_DRILL_FAILED(Severity.WARNING),

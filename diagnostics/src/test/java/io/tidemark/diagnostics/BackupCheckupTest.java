@@ -47,6 +47,19 @@ class BackupCheckupTest {
         assertThat(lacksGroups(0, 0)).isFalse();
     }
 
+    @Test
+    void aCallerThatCannotSeeTheGroupOffsetsGetsNoApproval() {
+        DescribeBackupsResponse backups = DescribeBackupsResponse.newBuilder()
+                .setSupported(true)
+                .setWallTimeMs(10_000)
+                .addStatuses(until(9_000))
+                .build();
+
+        assertThat(new BackupCheckup(backups, Duration.ofSeconds(1)).hiddenGroups(ORDERS))
+                .map(Finding::code)
+                .contains(FindingCode.TOPIC_BACKUP_LACKS_GROUPS);
+    }
+
     private static boolean lacksGroups(long topicUntilMs, long groupsUntilMs) {
         TopicDescription offsets = TopicDescription.newBuilder()
                 .setName(BackupCheckup.GROUP_OFFSETS)
