@@ -19,8 +19,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,10 +60,9 @@ final class ProducersFollowTheLog implements Invariant {
                 ScannedLog scanned = stage.oracle().truth(host.key()).scanned(log);
                 List<Snapshot> said = scanned.producers();
                 long compactedEnd = stage.oracle().truth(host.key()).originals().compactedEndOffset();
-                if (compactedEnd > 0 && mayHaveLoweredEpochs(stage)) {
-                    continue;
-                }
-                if (!mayLackMarkers(stage, host.key(), state) && !windows(said).equals(windows(host.producers()))) {
+                Set<Long> exempt = compactedEnd > 0 ? withLoweredEpochs(stage, host) : Set.of();
+                if (!mayLackMarkers(stage, host.key(), state)
+                        && !same(windows(said), windows(host.producers()), exempt)) {
                     return "broker " + machine.node() + " " + host.label() + " knows " + host.producers()
                             + ", its log says " + said;
                 }
@@ -70,7 +71,7 @@ final class ProducersFollowTheLog implements Invariant {
                 }
                 Held held = new Held(machine.node(), state.highWatermark(), scanned);
                 Held other = first.putIfAbsent(host.key(), held);
-                if (other != null && !mayHaveLost(stage, host.key()) && !agree(held, other)) {
+                if (other != null && !mayHaveLost(stage, host.key()) && !agree(held, other, exempt)) {
                     return host.label() + ": broker " + held.broker + " knows " + committed(held) + ", broker "
                             + other.broker + " " + committed(other);
                 }
@@ -88,8 +89,14 @@ final class ProducersFollowTheLog implements Invariant {
     }
 
     /** A coordinator that has lost state writes markers with lower epochs, and compaction keeps only the last marker. */
-    private static boolean mayHaveLoweredEpochs(Stage stage) {
-        return stage.config().transactions() && !stage.keepsTransactionState();
+    private static Set<Long> withLoweredEpochs(Stage stage, PartitionHost host) {
+        if (!stage.config().transactions() || stage.keepsTransactionState()) {
+            return Set.of();
+        }
+        return host.producers().stream()
+                .filter(producer -> producer.transaction().markerOffset() >= 0)
+                .map(Snapshot::producerId)
+                .collect(Collectors.toSet());
     }
 
     private static boolean mayHaveLost(Stage stage, PartitionKey key) {
@@ -116,8 +123,15 @@ final class ProducersFollowTheLog implements Invariant {
         return null;
     }
 
-    private static boolean agree(Held one, Held other) {
-        return one.highWatermark != other.highWatermark || committed(one).equals(committed(other));
+    private static boolean agree(Held one, Held other, Set<Long> exempt) {
+        return one.highWatermark != other.highWatermark || same(committed(one), committed(other), exempt);
+    }
+
+    /** Removes the exempt producers from both maps. */
+    private static boolean same(Map<Long, Window> one, Map<Long, Window> other, Set<Long> exempt) {
+        one.keySet().removeAll(exempt);
+        other.keySet().removeAll(exempt);
+        return one.equals(other);
     }
 
     private static Map<Long, Window> committed(Held held) {
