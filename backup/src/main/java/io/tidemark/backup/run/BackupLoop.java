@@ -8,6 +8,7 @@ import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.repository.AclHistory;
+import io.tidemark.backup.restore.plan.TopicNames;
 import io.tidemark.backup.source.BackupSource;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
@@ -29,7 +30,6 @@ final class BackupLoop implements AutoCloseable {
     private static final int EXTENSIONS_MAX = 3;
 
     private static final long LISTING_RETRY_MS = 200;
-    private static final int REPLACED_TAG_LENGTH = 8;
 
     private final BackupSource source;
     private final BackupOptions options;
@@ -197,16 +197,15 @@ final class BackupLoop implements AutoCloseable {
             if (!topic.isActive() || listed.containsKey(topic.id()) || !options.selects(topic.name())) {
                 continue;
             }
-            String replaced = topic.name() + ".replaced-";
-            String tag = topic.id().toString().substring(0, REPLACED_TAG_LENGTH);
-            boolean hidesReplaced = source.isHidden(replaced + tag);
-            // Only a user who sees every name can tell, and the tag stands for an arbitrary one.
-            if (!hidesReplaced && !source.isHidden(tag)) {
+            String replaced = TopicNames.replaced(topic.name(), topic.id());
+            boolean hidesReplaced = source.isHidden(replaced);
+            // Only a user who sees every name can tell, and the id stands for an arbitrary one.
+            if (!hidesReplaced && !source.isHidden(topic.id().toString())) {
                 continue;
             }
             String message = "Topic " + topic.name() + " now counts as deleted, but it may have been renamed to a name"
                     + " that this user cannot see, and its latest records may not be backed up. Grant Read on its new"
-                    + " name; after a restore with --replace, that begins with " + replaced;
+                    + " name; after a restore with --replace, that is " + replaced;
             if (hidesReplaced
                     && listed.values().stream().anyMatch(other -> other.name().equals(topic.name()))) {
                 options.listener.onOmission(message);

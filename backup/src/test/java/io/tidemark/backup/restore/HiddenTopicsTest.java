@@ -48,6 +48,20 @@ class HiddenTopicsTest implements BackupListener {
     }
 
     @Test
+    void aReplacedTopicWhoseNameWasShortenedIsReportedToo() {
+        String name = "o".repeat(249);
+        orders.name = name;
+        source.hides = other -> !other.startsWith(name) && !other.startsWith("__");
+        backUp();
+        orders.name = "o".repeat(231) + ".replaced-" + orders.id.toString().substring(0, 8);
+        source.create(name, 1);
+
+        backUp();
+
+        assertThat(omissions).singleElement().asString().contains(orders.name);
+    }
+
+    @Test
     void anotherRenameOutOfSightGivesAWarning() {
         source.hides = name -> !name.startsWith("orders") && !name.startsWith("__");
         backUp();

@@ -135,7 +135,7 @@ final class Placement {
                     + " to restore beside it, or --replace to rename it aside.");
         } else {
             UUID id = TopicIds.of(holder.getTopicId());
-            return new Destination.Replaced(id, holder.getStatus().getOwner(), TopicNames.tagged(name, "replaced", id));
+            return new Destination.Replaced(id, holder.getStatus().getOwner(), TopicNames.replaced(name, id));
         }
         return null;
     }

@@ -6,7 +6,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /** The cluster's rules for topic names, so that a plan fails before the first topic is created. */
-final class TopicNames {
+public final class TopicNames {
     private static final int LENGTH_MAX = 249;
     private static final int TAG_LENGTH = 8;
     private static final Pattern VALID = Pattern.compile("(?!\\.{1,2}$)[a-zA-Z0-9._-]{1," + LENGTH_MAX + "}");
@@ -20,6 +20,11 @@ final class TopicNames {
     /** Two topics cannot exist together if their keys are equal. */
     static String collisionKey(String name) {
         return name.replace('.', '_');
+    }
+
+    /** The name to which a restore renames the topic that it replaces. */
+    public static String replaced(String name, UUID id) {
+        return tagged(name, "replaced", id);
     }
 
     /** Such as {@code orders.replaced-1a2b3c4d}, shortening the name if necessary. */
