@@ -11,7 +11,9 @@ import io.tidemark.wire.ReservedNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +23,9 @@ import java.util.Set;
 final class BackupCheckup {
     static final String GROUP_OFFSETS = "__consumer_offsets";
     static final Set<String> INTERNAL_TOPICS = Set.of(GROUP_OFFSETS, ReservedNames.TRANSACTION_TOPIC);
+
+    /** The limit of {@code BackupStatus.other_locations}. */
+    private static final int OTHER_LOCATIONS_MAX = 7;
 
     private final DescribeBackupsResponse backups;
     private final Duration maxAge;
@@ -64,7 +69,7 @@ final class BackupCheckup {
 
     /** A restore from a backup whose user cannot read the topic of group offsets loses every consumer's position. */
     Optional<Finding> groups(TopicDescription topic, TopicDescription groupOffsets) {
-        if (INTERNAL_TOPICS.contains(topic.getName()) || !isRecent(topic) || isRecent(groupOffsets)) {
+        if (INTERNAL_TOPICS.contains(topic.getName()) || !isRecent(topic) || sharesRepository(topic, groupOffsets)) {
             return Optional.empty();
         }
         return Optional.of(new Finding(
@@ -72,6 +77,26 @@ final class BackupCheckup {
                 Resource.topic(topic.getName()),
                 "is backed up without recent group offsets, so its consumers would lose their positions",
                 "run the backup again, as a user with Read on " + GROUP_OFFSETS));
+    }
+
+    /** Only the times can be compared if an old backup named no location, or the cluster may have forgotten one. */
+    private boolean sharesRepository(TopicDescription topic, TopicDescription other) {
+        if (status(topic).getLocationId().isEmpty() || status(other).getOtherLocationsCount() >= OTHER_LOCATIONS_MAX) {
+            return isRecent(other);
+        }
+        return !Collections.disjoint(recentLocations(topic), recentLocations(other));
+    }
+
+    private Set<ByteString> recentLocations(TopicDescription topic) {
+        BackupStatus status = status(topic);
+        Set<ByteString> locations = new HashSet<>();
+        if (isRecent(status.getRestorableUntilMs())) {
+            locations.add(status.getLocationId());
+        }
+        status.getOtherLocationsList().stream()
+                .filter(other -> isRecent(other.getRestorableUntilMs()))
+                .forEach(other -> locations.add(other.getLocationId()));
+        return locations;
     }
 
     /** For a caller that may not see the topic of group offsets, and so not its backup either. */

@@ -4,6 +4,7 @@ package io.tidemark.diagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.v1.BackupLocation;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.RestoreDrillResult;
@@ -60,7 +61,39 @@ class BackupCheckupTest {
                 .contains(FindingCode.TOPIC_BACKUP_LACKS_GROUPS);
     }
 
+    @Test
+    void groupOffsetsCountOnlyInARepositoryThatHasTheTopic() {
+        ByteString east = ByteString.copyFromUtf8("east");
+        ByteString west = ByteString.copyFromUtf8("west");
+        BackupLocation.Builder alsoEast = BackupLocation.newBuilder().setLocationId(east);
+        BackupStatus.Builder topic = until(9_000).setLocationId(east);
+        BackupStatus.Builder groups = until(9_500).setLocationId(west);
+
+        assertThat(lacksGroups(topic, groups)).isTrue();
+        assertThat(lacksGroups(topic, groups.clone().addOtherLocations(alsoEast.setRestorableUntilMs(8_999))))
+                .isTrue();
+        assertThat(lacksGroups(topic, groups.clone().addOtherLocations(alsoEast.setRestorableUntilMs(9_000))))
+                .isFalse();
+    }
+
+    @Test
+    void aLocationThatWasNeverReportedOrIsForgottenRaisesNoAlarm() {
+        BackupStatus.Builder groups = until(9_500).setLocationId(ByteString.copyFromUtf8("west"));
+        assertThat(lacksGroups(until(9_000), groups)).isFalse();
+
+        for (int i = 0; i < 7; i++) {
+            groups.addOtherLocationsBuilder().setLocationId(ByteString.copyFromUtf8("team-" + i));
+        }
+
+        assertThat(lacksGroups(until(9_000).setLocationId(ByteString.copyFromUtf8("east")), groups))
+                .isFalse();
+    }
+
     private static boolean lacksGroups(long topicUntilMs, long groupsUntilMs) {
+        return lacksGroups(until(topicUntilMs), until(groupsUntilMs));
+    }
+
+    private static boolean lacksGroups(BackupStatus.Builder topic, BackupStatus.Builder groups) {
         TopicDescription offsets = TopicDescription.newBuilder()
                 .setName(BackupCheckup.GROUP_OFFSETS)
                 .setTopicId(ByteString.copyFromUtf8("offsets"))
@@ -68,8 +101,8 @@ class BackupCheckupTest {
         DescribeBackupsResponse backups = DescribeBackupsResponse.newBuilder()
                 .setSupported(true)
                 .setWallTimeMs(10_000)
-                .addStatuses(until(topicUntilMs))
-                .addStatuses(until(groupsUntilMs).setTopicId(offsets.getTopicId()))
+                .addStatuses(topic)
+                .addStatuses(groups.setTopicId(offsets.getTopicId()))
                 .build();
         return new BackupCheckup(backups, Duration.ofSeconds(1))
                 .groups(ORDERS, offsets)
