@@ -183,6 +183,7 @@
             <outputName>${project.artifactId}.cdx</outputName>
             <outputFormat>json</outputFormat>
             <includeProvidedScope>false</includeProvidedScope>
+            <includeLicenseText>true</includeLicenseText>
             <skipAttach>true</skipAttach>
           </configuration>
           <executions><execution><phase>prepare-package</phase><goals><goal>makeBom</goal></goals></execution></executions>
