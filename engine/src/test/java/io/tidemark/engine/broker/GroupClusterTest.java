@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import io.tidemark.metadata.ratis.FreePorts;
 import io.tidemark.v1.ErrorCode;
@@ -34,19 +35,15 @@ class GroupClusterTest {
     @BeforeEach
     void startThreeNodes(@TempDir Path directory) throws Exception {
         List<Integer> free = FreePorts.take(6);
-        List<String> voters = new ArrayList<>();
+        List<VoterAddress> voters = new ArrayList<>();
         for (int id : ALL) {
             ports.put(id, free.get(id - 1));
-            voters.add(id + "@127.0.0.1:" + free.get(id + 2) + ":" + free.get(id - 1));
+            voters.add(NodeLayout.voter(id, "127.0.0.1", free.get(id + 2), free.get(id - 1)));
         }
         for (int id : ALL) {
             Path dir = directory.resolve("node-" + id);
             DirectoryFormat.format(dir, "group-nodes", id);
-            Map<String, String> settings = new TreeMap<>();
-            settings.put("node.id", String.valueOf(id));
-            settings.put("log.dirs", dir.toString());
-            settings.put("listeners", "127.0.0.1:" + ports.get(id));
-            settings.put("controller.quorum.voters", String.join(",", voters));
+            Map<String, String> settings = new NodeLayout(id, "127.0.0.1:" + ports.get(id), dir, voters).settings();
             settings.put("offsets.topic.num.partitions", "2");
             settings.put("group.consumer.session.timeout.ms", "4000");
             settings.put("group.consumer.heartbeat.interval.ms", "500");

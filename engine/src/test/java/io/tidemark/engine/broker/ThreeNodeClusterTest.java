@@ -4,6 +4,7 @@ package io.tidemark.engine.broker;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import io.tidemark.metadata.ratis.FreePorts;
 import io.tidemark.v1.ErrorCode;
@@ -32,25 +33,17 @@ class ThreeNodeClusterTest {
     @BeforeEach
     void startThreeNodes(@TempDir Path directory) throws Exception {
         List<Integer> free = FreePorts.take(6);
-        List<String> voters = new ArrayList<>();
+        List<VoterAddress> voters = new ArrayList<>();
         Map<Integer, Integer> ports = new TreeMap<>();
         for (int id : ALL) {
             ports.put(id, free.get(id - 1));
-            voters.add(id + "@127.0.0.1:" + free.get(id + 2) + ":" + free.get(id - 1));
+            voters.add(NodeLayout.voter(id, "127.0.0.1", free.get(id + 2), free.get(id - 1)));
         }
         for (int id : ALL) {
             Path dir = directory.resolve("node-" + id);
             DirectoryFormat.format(dir, "three-nodes", id);
-            configs.put(
-                    id,
-                    NodeConfig.load(
-                            null,
-                            Map.of(),
-                            Map.of(
-                                    "node.id", String.valueOf(id),
-                                    "log.dirs", dir.toString(),
-                                    "listeners", "127.0.0.1:" + ports.get(id),
-                                    "controller.quorum.voters", String.join(",", voters))));
+            NodeLayout layout = new NodeLayout(id, "127.0.0.1:" + ports.get(id), dir, voters);
+            configs.put(id, NodeConfig.load(null, Map.of(), layout.settings()));
         }
         for (int id : ALL) {
             start(id);

@@ -2,6 +2,7 @@
 package io.tidemark.engine.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tidemark.engine.group.Groups;
@@ -44,7 +45,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -889,11 +889,10 @@ class PartitionDirectoryTest {
         run();
 
         // The flush comes back from another thread.
-        long endNs = System.nanoTime() + 10_000_000_000L;
-        while (replies.size() < 2 && System.nanoTime() < endNs) {
-            LockSupport.parkNanos(1_000_000);
+        await().pollInSameThread().until(() -> {
             run();
-        }
+            return replies.size() >= 2;
+        });
         assertThat(replies).hasSize(2);
         assertThat(snapshot().state().flushedEndOffset()).isEqualTo(2);
     }
