@@ -7,7 +7,7 @@
     <fileSet>
       <directory>${tidemark.home}</directory>
       <outputDirectory>/</outputDirectory>
-      <excludes><exclude>tidemark</exclude><exclude>cds/**</exclude></excludes>
+      <excludes><exclude>tidemark</exclude><exclude>cds/**</exclude><exclude>lib/netty-tcnative-*-osx-*</exclude><exclude>lib/netty-tcnative-*-windows-*</exclude></excludes>
     </fileSet>
     <fileSet>
       <directory>${tidemark.home}</directory>
