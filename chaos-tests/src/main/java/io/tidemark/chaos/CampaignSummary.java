@@ -51,7 +51,7 @@ final class CampaignSummary {
         return results.stream().filter(result -> result.commit().equals(commit)).toList();
     }
 
-    /** A run in a line, for whoever watches. */
+    /** A one-line summary of a run, for progress output. */
     static String line(RunResult result) {
         return String.format(
                 Locale.ROOT,

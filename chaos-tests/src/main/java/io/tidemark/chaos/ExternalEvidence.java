@@ -29,7 +29,7 @@ final class ExternalEvidence {
             "WholeClusterTakesWrites",
             "WritesFlowAtFirst");
 
-    /** Whoever damaged them, once all has healed and been scrubbed. */
+    /** Every log is readable after healing and scrubbing, regardless of what corrupted it. */
     static final String LOGS_CAN_BE_READ = "LogsCanBeRead";
 
     /** Judged from the files of the stopped nodes. */

@@ -49,7 +49,7 @@ final class FaultTurns {
         return Optional.ofNullable(further.poll());
     }
 
-    /** No planned fault starts after this time. Each may take a minute, as a restart does on two saturated cores. */
+    /** The deadline for starting planned faults. It allows at least a minute per fault, since restarts are slow under load. */
     private Duration latest() {
         return load.plus(Collections.max(List.of(
                 load, LEAST_OVERTIME, Duration.ofMinutes(faults.planned().size()))));

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The builds that are known to be bad and the one schedule of faults for all of them, as far as a machine allows it: whoever
- * picks faults to fit a known fault proves nothing.
+ * The known-bad builds and the fault schedule they all share, as far as the machine supports it. A schedule tailored to a
+ * known bug would prove nothing.
  *
  * @param hasPowerCuts whether disks can lose what was not written; without it some builds cannot be distinguished from correct ones
  */
@@ -50,7 +50,7 @@ record KnownBadSchedule(boolean hasPowerCuts) {
             "g40-",
             "g11-");
 
-    /** What they get wrong is whom to believe after a disk lost something; a killed process has lost nothing. */
+    /** These mutants trust a replica that lost data. That takes a power cut, because killing a process loses no writes. */
     private static final Set<String> SHOWN_BY_POWER_CUTS =
             Set.of("broker-epoch-checks-off", "g35-restart-keeps-its-place", "clean-shutdown-always-believed");
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What is known of a run before it is over, for whoever must understand or repeat it. */
+/** The facts known before a run ends, recorded so that it can be diagnosed or reproduced. */
 final class RunFacts {
     private final Map<String, Object> facts = new TreeMap<>();
 

@@ -66,8 +66,8 @@ final class TidemarkCommand {
     private TidemarkCommand() {}
 
     /**
-     * The commands that a line may call. For a node only its own: what the others say of themselves is found by reflection, which
-     * takes a third of a second of each start.
+     * Builds the command tree for the given arguments. A command that starts a node is registered alone, because loading
+     * the others by reflection would slow down startup.
      */
     static CommandLine commandLine(Session session, String... words) {
         CommandLine root = new CommandLine(new TidemarkCommand());

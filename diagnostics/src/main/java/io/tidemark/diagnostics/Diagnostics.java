@@ -76,7 +76,7 @@ public final class Diagnostics {
         return report(topics, backupMaxAge).findings();
     }
 
-    /** Like {@link #doctor(List, Duration)}, and answers the checklist for each topic. Internal topics have to be named. */
+    /** Like {@link #doctor(List, Duration)}, and evaluates the checklist for each topic. Internal topics have to be named. */
     public DoctorReport report(List<String> topics, Duration backupMaxAge) {
         QuorumHealth quorum = QuorumHealth.check(admin);
         DescribeClusterResponse cluster = admin.describeCluster();

@@ -18,7 +18,7 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
 
 /**
  * Issues certificates, each with a new ECDSA P-256 key. A cluster has one authority for nodes and another for users, so that
- * whoever issues user certificates cannot create a node. Invalid names cause an {@link IllegalArgumentException}. Thread-safe.
+ * an issuer of user certificates cannot create a node. Invalid names cause an {@link IllegalArgumentException}. Thread-safe.
  *
  * @param key the authority's own EC or RSA key and its certificate
  */

@@ -183,7 +183,7 @@ public final class RecordBatch {
     }
 
     /**
-     * Gives a ready batch another producer and recomputes its CRC: for a producer that goes on under a new epoch or
+     * Gives a ready batch another producer and recomputes its CRC: for a producer that continues with a new epoch or
      * sequence.
      */
     public static void setProducer(ByteBuffer batch, long producerId, short producerEpoch, int baseSequence) {

@@ -7,7 +7,7 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom a quota applies to.
+ * The user and client id that a quota applies to.
  *
  * @param user null if all users share the quota; empty for the default of each user
  * @param clientId null if all client ids share the quota; empty for the default of each client id

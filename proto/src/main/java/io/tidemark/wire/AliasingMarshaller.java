@@ -36,13 +36,13 @@ public final class AliasingMarshaller<M> implements MethodDescriptor.PrototypeMa
         this.parser = parser;
     }
 
-    /** A method whose requests and answers are parsed so; on the wire it is the same. */
+    /** A method whose requests and responses are parsed with aliasing. The wire format is unchanged. */
     public static <Q, R> MethodDescriptor<Q, R> aliasing(MethodDescriptor<Q, R> method) {
         return method.toBuilder(aliasing(method.getRequestMarshaller()), aliasing(method.getResponseMarshaller()))
                 .build();
     }
 
-    /** A service whose requests and answers are parsed so. */
+    /** A service whose requests and responses are parsed with aliasing. */
     public static ServerServiceDefinition aliasing(ServerServiceDefinition service) {
         return mapMethods(service, method -> aliasing(method));
     }

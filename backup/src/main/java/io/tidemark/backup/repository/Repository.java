@@ -69,7 +69,7 @@ public final class Repository {
     }
 
     /**
-     * Encrypts the data key with another passphrase. No data is rewritten, and running backups continue. Whoever has an
+     * Encrypts the data key with another passphrase. No data is rewritten, and running backups continue. Anyone with an
      * earlier {@code config} object and its passphrase can still read the repository.
      */
     public static void changePassphrase(ObjectStore store, String current, String next) {

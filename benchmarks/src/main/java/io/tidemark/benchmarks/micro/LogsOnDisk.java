@@ -10,7 +10,7 @@ interface LogsOnDisk {
     /** The system's name, for the report and as an argument of the writing process. */
     String system();
 
-    /** Opens the directory to write to it, for as long as the process lives. */
+    /** Opens the directory for writing until the process exits. */
     Writer write(Path directory) throws IOException;
 
     /**

@@ -3,7 +3,7 @@ package io.tidemark.chaos.fault;
 
 import java.util.List;
 
-/** Whom a nemesis picks. */
+/** The role by which a nemesis selects its target node. */
 enum Role {
     HOT_LEADER("leader"),
     CONTROLLER("controller"),

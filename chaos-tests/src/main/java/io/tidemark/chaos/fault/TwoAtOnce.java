@@ -53,7 +53,7 @@ final class TwoAtOnce implements Nemesis {
         Pair pair = suiting.get(field.random().nextInt(suiting.size()));
         Injury first = pair.first().strike(field);
         try {
-            // Looked at now: the second may kill whom the first was done to.
+            // Collect the evidence now: the second fault may kill the target of the first.
             String evidence = proof(first);
             return new Both(
                     pair.first().name(),

@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Acknowledged records outlive the loss of all disks but one of those that must hold them; after more, a partition that
- * lost some has no leader until somebody accepts the loss: it is never silent (durability budget).
+ * Acknowledged records survive the loss of all but one of the disks that must hold them. After a greater loss, a partition
+ * that lost records stays leaderless until an operator accepts the loss (durability budget).
  */
 public final class LossStaysInBudget implements RunInvariant {
     private static final int MIN_ISR = 2;

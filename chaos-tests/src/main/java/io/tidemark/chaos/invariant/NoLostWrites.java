@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * An acknowledged value below the highest offset that anybody read was read by somebody (lost-write). An unread tail is
- * {@link NothingStaysUnseen}'s.
+ * Every acknowledged value below the highest offset read was read by some consumer (lost-write). {@link NothingStaysUnseen}
+ * covers an unread tail.
  */
 public final class NoLostWrites implements HistoryInvariant {
     /** Stateless. */

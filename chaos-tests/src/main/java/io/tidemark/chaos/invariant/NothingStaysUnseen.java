@@ -10,7 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** At the end every acknowledged value has been read by somebody (unseen). */
+/** At the end every acknowledged value has been read by some consumer (unseen). */
 public final class NothingStaysUnseen implements HistoryInvariant {
     /** Stateless. */
     public NothingStaysUnseen() {}

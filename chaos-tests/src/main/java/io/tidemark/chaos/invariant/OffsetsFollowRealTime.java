@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A record acknowledged before another was sent stands before it, whoever sent them. */
+/** A record acknowledged before another was sent has the lower offset, even across producers. */
 public final class OffsetsFollowRealTime implements HistoryInvariant {
     /** Stateless. */
     public OffsetsFollowRealTime() {}

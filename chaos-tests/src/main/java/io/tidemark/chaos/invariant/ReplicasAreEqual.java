@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * When all is at rest the replicas of a partition hold the same batches in the same leader epochs with the same bytes, over
- * the range that all of them have, and whoever is to hold it has one. Of compacted topics too: no segment closes in a run, and
- * what lies in the open one is not compacted.
+ * Once the cluster is idle, a partition's replicas hold identical batches, leader epochs and bytes over their common offset
+ * range, and every broker that must hold the partition has a log. This includes compacted topics: no segment rolls during a
+ * run, and the active segment is never compacted.
  */
 public final class ReplicasAreEqual implements RunInvariant {
     /** Stateless. */

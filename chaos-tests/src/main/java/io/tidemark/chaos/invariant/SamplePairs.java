@@ -36,7 +36,7 @@ final class SamplePairs {
         return found;
     }
 
-    /** Whoever is given a replica again begins a new one. */
+    /** Forgets replicas that the node no longer hosts, so that one assigned to it again starts without history. */
     private static void forgetGone(NodeSample sample, Map<Replica, PartitionSample> last) {
         last.keySet()
                 .removeIf(replica -> replica.nodeId() == sample.nodeId()

@@ -5,13 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Mutants that break a plain rule rather than a guard of its own: mistakes that anyone might make. Two switch off all guards
- * of a kind at once, since what one lets through another may hold.
+ * Mutants that break a basic rule rather than a specific guard. Two of them disable all guards of one kind, because
+ * redundant guards mask each other.
  *
- * <p>A lost wake-up is one that nothing makes good. Most of those who wait here have a deadline behind them, so that a signal
- * that is lost costs them a bounded wait and nothing else: followers that wait for data, writes that wait for replicas,
- * consumers. A follower that waits for its own log to be cut has none: whoever forgets to wake it has a replica that never
- * fetches again in that leader epoch. Deadlines, refusals and everything else that ends a wait are left alone.
+ * <p>The lost wake-up mutant targets a wait without a timeout. Followers waiting for data, writes waiting for replication
+ * and consumers all have deadlines, so a lost signal only delays them. A follower waiting for its own log truncation has
+ * none: without the signal it never fetches again in that leader epoch. Deadlines, rejections and other ways to end a wait
+ * are unchanged.
  */
 public final class PlainFaults {
     private static final String REPLICATION = "io.tidemark.engine.replication.";

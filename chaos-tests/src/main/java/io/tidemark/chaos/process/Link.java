@@ -47,7 +47,7 @@ public record Link(int from, int to, Lane lane) {
             return this == BROKER ? BROKER_REQUESTS : this;
         }
 
-        /** The lane of answers to calls of this one. */
+        /** The lane that carries the responses to this lane's requests. */
         Lane answers() {
             return this == BROKER ? BROKER_ANSWERS : this;
         }

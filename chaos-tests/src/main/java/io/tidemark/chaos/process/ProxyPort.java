@@ -61,8 +61,8 @@ final class ProxyPort implements AutoCloseable {
     private void connect(Socket near) {
         try {
             keep(near);
-            // First, since a node that is away refuses this at once: who asks for it takes long to find out, and many
-            // do.
+            // Connect first. A stopped node refuses immediately, which saves the slow owner lookup for each of the many
+            // connection attempts.
             Socket far = new Socket(InetAddress.getLoopbackAddress(), targetPort);
             join(near, far);
         } catch (IOException e) {

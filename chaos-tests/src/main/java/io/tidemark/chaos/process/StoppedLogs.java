@@ -48,7 +48,7 @@ public final class StoppedLogs {
         for (NodePlan node : nodes) {
             Path directory = node.dataDirectory().resolve("topics");
             if (!Files.exists(directory)) {
-                continue; // Whoever was to hold something there is found by that.
+                continue; // A replica that should be here is reported as missing later.
             }
             try (ChronicleLogStore store = ChronicleLogStore.open(directory)) {
                 for (LogStore.StoredLog stored : store.list()) {

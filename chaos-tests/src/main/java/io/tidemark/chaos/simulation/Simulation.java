@@ -270,7 +270,7 @@ public final class Simulation implements Stage, SimQuorum.Cluster {
         }
     }
 
-    /** Partitions that wait for somebody to decide: nobody who may be elected cleanly is left. */
+    /** Accepts data loss, as an operator would, for partitions that have no candidate for a clean election. */
     private void acceptLosses() {
         for (TopicImage topic : quorum.image().topics().values()) {
             for (PartitionImage partition : topic.partitions()) {

@@ -92,12 +92,12 @@ public final class History {
         return finalReads.getOrDefault(partition, List.of());
     }
 
-    /** Whether somebody may have deleted what stands at an offset; one that is not known, -1, counts as any. */
+    /** Whether the record at an offset may have been deleted. An unknown offset, -1, matches any offset. */
     public boolean mayBeTrimmed(int partition, long offset) {
         return offset < trimmedBefore.getOrDefault(partition, -1L);
     }
 
-    /** Whether somebody deleted records of a partition. */
+    /** Whether any records of the partition were deleted. */
     public boolean isTrimmed(int partition) {
         return trimmedBefore.containsKey(partition);
     }

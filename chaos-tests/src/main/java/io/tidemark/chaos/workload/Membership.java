@@ -17,7 +17,7 @@ import java.util.TreeSet;
 public record Membership(
         String topic, int partition, int partitionEpoch, List<Integer> isr, List<Integer> elr, int minIsr) {
 
-    /** Those that must hold everything that was acknowledged: whoever may lead without a loss. */
+    /** The replicas that must hold every acknowledged record, because they are eligible for a clean election. */
     public Iterable<Integer> holders() {
         TreeSet<Integer> holders = new TreeSet<>(isr);
         holders.addAll(elr);

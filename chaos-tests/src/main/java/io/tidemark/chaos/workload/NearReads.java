@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Reads the partitions of each node once in its rack, where it stands alone: so every replica in sync is read, not only leaders. A leader
- * sends such a reader on to the node in its rack and gives it nothing itself (KIP-392). That the reads come from there is
- * shown by what nodes count: while somebody reads in a rack, nobody else reading, its node gives more than all others.
+ * Reads each node's partitions once from that node's rack, where it is the only node, so that every in-sync replica is
+ * read. The leader redirects such a consumer to the replica in its rack and returns no records (KIP-392). Node metrics
+ * confirm the source: while only that consumer is reading, its rack's node serves more than all other nodes.
  */
 final class NearReads implements Runnable {
     private static final String RACK = "client.rack";

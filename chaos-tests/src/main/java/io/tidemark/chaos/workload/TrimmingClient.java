@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A client that deletes all records of the coldest partition again and again, so that its log is empty most of the time and
- * whoever forgets where it ended hands an offset out twice.
+ * A client that repeatedly deletes all records of the coldest partition. The log is then usually empty, so a broker that
+ * forgets its log end offset assigns an offset twice.
  */
 final class TrimmingClient implements Runnable {
     private static final long PAUSE_MEAN_MS = 100;

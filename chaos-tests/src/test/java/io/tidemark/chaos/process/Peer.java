@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * A process that listens on an address, prints what it receives, and does what its input asks for: {@code dial HOST
- * PORT}, then {@code say WORD} over the newest connection, whoever dialed.
+ * PORT}, then {@code say WORD} over the newest connection, inbound or outbound.
  */
 final class Peer {
     private static Socket newest = new Socket();

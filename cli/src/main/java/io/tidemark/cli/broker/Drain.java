@@ -43,7 +43,7 @@ final class Drain {
 
     /** Moves that would take its replicas off it. */
     List<Reassignment> moves() {
-        // A node of older software does not know the question and answers another.
+        // An older node ignores the evacuation request and returns a different plan.
         return admin.planEvacuation(brokerId).stream()
                 .filter(move -> !move.getReplicasList().contains(brokerId))
                 .map(move ->

@@ -44,7 +44,7 @@ public final class LocalCluster {
     }
 
     /**
-     * Lays out a new cluster under a directory; its nodes do not run yet.
+     * Creates the directory layout of a new cluster without starting its nodes.
      *
      * @param ports where they listen, and so how many they are
      * @param life whether the nodes outlive this process

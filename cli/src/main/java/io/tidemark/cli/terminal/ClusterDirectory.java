@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Where a local cluster lives, and the file in it that says where its nodes listen. */
+/** The directory of a local cluster, and the file in it that lists the nodes' addresses. */
 public final class ClusterDirectory {
     /** Environment variable that names the directory. */
     public static final String ENVIRONMENT = "TIDEMARK_CLUSTER";

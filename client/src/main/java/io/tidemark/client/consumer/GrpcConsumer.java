@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** {@link Consumer} over the wire. Everything but the calls under way belongs to the thread that polls. */
+/** {@link Consumer} over the wire. All state except in-flight calls is confined to the polling thread. */
 final class GrpcConsumer implements Consumer {
     /** How long a poll waits for positions before it serves the other partitions again. */
     private static final int RESET_WAIT_MS = 200;
@@ -226,7 +226,7 @@ final class GrpcConsumer implements Consumer {
                 }
                 List<ConsumerRecord> records = takeRecords();
                 if (!records.isEmpty()) {
-                    // The next fetch is under way while the application works on these.
+                    // Prefetch while the application processes these records.
                     fetcher.sendFetches(states.values(), MonotonicClock.nowMs());
                     return records;
                 }

@@ -169,7 +169,7 @@ class GroupOffsetsTest {
         return response.build();
     }
 
-    /** Coordinates every group, and answers commits with what it was given. */
+    /** Coordinates every group, and returns the configured responses to commits. */
     private final class Coordinator extends GroupServiceGrpc.GroupServiceImplBase {
         @Override
         public void findCoordinator(FindCoordinatorRequest request, StreamObserver<FindCoordinatorResponse> observer) {

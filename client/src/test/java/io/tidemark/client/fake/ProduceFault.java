@@ -15,7 +15,7 @@ public enum ProduceFault {
     APPEND_AND_TIME_OUT,
     /** Appends nothing and says that time ran out. */
     TIME_OUT,
-    /** Appends and answers late; later answers overtake. */
+    /** Appends, but delays the response so that later responses overtake it. */
     ANSWER_LATE,
     /** Too few in-sync replicas. */
     NOT_ENOUGH_REPLICAS,

@@ -97,7 +97,7 @@ final class SimulatedBroker {
         return builder.build(0, -1);
     }
 
-    /** Commits some of what is appended and answers it. */
+    /** Commits some of the appended batches and acknowledges them. */
     void commit() {
         List<Long> ends = log.batchEnds();
         if (ends.isEmpty()) {

@@ -5,7 +5,7 @@ import io.grpc.BindableService;
 import java.util.List;
 
 /**
- * A part of a broker that lives outside the engine, such as the mirror or the Kafka listener. Each broker loads its own
+ * A part of a broker that is implemented outside the engine, such as the mirror or the Kafka listener. Each broker loads its own
  * instances with {@link java.util.ServiceLoader}.
  */
 public interface BrokerExtension {

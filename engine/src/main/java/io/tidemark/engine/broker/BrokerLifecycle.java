@@ -47,7 +47,7 @@ public final class BrokerLifecycle {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** A lease to the end of which the broker may count once its image is at the index. */
+    /** A lease that ends at {@code endMs} and takes effect once the broker's metadata image reaches {@code index}. */
     private record Grant(long index, long endMs) {}
 
     private final int brokerId;
@@ -59,7 +59,7 @@ public final class BrokerLifecycle {
     private long duplicateSinceMs = NEVER;
     private long nextHeartbeatMs = NEVER;
     private long leaseEndMs = BrokerLease.NONE;
-    /** Leases that do not count yet, oldest first; few, for none outlasts its own length. */
+    /** Leases not yet in effect, oldest first. The queue stays short because expired leases are removed. */
     private final Deque<Grant> grants = new ArrayDeque<>();
 
     private long imageIndex = -1;

@@ -253,7 +253,7 @@ final class BrokerRole {
 
     /** Warms up the storage. Log recovery and registration follow in the background, once the image is known. */
     void start() {
-        // Before that which answers wait for: what they name is known to it then.
+        // Register before progress, which releases responses: the brokers they name must be in starting by then.
         parts.metadata().addListener(starting);
         parts.metadata().addListener(progress);
         parts.metadata().addListener(health);

@@ -92,7 +92,7 @@ final class LoginKeys {
         return names;
     }
 
-    /** Whoever can alter the keys in transit can log in as anyone. */
+    /** An attacker who can alter the keys in transit can log in as anyone. */
     private static URI keyLocation(String text) {
         URI location = URI.create(text);
         String host = Objects.requireNonNullElse(location.getHost(), "");

@@ -6,8 +6,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * Shares partitions out among members: each partition of a topic that somebody reads goes to exactly one member that reads
- * it. A function of its arguments; given what it gave, with nothing else changed, it gives the same again.
+ * Assigns each partition of a subscribed topic to exactly one member that subscribes to it. The result depends only on the
+ * arguments, and is stable: passing it back with nothing else changed returns the same assignment.
  */
 interface Assignor {
     /** Its name in configurations. */

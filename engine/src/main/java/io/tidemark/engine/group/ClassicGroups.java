@@ -49,7 +49,7 @@ final class ClassicGroups {
         rounds.put(group.groupId(), new ClassicRound(group.classic(), nowMs));
     }
 
-    /** Tells the waiting members of a group that has changed to KIP-848 to join again. */
+    /** Makes the waiting members rejoin after their group has switched to KIP-848. */
     void handOver(String groupId, Consumer<GroupEffect> out) {
         ClassicRound round = rounds.remove(groupId);
         if (round != null) {

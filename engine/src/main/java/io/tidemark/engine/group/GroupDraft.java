@@ -127,7 +127,7 @@ final class GroupDraft {
         }
     }
 
-    /** There may be something else to read: a new epoch only if that changes what somebody shall read. */
+    /** Reassigns after a topic metadata change. The group epoch is bumped only if a member's target assignment changes. */
     void reassignIfStale(GroupTopics topics, long wallMs) {
         if (!group.members().isEmpty()) {
             SortedMap<String, SortedSet<PartitionKey>> targets =

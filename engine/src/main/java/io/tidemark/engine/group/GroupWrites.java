@@ -18,9 +18,9 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decided and committed state, and the answers that wait between them. One batch is on its way at a time: were there two,
- * the second could be written after the first was refused, and stand on something that never was. What is decided
- * meanwhile goes out together in the next.
+ * The decided state, the committed state, and the responses that wait for a commit. One batch is in flight at a time.
+ * Otherwise a second batch could be written after the first was rejected, and depend on state that was never committed.
+ * Changes decided in the meantime go into the next batch.
  */
 final class GroupWrites {
     private final int maxBatchBytes;

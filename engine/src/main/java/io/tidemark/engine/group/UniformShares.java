@@ -78,7 +78,7 @@ final class UniformShares {
         }
     }
 
-    /** What is free goes to whoever has least. */
+    /** Assigns each unassigned partition to the subscriber with the fewest partitions. */
     void giveRest() {
         for (PartitionKey partition : new ArrayList<>(free)) {
             Share poorest = least(partition, share -> true);

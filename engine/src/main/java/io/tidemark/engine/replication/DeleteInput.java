@@ -6,7 +6,7 @@ import java.util.OptionalInt;
 /**
  * A request to delete all records below an offset.
  *
- * @param replyToken whom to answer, with the log start offset
+ * @param replyToken identifies the request; its response carries the log start offset
  * @param beforeOffset the log is to start here, at most at the high watermark; {@link #HIGH_WATERMARK} for all that is
  *     committed
  * @param leaderEpoch leader epoch the client knows; empty means unchecked

@@ -86,7 +86,7 @@ public sealed interface Effect {
      * Read the log and answer a fetch, of a consumer or a follower, with what was read. All limits were captured when
      * the effect was emitted.
      *
-     * @param replyToken whom to answer
+     * @param replyToken identifies the request to respond to
      * @param fetchOffset first offset wanted
      * @param maxBytes bound of the read
      * @param upperOffset read only batches that end at or below it

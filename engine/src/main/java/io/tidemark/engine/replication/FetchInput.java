@@ -8,7 +8,7 @@ import java.util.OptionalInt;
  * A request to read, of a consumer ({@link Consumer}) or of a follower ({@link Follower}).
  */
 public sealed interface FetchInput {
-    /** Whom to answer. */
+    /** Identifies the request to respond to. */
     long replyToken();
 
     /** When the fetch is answered even without new data, in milliseconds of the shard's clock. */

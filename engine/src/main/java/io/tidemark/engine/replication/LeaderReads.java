@@ -106,7 +106,7 @@ final class LeaderReads {
                 parts));
     }
 
-    /** Removes the follower's previously parked fetch and answers it without records. */
+    /** Removes the follower's previously parked fetch and completes it without records. */
     void replaceParked(int replica, Effects out) {
         FetchInput.Follower replaced = pending.takeOf(replica);
         if (replaced != null) {

@@ -8,7 +8,7 @@ import java.util.OptionalInt;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** A leader's write path: checks, offsets, and the answers due after the append or after replication. */
+/** A leader's write path: checks, offsets, and the responses due after the append or after replication. */
 final class LeaderWrites {
     private final Leadership leadership;
     private final ReplicaLog log;

@@ -6,7 +6,7 @@ import java.util.OptionalInt;
 /**
  * A look-up of an offset.
  *
- * @param replyToken whom to answer
+ * @param replyToken identifies the request to respond to
  * @param spec what is wanted
  * @param timestampMs for {@link Spec#TIMESTAMP}: milliseconds since 1970-01-01 UTC; for {@link Spec#EPOCH_END}: the
  *     epoch

@@ -392,7 +392,7 @@ public final class PartitionReplica {
         }
     }
 
-    /** Every higher leader epoch ends the role, whoever leads: images may skip another broker's leadership (guard G5). */
+    /** Any higher leader epoch ends the role, even with the same leader: images may skip another leader's epoch (guard G5). */
     private static boolean endsRole(PartitionAssignment before, PartitionAssignment next) {
         return next.leaderEpoch() > before.leaderEpoch();
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request to write one batch. The batch was validated: CRC, count, deltas, size, timestamps.
  *
- * @param replyToken whom to answer
+ * @param replyToken identifies the request to respond to
  * @param batch one whole batch in a writable buffer; the leader sets its base offset and leader epoch in place
  * @param acks 0, 1 or -1 (all)
  * @param leaderEpoch leader epoch the client knows; empty means unchecked

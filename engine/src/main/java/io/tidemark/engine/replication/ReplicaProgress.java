@@ -64,7 +64,7 @@ final class ReplicaProgress {
         }
     }
 
-    /** The leader's log grew from {@code leaderEndBefore}: whoever held that was caught up until now. */
+    /** Called after the leader appends. A follower that had reached {@code leaderEndBefore} was caught up until now. */
     void onLeaderAppended(long leaderEndBefore, boolean flushBeforeCount, long nowMs) {
         if (isFetching() && countedEndOffset(flushBeforeCount) >= leaderEndBefore) {
             lastCaughtUpMs = nowMs;

@@ -17,7 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One write under way: turns its outcome into the response. */
+/** Converts the outcome of one in-flight write into its response. */
 final class ProduceCall implements ProduceReply {
     private final PartitionKey key;
     private final ByteBuffer batch;

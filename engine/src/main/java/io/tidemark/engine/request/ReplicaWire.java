@@ -21,7 +21,7 @@ import java.util.OptionalInt;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The core's fetches and answers between brokers, to the wire and back. */
+/** Converts replica fetch requests and responses to and from their wire format. */
 public final class ReplicaWire {
     private ReplicaWire() {}
 

@@ -79,13 +79,13 @@ abstract class HostedCoordinator<R, S> {
     /** The committed state was read, but the partition accepts no writes. */
     abstract void onReadable(S state);
 
-    /** Tells the coordinator that it no longer leads. */
+    /** Notifies the coordinator that it no longer leads. */
     abstract void onResigned();
 
     /** Executes the effects of the last input. */
     abstract void carryOutEffects();
 
-    /** After an internal error: drops the coordinator's state and effects, and answers every request. */
+    /** After an internal error: drops the coordinator's state and effects, and completes every request. */
     abstract void reset();
 
     /** The leader epoch rose, and no other broker led in between. */

@@ -15,9 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The committed state, the changes that are not committed yet, and the answers that wait for them. One batch is in
- * flight at a time. Ids are independent, so an answer waits only for its own id, and only the latest of an id's
- * waiting changes is written.
+ * The committed state, the uncommitted changes, and the responses that wait for them. One batch is in flight at a time. Ids
+ * are independent, so a response waits only for its own id, and only the latest pending change of an id is written.
  */
 final class TransactionWrites {
     private final int maxBatchBytes;

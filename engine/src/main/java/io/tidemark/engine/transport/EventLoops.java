@@ -151,7 +151,7 @@ public final class EventLoops implements Helpers, AutoCloseable {
         return epoll ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory);
     }
 
-    /** A server on this address; its calls run on the network threads unless told otherwise. */
+    /** A server on this address; its calls run on the network threads by default. */
     NettyServerBuilder serverAt(InetSocketAddress address, int maxMessageBytes) {
         ConnectionObserver observer = logins == null ? ConnectionObserver.NONE : logins.observer();
         NettyServerBuilder server = NettyServerBuilder.forAddress(address);

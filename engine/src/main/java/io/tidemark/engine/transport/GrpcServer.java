@@ -171,14 +171,14 @@ public final class GrpcServer implements AutoCloseable {
         return server.getPort();
     }
 
-    /** Tells health checks whether the node serves. */
+    /** Sets the status that health checks report. */
     public void setServing(boolean serving) {
         health.setStatus(
                 HealthStatusManager.SERVICE_NAME_ALL_SERVICES,
                 serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
     }
 
-    /** Takes no new calls, lets those under way end for a moment, then breaks them. */
+    /** Rejects new calls, waits briefly for in-flight calls, then cancels the rest. */
     @Override
     public void close() {
         health.enterTerminalState();

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The gRPC services and clients: the only package of the engine that may use io.grpc and generated code. */
+/**
+ * The gRPC services and clients. In the engine, only this package, its subpackages and {@code engine.broker} may use io.grpc
+ * and Netty. Other packages may use the generated protobuf messages.
+ */
 @NullMarked
 package io.tidemark.engine.transport;
 

@@ -8,10 +8,10 @@ public interface LogHarness extends AutoCloseable {
     /** The store as it is open now. */
     LogStore store();
 
-    /** Closes the store in good order and opens it again. */
+    /** Closes the store cleanly and reopens it. */
     void reopen() throws IOException;
 
-    /** Ends the process's life without warning and opens the store again. */
+    /** Simulates a process crash and reopens the store. */
     void crash() throws IOException;
 
     /** Sets the wall clock. */

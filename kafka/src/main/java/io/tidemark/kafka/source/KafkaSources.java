@@ -19,7 +19,7 @@ import org.apache.kafka.common.KafkaException;
 
 /** Validates a link's settings and opens the Kafka clients. */
 public final class KafkaSources implements SourceProvider {
-    /** Other settings can name classes, files or URLs, which whoever creates a link must not make a broker load. */
+    /** Other settings can name classes, files or URLs, which the creator of a link must not make a broker load. */
     private static final SortedSet<String> SETTINGS = new TreeSet<>(List.of(
             "client.id", "default.api.timeout.ms", "receive.buffer.bytes", "request.timeout.ms", "send.buffer.bytes"));
 

@@ -154,10 +154,10 @@ public sealed interface ClusterCommand {
             long observedBrokerEpoch,
             int supportedLevel)
             implements ClusterCommand {
-        /** The sender did not look whom it replaces; a {@code MetadataClient} then does. */
+        /** The sender did not look up the broker epoch it replaces; a {@code MetadataClient} then fills it in. */
         public static final long NOT_OBSERVED = -2;
 
-        /** The same, saying whom it replaces. */
+        /** A copy of this registration that replaces the incarnation with the given broker epoch. */
         public RegisterBroker observing(long brokerEpoch) {
             return new RegisterBroker(
                     brokerId,

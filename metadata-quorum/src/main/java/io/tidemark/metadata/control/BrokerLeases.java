@@ -84,8 +84,8 @@ public final class BrokerLeases {
     }
 
     /**
-     * What came of a probe. A refusal ends the lease, unless the broker was heard of since the probe was asked for: then
-     * it lives after all.
+     * Handles a probe result. A refused connection ends the lease, unless a heartbeat has arrived since the probe was
+     * requested.
      */
     public void onProbe(BrokerLife life, ProbeResult result, long nowMs) {
         Lease lease = current(life);

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * The image while one command is decided: what was, overlaid with what the command has changed so far. Every read sees
- * the changes made before it. Lives for one decision, on one thread.
+ * A mutable view of the image while one command is decided: the previous image plus the command's changes so far. Reads see
+ * earlier changes. Used for one decision, on one thread.
  */
 final class ClusterDraft {
     private final ClusterImage image;

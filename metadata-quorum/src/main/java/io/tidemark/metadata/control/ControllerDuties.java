@@ -82,7 +82,7 @@ public final class ControllerDuties {
                 nowMs);
     }
 
-    /** Renews the sender's lease, notes what it wants and answers. */
+    /** Renews the sender's lease, records its requested state and returns the verdict. */
     public HeartbeatVerdict onHeartbeat(ClusterImage image, BrokerHeartbeat heartbeat, long nowMs) {
         BrokerLife life = heartbeat.broker();
         BrokerImage broker = image.brokers().get(life.brokerId());

@@ -2,10 +2,10 @@
 package io.tidemark.metadata.control;
 
 /**
- * How long a lease a controller may grant. One that is cut off from the quorum does not know of its successor, which fences
- * brokers one full lease after its election. So what is granted must end before that: it is shortened by the time for which
- * a majority of the voters has been silent, beyond half of the shortest time after which they elect another; the other half
- * is for answers that were long on their way.
+ * Limits the length of the lease a controller may grant. A controller partitioned from the quorum is unaware of its
+ * successor, which fences brokers one full lease after its election. A granted lease must end before then. It is therefore
+ * shortened by the time a majority of voters has been silent beyond half the minimum election timeout. The other half
+ * allows for delayed responses.
  */
 public final class LeaseGrant {
     private LeaseGrant() {}

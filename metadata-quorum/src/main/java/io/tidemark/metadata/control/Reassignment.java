@@ -44,7 +44,7 @@ final class Reassignment {
                 change.replicas().isEmpty() ? cancel(cluster, key, draft) : start(cluster, key, draft, change);
         if (error == ErrorCode.ERROR_CODE_UNSPECIFIED) {
             cluster.put(key, draft);
-            // Whoever changes a reassignment takes it over from the balancer.
+            // A reassignment changed by this command no longer belongs to the balancer.
             cluster.remove(BalancerCommands.MOVES, key);
         }
         return new PartitionOutcome(key, error, cluster.partition(key));

@@ -40,7 +40,7 @@ final class TopicDeletion {
         return cluster.done();
     }
 
-    /** Nobody leads and nobody is in sync; whoever was holds everything committed still. */
+    /** Clears the leader and the ISR. Former ISR members still hold every committed record. */
     private static PartitionImage stopped(PartitionImage partition) {
         PartitionDraft draft = new PartitionDraft(partition);
         ElrRules.changeIsr(draft, List.of(), List.of());

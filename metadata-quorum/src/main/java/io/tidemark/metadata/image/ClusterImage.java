@@ -70,7 +70,7 @@ public record ClusterImage(
         return topic.partitions().get(key.partition());
     }
 
-    /** This image at a later index: what entries that change nothing lead to. */
+    /** This image at a later index, for log entries that change no metadata. */
     public ClusterImage atIndex(long laterIndex) {
         return new ClusterImage(
                 laterIndex, clusterId, brokers, topics, topicIds, clusterConfigs, nextProducerId, featureLevel, tables);

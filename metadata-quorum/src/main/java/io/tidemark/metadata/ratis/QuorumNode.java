@@ -256,7 +256,7 @@ public final class QuorumNode implements AutoCloseable {
         return division;
     }
 
-    /** Whether this node takes part in the quorum; false once its division is closed, though the process lives. */
+    /** Whether this node takes part in the quorum; false once its division is closed, even if the process still runs. */
     public boolean isRunning() {
         return !closing.get() && division.isRunning();
     }

@@ -37,7 +37,7 @@ final class ControllerLocator {
         return controllerId;
     }
 
-    /** Whom to ask now. */
+    /** The endpoint for the next request. */
     Endpoint target() {
         Endpoint known = controller;
         return known == null ? endpoints.get(next) : known;

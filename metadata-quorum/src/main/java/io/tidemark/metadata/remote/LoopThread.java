@@ -79,7 +79,7 @@ public final class LoopThread implements Executor, AutoCloseable {
             } catch (RuntimeException e) {
                 LOG.error("a task failed", e);
             } catch (Error e) {
-                // The executor would keep it to itself; whoever watches over threads must hear of it.
+                // The executor would swallow the error, so pass it to the uncaught exception handler.
                 LOG.error("A task failed with a fatal error", e);
                 Thread current = Thread.currentThread();
                 current.getUncaughtExceptionHandler().uncaughtException(current, e);

@@ -91,8 +91,8 @@ public final class RemoteMetadataClient implements MetadataClient {
     }
 
     /**
-     * Says whom the registration replaces, so that it cannot replace a later incarnation when it is delayed on its way. That takes
-     * an image to look at.
+     * Adds the broker epoch that the registration replaces, so that a delayed registration cannot replace a later
+     * incarnation. This requires a metadata image.
      */
     private CompletionStage<CommandAnswer> register(RegisterBroker registration, long timeoutMs) {
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);

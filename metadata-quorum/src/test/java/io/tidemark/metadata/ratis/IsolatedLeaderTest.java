@@ -70,7 +70,7 @@ class IsolatedLeaderTest {
         }
     }
 
-    /** Submits without waiting for answers. */
+    /** Submits without waiting for responses. */
     private static final class Load extends Thread {
         private final ControllerEndpoint controller;
         private final AtomicBoolean over = new AtomicBoolean();

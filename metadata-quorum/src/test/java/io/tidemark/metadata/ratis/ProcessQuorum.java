@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
-/** Three voters, each a process of its own, and whoever joins them; watched through a client. All end with this. */
+/** Three voters and any that join later, each in its own process and observed through a client. Closing stops them all. */
 final class ProcessQuorum implements AutoCloseable {
     private final Path root;
     private final String voters;

@@ -273,7 +273,7 @@ class QuorumMembershipTest {
         }
     }
 
-    /** Asks the controller, whoever it is by then, until it is done. */
+    /** Retries the request against the current controller until it succeeds. */
     private static void change(TestQuorum quorum, Function<ControllerEndpoint, CompletionStage<CommandAnswer>> what) {
         Await.until("the change is made", () -> {
             int controller = quorum.activeController();

@@ -51,7 +51,7 @@ class ImageFollowerTest {
         }
     }
 
-    /** Says once, and in every sign of life, that it is the controller. */
+    /** Claims to be the controller in its first response and in every keepalive. */
     private static final class AlwaysController extends ControllerServiceGrpc.ControllerServiceImplBase {
         private final Endpoint self;
 

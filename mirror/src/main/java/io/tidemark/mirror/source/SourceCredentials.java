@@ -19,7 +19,7 @@ import java.util.TreeMap;
 
 /**
  * The client settings files in a broker's {@code mirror.credentials.dir}, one for each source cluster. A link selects a
- * file by address, and the broker then connects to the file's own servers. Whoever creates a link can therefore neither
+ * file by address, and the broker then connects to the file's own servers. A link's creator can therefore neither
  * name a file nor direct its credentials to another host. Thread-safe; every lookup reads the files.
  */
 public final class SourceCredentials {

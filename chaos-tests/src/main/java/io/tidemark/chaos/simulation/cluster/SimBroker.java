@@ -294,7 +294,7 @@ public final class SimBroker extends SimProcess {
         return null;
     }
 
-    /** Somebody who says to be that broker fetches what follows the ends of the logs led here. */
+    /** Impersonates {@code named} and fetches from the log end offset of every partition led here. */
     public void onForgedFetches(SimBroker named) {
         for (PartitionHost host : hosts()) {
             if (host.state().role() == ReplicaState.Role.LEADER) {

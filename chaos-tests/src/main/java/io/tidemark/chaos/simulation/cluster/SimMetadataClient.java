@@ -139,7 +139,7 @@ public final class SimMetadataClient implements MetadataClient {
         return answer;
     }
 
-    /** As the production client does: a registration says whom it replaces, and so cannot replace a later incarnation. */
+    /** Like the production client, adds the broker epoch being replaced, so that a later incarnation cannot be replaced. */
     private RegisterBroker observing(RegisterBroker registration) {
         BrokerImage present = image.brokers().get(registration.brokerId());
         return registration.observing(present == null ? -1 : present.brokerEpoch());

@@ -159,13 +159,13 @@ public final class SimNetwork {
         return delay;
     }
 
-    /** A message that its sender gave up arrives after all, at whoever runs there by then. */
+    /** Delivers a message that its sender has abandoned to the process running on the node at that time. */
     void deliverLate(int node, Consumer<SimProcess> delivery) {
         world.reached("message arrives after its connection broke");
         deliverAfter(prng.between(50_000, prng.chance(0.5) ? 500_000 : 6_000_000), node, delivery);
     }
 
-    /** A message arrives after some time, at whoever runs there by then. */
+    /** Delivers a message after a delay to the process running on the node at that time. */
     public void deliverAfter(long micros, int node, Consumer<SimProcess> delivery) {
         world.after(micros, null, World.MESSAGE, () -> {
             SimProcess now = process(node);

@@ -244,7 +244,7 @@ public final class SimQuorum {
         });
     }
 
-    /** Looks whether somebody listens where a broker did. */
+    /** Probes whether a process is listening at the broker's address. */
     void dial(SimVoter by, BrokerLife life, Consumer<ProbeResult> result) {
         int brokerId = life.brokerId();
         world.after(prng.between(500, 20_000), by, World.QUORUM, () -> {

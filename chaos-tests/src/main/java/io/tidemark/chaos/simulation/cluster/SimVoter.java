@@ -124,7 +124,7 @@ public final class SimVoter extends SimProcess {
         subscribers.remove(client);
     }
 
-    /** A command of somebody else. */
+    /** Handles a command that did not originate from this controller. */
     void onCommand(ClusterCommand command, Consumer<CommandAnswer> answer) {
         if (duties == null) {
             answer.accept(CommandAnswer.failed(ErrorCode.ERROR_CODE_NOT_CONTROLLER, "", -1));

@@ -66,7 +66,7 @@ public record Fault(long atMs, Kind kind, int a, int b, long forMs) {
         CLOSE_FAIL,
         /** Broker a is stopped gracefully but for its logs, which do not close; then its power goes. */
         HALF_CLOSE,
-        /** Somebody says to be broker a and asks all leaders for what follows their logs' ends. */
+        /** A client impersonates broker a and fetches from the log end offset of every leader. */
         FORGE,
         /** All are killed and broker a's logs come back shorter without anybody knowing: more than is promised against. */
         FORGET,
@@ -93,7 +93,7 @@ public record Fault(long atMs, Kind kind, int a, int b, long forMs) {
         MAINTENANCE,
         /** A partition of topic a moves to other brokers. */
         MOVE,
-        /** What broker a has moves to others, mostly because somebody thinks that it does not come back. */
+        /** Broker a's replicas are reassigned to other brokers, usually because it is presumed lost. */
         EVACUATE,
         /** Topic a gets other preferred leaders, who lead from then on, and perhaps its old ones after a while. */
         LEAD,

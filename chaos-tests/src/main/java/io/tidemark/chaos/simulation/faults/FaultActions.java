@@ -137,7 +137,7 @@ public final class FaultActions {
             case DISK_FAIL ->
                 during(fault, () -> disk.setFailing(true), () -> {
                     disk.setFailing(false);
-                    // Somebody looks after a broker whose disk failed.
+                    // An operator restarts a broker whose disk failed.
                     machine.crash(false, 200);
                 });
             case BIT_FLIP -> {
@@ -179,7 +179,7 @@ public final class FaultActions {
         }
     }
 
-    /** Somebody says to be that broker, and to hold more than it does. */
+    /** Sends fetches that impersonate the broker and overstate its log end offsets. */
     private void forge(Machine machine) {
         SimBroker named = machine.broker();
         for (Machine other : stage.machines()) {

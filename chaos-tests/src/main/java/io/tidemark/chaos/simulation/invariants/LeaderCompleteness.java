@@ -3,7 +3,7 @@ package io.tidemark.chaos.simulation.invariants;
 
 import org.jspecify.annotations.Nullable;
 
-/** Whoever is elected cleanly holds every committed record; an unclean election is where the loss is accounted for. */
+/** A cleanly elected leader holds every committed record. Data loss is accounted for at unclean elections. */
 final class LeaderCompleteness implements Invariant {
     @Override
     public String name() {

@@ -10,8 +10,8 @@ import io.tidemark.metadata.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader counts everyone whom the metadata has as in sync, from the very change on that takes a replica in: what it
- * commits before it hears of that change is not on a replica that it does not count.
+ * The leader's maximal ISR contains the ISR in the metadata from the moment an expansion is applied. Otherwise the leader
+ * could commit records that the new member lacks before it learns of the expansion.
  */
 final class LeaderCountsMembers implements Invariant {
     @Override

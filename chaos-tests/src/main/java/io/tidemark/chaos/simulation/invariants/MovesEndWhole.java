@@ -7,7 +7,7 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
-/** A move that brings replicas in ends by itself only when all that stay are in sync. */
+/** A reassignment completes on its own only when all target replicas are in the ISR. */
 final class MovesEndWhole implements Invariant {
     @Override
     public String name() {

@@ -33,7 +33,7 @@ final class StaleLivesChangeNothing implements Invariant {
         return broker != null && broker.brokerEpoch() == life.brokerEpoch();
     }
 
-    /** Who acts, or is acted on; none for a command of no broker's. */
+    /** The broker incarnations that send the command or are its target; empty if it involves no broker. */
     private static List<BrokerLife> livesOf(ClusterCommand command) {
         if (command instanceof FenceBrokers fence) {
             return fence.brokers();

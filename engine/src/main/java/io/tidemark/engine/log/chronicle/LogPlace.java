@@ -5,7 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * Where a log lives and what it may use.
+ * The location of a log and the resources it may use.
  *
  * @param topic topic name
  * @param parts what it shares with the other logs of its store

@@ -90,7 +90,7 @@ public final class PageServer implements AutoCloseable {
         return new PageServer(pages, true).listen(address, (connection, protocol) -> protocol.apply(EVERYONE));
     }
 
-    /** Serves exactly these paths to those whom the entrance permits. */
+    /** Serves exactly these paths to the callers that the entrance authorizes. */
     public static PageServer start(InetSocketAddress address, Map<String, Supplier<Page>> pages, Entrance entrance)
             throws IOException {
         return new PageServer(pages, false).listen(address, entrance);

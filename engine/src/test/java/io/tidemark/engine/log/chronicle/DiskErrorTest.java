@@ -32,9 +32,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The disk fails at each use of it, in each step of a log's life. The step ends with an error or in good order; what was
- * acknowledged is readable before and after the process starts again. A log that may have bytes of a failed change in its
- * files takes no more; any other goes on.
+ * Injects a disk error at each I/O operation of each step in a log's lifecycle. The step either fails or completes cleanly,
+ * and acknowledged records are readable before and after a restart. A log whose files may hold bytes of a failed change
+ * rejects further writes; any other log continues.
  */
 class DiskErrorTest {
     private static final LogConfig CONFIG = new LogConfig(20_000, Long.MAX_VALUE, 1 << 20);

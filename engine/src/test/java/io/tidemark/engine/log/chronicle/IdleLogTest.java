@@ -44,8 +44,8 @@ class IdleLogTest {
     }
 
     /**
-     * What is open or mapped after a rest; nothing if that is ever so. A flush, a checkpoint or space for the next segment may
-     * be under way on another thread and open files again: the next rest closes them.
+     * The files still open or mapped after idle files are closed; empty if any attempt leaves none. A concurrent flush,
+     * checkpoint or segment preallocation may reopen files, which the next attempt closes.
      */
     private List<String> leftByRest() throws IOException {
         long limitNanos = System.nanoTime() + Duration.ofSeconds(10).toNanos();

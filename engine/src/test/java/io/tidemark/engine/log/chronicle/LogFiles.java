@@ -174,7 +174,7 @@ final class LogFiles {
         }
     }
 
-    /** Checks that all of the log reads back dense and whole, and that it goes on. */
+    /** Checks that the whole log reads back intact and without gaps, and that it accepts appends. */
     void assertSound() throws IOException {
         assertReadable();
         long end = log().logEndOffset();

@@ -28,7 +28,7 @@ class UnreadableFilesTest {
             file.truncate(0);
         }
 
-        // The second where compiled code went on, so that the error comes to whoever asked for the read.
+        // In compiled code the fault is raised late, and reaches the caller as an InternalError.
         assertThatThrownBy(() -> files.log().read(0, 1 << 20, 100))
                 .isInstanceOfAny(IOException.class, InternalError.class);
         try (LogSlice elsewhere = files.log().read(60, 1 << 20, 100)) {

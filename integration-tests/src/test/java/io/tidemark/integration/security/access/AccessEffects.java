@@ -157,7 +157,7 @@ final class AccessEffects {
                         acls.cluster(label.equals("defaults") ? "ALTER_CONFIGS" : "ALTER")));
     }
 
-    /** Whoever may alter the cluster may run links, which act on their topics with the node's rights. */
+    /** A principal that may alter the cluster may run links, which act on their topics with the node's rights. */
     private boolean may(String operation, Topic topic) {
         return acls.topic(operation, topic.name()) || (isLinked(topic.status()) && acls.cluster("ALTER"));
     }

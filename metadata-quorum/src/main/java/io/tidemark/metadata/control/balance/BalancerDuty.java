@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The active controller's duty to repair, empty and fill brokers. Like {@code ControllerDuties}, it lives for one term, on one
+ * The active controller's duty to repair, empty and fill brokers. Like {@code ControllerDuties}, it is used for one term, on one
  * thread, and only names commands to submit. Everything that a successor needs is in the image. Times are milliseconds of one
  * monotonic clock.
  */

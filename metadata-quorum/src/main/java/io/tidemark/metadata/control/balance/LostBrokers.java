@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Tells brokers that are lost from those that are only down. Both are identified by their epochs, which are unique. */
+/** Distinguishes lost brokers from those that are only down. Both are identified by their unique broker epochs. */
 final class LostBrokers {
     private final Map<Long, Long> downSinceMs = new HashMap<>();
     private final SortedSet<Long> lost;
