@@ -244,7 +244,7 @@ class BadInputTest {
 
     @Test
     @Order(3)
-    void aNodeThatIsStartedSoonAfterItsDeathIsCalledReadyOnlyInItsNewLife() throws IOException {
+    void aQuicklyRestartedNodeIsReportedReadyOnlyInItsNewIncarnation() throws IOException {
         good("cluster kill 2 --dir {dir}/cluster");
         good("cluster restart 2 --dir {dir}/cluster");
 

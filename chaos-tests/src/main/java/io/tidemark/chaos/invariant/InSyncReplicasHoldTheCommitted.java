@@ -18,7 +18,7 @@ public final class InSyncReplicasHoldTheCommitted implements RunInvariant {
     /** Longest time between a sample's moment and the answer that it holds. */
     private static final long ANSWER_NANOS = 1_000_000_000L;
 
-    private record Told(long timeNanos, PartitionSample sample) {}
+    private record TimedSample(long timeNanos, PartitionSample sample) {}
 
     private record Replica(int nodeId, int partition) {}
 
@@ -27,7 +27,7 @@ public final class InSyncReplicasHoldTheCommitted implements RunInvariant {
 
     @Override
     public List<String> violations(RunRecord run) {
-        Map<Integer, List<Told>> leaders = new HashMap<>();
+        Map<Integer, List<TimedSample>> leaders = new HashMap<>();
         Map<Replica, NodeSample> firstOfLife = new HashMap<>();
         List<String> found = new ArrayList<>();
         for (NodeSample sample : run.samples()) {
@@ -38,12 +38,12 @@ public final class InSyncReplicasHoldTheCommitted implements RunInvariant {
                         (before, now) -> before.brokerEpoch() == now.brokerEpoch() ? before : now);
                 if (partition.isLeader()) {
                     leaders.computeIfAbsent(partition.partition(), unused -> new ArrayList<>())
-                            .add(new Told(sample.timeNanos(), partition));
+                            .add(new TimedSample(sample.timeNanos(), partition));
                 } else if (partition.role().equals("FOLLOWER")) {
-                    Told told = latest(leaders.getOrDefault(partition.partition(), List.of()), sample, partition);
-                    if (told != null && first.timeNanos() <= told.timeNanos() && lacks(partition, told.sample())) {
+                    TimedSample reported = latest(leaders.getOrDefault(partition.partition(), List.of()), sample, partition);
+                    if (reported != null && first.timeNanos() <= reported.timeNanos() && lacks(partition, reported.sample())) {
                         found.add("node " + sample.nodeId() + " was in sync but lacks what is committed: " + partition
-                                + ", earlier " + told.sample());
+                                + ", earlier " + reported.sample());
                     }
                 }
             }
@@ -56,12 +56,12 @@ public final class InSyncReplicasHoldTheCommitted implements RunInvariant {
     }
 
     /** What the leader of the follower's own epoch last reported, certainly before the follower was asked. */
-    private static @Nullable Told latest(List<Told> leaders, NodeSample sample, PartitionSample follower) {
+    private static @Nullable TimedSample latest(List<TimedSample> leaders, NodeSample sample, PartitionSample follower) {
         for (int i = leaders.size() - 1; i >= 0; i--) {
-            Told told = leaders.get(i);
-            if (told.timeNanos() + ANSWER_NANOS < sample.timeNanos()) {
-                boolean isOfThisEpoch = told.sample().leaderEpoch() == follower.leaderEpoch();
-                return isOfThisEpoch && told.sample().isr().contains(sample.nodeId()) ? told : null;
+            TimedSample reported = leaders.get(i);
+            if (reported.timeNanos() + ANSWER_NANOS < sample.timeNanos()) {
+                boolean isOfThisEpoch = reported.sample().leaderEpoch() == follower.leaderEpoch();
+                return isOfThisEpoch && reported.sample().isr().contains(sample.nodeId()) ? reported : null;
             }
         }
         return null;

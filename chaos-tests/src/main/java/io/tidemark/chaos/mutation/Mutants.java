@@ -77,7 +77,7 @@ public final class Mutants {
         add(
                 "g18-older-life-counts",
                 "G18",
-                core("LeaderReads", "isOlderLife", no()),
+                core("LeaderReads", "hasStaleBrokerEpoch", no()),
                 new Site(REQUEST + "ReplicaSession", "refusalOf", nothing()));
         add("g16-anybody-fetches", "G16", new Site(REQUEST + "ReplicaSession", "isProven", yes()));
         add("g2-topics-by-name-alone", "G2", new Site(REQUEST + "TopicAccess", "isOtherIncarnation", no()));

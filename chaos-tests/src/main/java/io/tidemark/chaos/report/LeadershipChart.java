@@ -19,37 +19,37 @@ final class LeadershipChart {
     private LeadershipChart() {}
 
     static String of(RunRecord run, long endNanos) {
-        Map<Integer, List<Told>> rows = rows(run);
+        Map<Integer, List<TimedSample>> rows = rows(run);
         Chart chart = new Chart(
                 "Leader of each partition (upper strip, one colour per node) and nodes in sync (thin strips)",
                 ROW * Math.max(1, rows.size()) + 14,
                 endNanos,
                 run.faults());
-        rows.forEach((partition, told) -> row(chart, partition, told));
+        rows.forEach((partition, reported) -> row(chart, partition, reported));
         return chart.end();
     }
 
-    private record Told(long timeNanos, PartitionSample partition) {}
+    private record TimedSample(long timeNanos, PartitionSample partition) {}
 
-    private static Map<Integer, List<Told>> rows(RunRecord run) {
-        Map<Integer, List<Told>> rows = new TreeMap<>();
+    private static Map<Integer, List<TimedSample>> rows(RunRecord run) {
+        Map<Integer, List<TimedSample>> rows = new TreeMap<>();
         for (NodeSample sample : run.samples()) {
             for (PartitionSample partition : sample.partitions()) {
                 if (partition.isLeader()) {
                     rows.computeIfAbsent(partition.partition(), unused -> new ArrayList<>())
-                            .add(new Told(sample.timeNanos(), partition));
+                            .add(new TimedSample(sample.timeNanos(), partition));
                 }
             }
         }
         return rows;
     }
 
-    private static void row(Chart chart, int partition, List<Told> told) {
+    private static void row(Chart chart, int partition, List<TimedSample> reported) {
         double top = 14.0 + ROW * partition;
         chart.label(top + 10, "partition " + partition);
-        for (int i = 0; i < told.size(); i++) {
-            Told now = told.get(i);
-            long next = i + 1 < told.size() ? told.get(i + 1).timeNanos() : Long.MAX_VALUE;
+        for (int i = 0; i < reported.size(); i++) {
+            TimedSample now = reported.get(i);
+            long next = i + 1 < reported.size() ? reported.get(i + 1).timeNanos() : Long.MAX_VALUE;
             long until = Math.min(next, now.timeNanos() + LONGEST_NANOS);
             chart.rectangle(
                     now.timeNanos(),

@@ -81,7 +81,7 @@ class MutantsTest {
         assertThat(Objects.requireNonNull(Mutants.named("broker-epoch-checks-off"))
                         .sites())
                 .extracting(Site::method)
-                .contains("isOlderLife", "refusalOf", "isEligible", "leave", "current");
+                .contains("hasStaleBrokerEpoch", "refusalOf", "isEligible", "leave", "current");
         assertThat(Objects.requireNonNull(Mutants.named("epoch-checks-off")).sites())
                 .extracting(Site::method)
                 .containsExactly("fence", "isOnSameLineage");

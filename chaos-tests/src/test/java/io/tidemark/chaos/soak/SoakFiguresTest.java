@@ -43,7 +43,7 @@ class SoakFiguresTest {
     }
 
     @Test
-    void aFencingThatCameMergedWithTheNextLifeIsSeenByIt() {
+    void countsAFencingMergedWithTheNextRegistration() {
         move(image(5, false), image(9, false));
         assertThat(fencings.count()).isEqualTo(1);
     }

@@ -62,7 +62,7 @@ class FailoverClockTest {
     }
 
     @Test
-    void beginsAnewWithEachKill() {
+    void resetsOnEachKill() {
         clock.onKill(START, List.of(1));
         clock.onGone(START);
         clock.onAcknowledged(1, START + MS, START + 300 * MS);

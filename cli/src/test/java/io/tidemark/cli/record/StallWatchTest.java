@@ -40,7 +40,7 @@ class StallWatchTest {
         return err.toString(StandardCharsets.UTF_8);
     }
 
-    private void awaitTold(String text) {
+    private void awaitPrinted(String text) {
         Polling.await().untilAsserted(() -> assertThat(told()).contains(text));
     }
 
@@ -50,7 +50,7 @@ class StallWatchTest {
         cluster.fenced.add(3);
         try (StallWatch watch = watch(PATIENCE_MS)) {
             watch.start();
-            awaitTold("still waiting, 0 of 5 writes acknowledged: nodes 2 (127.0.0.1:9092), 3 (127.0.0.1:9093) do not"
+            awaitPrinted("still waiting, 0 of 5 writes acknowledged: nodes 2 (127.0.0.1:9092), 3 (127.0.0.1:9093) do not"
                     + " answer: only 1 of 3 voters of the metadata quorum are left, so no leader can be elected\n");
         }
     }
@@ -62,7 +62,7 @@ class StallWatchTest {
         cluster.fenced.add(3);
         try (StallWatch watch = watch(PATIENCE_MS)) {
             watch.start();
-            awaitTold("the cluster is down, or its advertised.listeners do not reach it from this machine\n");
+            awaitPrinted("the cluster is down, or its advertised.listeners do not reach it from this machine\n");
         }
     }
 
@@ -71,7 +71,7 @@ class StallWatchTest {
         cluster.controllerId = -1;
         try (StallWatch watch = watch(PATIENCE_MS)) {
             watch.start();
-            awaitTold("writes acknowledged: the metadata quorum has no leader\n");
+            awaitPrinted("writes acknowledged: the metadata quorum has no leader\n");
         }
     }
 
@@ -83,7 +83,7 @@ class StallWatchTest {
         };
         try (StallWatch watch = new StallWatch(terminal, admin, untold, acknowledged::get, sent::get, PATIENCE_MS)) {
             watch.start();
-            awaitTold("still waiting, 0 of 5 writes acknowledged: cannot list the cluster's nodes\n");
+            awaitPrinted("still waiting, 0 of 5 writes acknowledged: cannot list the cluster's nodes\n");
         }
     }
 
@@ -91,9 +91,9 @@ class StallWatchTest {
     void tellsTheSameReasonOnceAndAnotherOneToo() {
         try (StallWatch watch = watch(PATIENCE_MS)) {
             watch.start();
-            awaitTold("all nodes respond");
+            awaitPrinted("all nodes respond");
             cluster.fenced.add(3);
-            awaitTold("node 3 (127.0.0.1:9093) does not answer\n");
+            awaitPrinted("node 3 (127.0.0.1:9093) does not answer\n");
         }
         assertThat(told().lines()).hasSize(2);
     }

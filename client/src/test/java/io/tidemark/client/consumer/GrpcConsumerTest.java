@@ -228,7 +228,7 @@ class GrpcConsumerTest extends ConsumerFixture {
     }
 
     @Test
-    void readsFromTheEndWhenToldSo() {
+    void readsFromTheEndWhenAutoOffsetResetIsLatest() {
         append(FIRST, Compression.NONE, 0, 10);
         try (Consumer consumer = Consumer.create(config().with("auto.offset.reset", "latest"))) {
             consumer.assign(List.of(FIRST));

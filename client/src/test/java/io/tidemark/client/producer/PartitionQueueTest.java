@@ -156,7 +156,7 @@ class PartitionQueueTest {
     }
 
     @Test
-    void everyBatchToldOfIsHandedOut() {
+    void everyOpenedBatchIsReturnedByPollOrShut() {
         BatchLimits oneRecord = new BatchLimits(1, 1 << 20);
         queue.append(entry(1), oneRecord, () -> 0);
         queue.append(entry(1), oneRecord, () -> 0);

@@ -64,7 +64,7 @@ public final class BrokerLifecycle {
 
     private long imageIndex = -1;
     /** The end of the lease as last reported; {@link BrokerLease#NONE} while there is none. */
-    private long toldEndMs = BrokerLease.NONE;
+    private long reportedEndMs = BrokerLease.NONE;
     /** Whether a heartbeat was lost since the last answer: another controller may be at work, and may have fenced this. */
     private boolean leaseSuspended;
 
@@ -82,7 +82,7 @@ public final class BrokerLifecycle {
     }
 
     boolean isLeaseValid() {
-        return toldEndMs != BrokerLease.NONE;
+        return reportedEndMs != BrokerLease.NONE;
     }
 
     /** The logs are recovered: begin. */
@@ -245,8 +245,8 @@ public final class BrokerLifecycle {
     private void updateLease(long nowMs) {
         boolean valid = isLeaseRunning(nowMs);
         long endMs = valid ? leaseEndMs : BrokerLease.NONE;
-        if (endMs != toldEndMs) {
-            toldEndMs = endMs;
+        if (endMs != reportedEndMs) {
+            reportedEndMs = endMs;
             actions.lease(endMs);
             if (!valid && phase == Phase.RUNNING) {
                 actions.announce("lost its lease: no controller responded in time, broker epoch " + brokerEpoch);

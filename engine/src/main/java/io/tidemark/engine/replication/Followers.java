@@ -27,7 +27,7 @@ final class Followers {
         for (ReplicaLife life : registered) {
             ReplicaProgress progress = progressOf.get(life.brokerId());
             if (progress != null) {
-                progress.forgetOlderLife(life.brokerEpoch());
+                progress.forgetOlderIncarnation(life.brokerEpoch());
             }
         }
     }

@@ -79,7 +79,7 @@ final class LeaderReads {
             leadership.reject(fetch.replyToken(), fenced, false, out);
         } else if (progress == null) {
             leadership.reject(fetch.replyToken(), ReplicaError.UNKNOWN_LEADER_EPOCH, false, out);
-        } else if (isOlderLife(fetch.replica(), progress)) {
+        } else if (hasStaleBrokerEpoch(fetch.replica(), progress)) {
             leadership.reject(fetch.replyToken(), ReplicaError.STALE_BROKER_EPOCH, false, out);
         } else if (fetch.fetchOffset() < log.logStartOffset()) {
             answerOutOfRange(fetch, log.logStartOffset(), false, out);
@@ -217,7 +217,7 @@ final class LeaderReads {
      * Whether the fetch is from an older incarnation, whose position says nothing about the broker's current log (guard
      * G18, KIP-903).
      */
-    private boolean isOlderLife(ReplicaLife life, ReplicaProgress progress) {
+    private boolean hasStaleBrokerEpoch(ReplicaLife life, ReplicaProgress progress) {
         return life.brokerEpoch() < Math.max(progress.brokerEpoch(), leadership.registeredEpoch(life.brokerId()));
     }
 

@@ -33,7 +33,7 @@ final class ReplicaProgress {
     }
 
     /** Forgets the progress of an older incarnation of the follower (guard G18). */
-    void forgetOlderLife(long registeredBrokerEpoch) {
+    void forgetOlderIncarnation(long registeredBrokerEpoch) {
         if (brokerEpoch == UNKNOWN || registeredBrokerEpoch <= brokerEpoch) {
             return;
         }

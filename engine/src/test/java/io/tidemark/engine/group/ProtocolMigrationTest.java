@@ -67,7 +67,7 @@ class ProtocolMigrationTest {
     }
 
     @Test
-    void aWaitingJoinIsToldToRetryWhenTheGroupChangesProtocol() {
+    void aWaitingJoinGetsRebalanceInProgressWhenTheGroupChangesProtocol() {
         classicOwnerOfAll();
         CompletableFuture<GroupReply> waiting = rig.submit(firstJoin("second"));
         consumer(0);

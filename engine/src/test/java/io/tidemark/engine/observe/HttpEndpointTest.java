@@ -65,7 +65,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void isNotReadyWhenThatCannotBeTold() throws Exception {
+    void isNotReadyWhenTheReadinessCheckThrows() throws Exception {
         notReady = () -> {
             throw new IllegalStateException("no image");
         };

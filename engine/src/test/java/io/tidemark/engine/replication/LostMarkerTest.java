@@ -92,7 +92,7 @@ class LostMarkerTest {
         assertThat(asksForProducers(follower.tick(10_000))).isTrue();
 
         assertThat(asksForProducers(
-                        follower.replyBeginAnew(2, 6, open(5).snapshots().get(0))))
+                        follower.replyResetLog(2, 6, open(5).snapshots().get(0))))
                 .isFalse();
     }
 
@@ -101,7 +101,7 @@ class LostMarkerTest {
         ReplicaFixture follower = replica(6, open(5));
         follower.assign(following());
 
-        assertThat(follower.replyBeginAnew(1, 6))
+        assertThat(follower.replyResetLog(1, 6))
                 .contains(new Effect.TruncateLog(5, 3))
                 .doesNotHaveAnyElementsOfTypes(Effect.SendFetch.class);
         assertThat(asksForProducers(follower.truncated(0, 5, open(4)))).isFalse();
@@ -114,7 +114,7 @@ class LostMarkerTest {
         follower.replyDiverging(1, 3, 1, 6);
 
         assertThat(asksForProducers(follower.truncated(0, 6, open(5)))).isTrue();
-        assertThat(follower.replyBeginAnew(2, 6)).contains(new Effect.TruncateLog(5, 3));
+        assertThat(follower.replyResetLog(2, 6)).contains(new Effect.TruncateLog(5, 3));
     }
 
     @Test
@@ -122,7 +122,7 @@ class LostMarkerTest {
         ReplicaFixture follower = replica(6, open(5));
         follower.assign(following().compacted());
 
-        assertThat(follower.replyBeginAnew(1, 6)).contains(new Effect.RestartLog(0, null));
+        assertThat(follower.replyResetLog(1, 6)).contains(new Effect.RestartLog(0, null));
     }
 
     /** From its own log start it would pass for in sync without the leader's earlier records. */
@@ -134,7 +134,7 @@ class LostMarkerTest {
             ReplicaFixture follower = ReplicaFixture.over(new RecoveredLog(5, 6, 6, 6, epochs, open(firstOffset)));
             follower.assign(following());
 
-            assertThat(follower.replyBeginAnew(1, 6)).contains(new Effect.RestartLog(0, null));
+            assertThat(follower.replyResetLog(1, 6)).contains(new Effect.RestartLog(0, null));
         }
     }
 

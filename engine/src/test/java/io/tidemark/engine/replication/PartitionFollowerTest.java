@@ -187,7 +187,7 @@ class PartitionFollowerTest {
 
             assertThat(cut.assign(assigned().leader(2)))
                     .contains(new Effect.SendFetch(1, 2, 1, 30, 30, OptionalInt.empty(), 30, 30, true, false));
-            assertThat(cut.replyBeginAnew(1, 30, PRODUCER)).contains(new Effect.RestartLog(30, List.of(PRODUCER)));
+            assertThat(cut.replyResetLog(1, 30, PRODUCER)).contains(new Effect.RestartLog(30, List.of(PRODUCER)));
             assertThat(cut.truncated(30, 30, ProducerStates.of(List.of(PRODUCER))))
                     .contains(new Effect.SendFetch(2, 2, 1, 30, 0, OptionalInt.empty(), 30, 30, false, false));
         }

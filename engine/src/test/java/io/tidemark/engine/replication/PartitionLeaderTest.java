@@ -266,7 +266,7 @@ class PartitionLeaderTest {
         }
 
         @Test
-        void countsFlushedEndsOnlyWhenTold() {
+        void countsFlushedOffsetsOnlyOnceReported() {
             ReplicaFixture flushed = ReplicaFixture.flushedOver(ReplicaFixture.emptyLog());
             flushed.assign(assigned().replicas(1, 2).isr(1, 2));
             flushed.produce(7, Batches.ofRecords(2), -1);

@@ -199,7 +199,7 @@ final class ReplicaFixture {
                 ByteBuffer.allocate(0)));
     }
 
-    List<Effect> replyBeginAnew(long fetchId, long offset, ProducerStates.Snapshot... producers) {
+    List<Effect> replyResetLog(long fetchId, long offset, ProducerStates.Snapshot... producers) {
         return reply(new FetchReply(
                 fetchId,
                 null,

@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Test;
 
 class ErrorCodesTest {
     @Test
-    void givesEveryErrorOfTheCoreTheWordOfTheSameName() {
+    void mapsEveryReplicaErrorToTheErrorCodeOfTheSameName() {
         for (ReplicaError error : ReplicaError.values()) {
             assertThat(ErrorCodes.of(error).name()).isEqualTo("ERROR_CODE_" + error.name());
         }
     }
 
     @Test
-    void givesEveryFaultOfABatchTheWordOfTheSameName() {
+    void mapsEveryBatchFaultToTheErrorCodeOfTheSameName() {
         for (BatchFault.Kind kind : BatchFault.Kind.values()) {
             assertThat(BatchErrors.errorCode(kind).name()).isEqualTo("ERROR_CODE_" + kind.name());
         }

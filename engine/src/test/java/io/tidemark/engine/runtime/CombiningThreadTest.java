@@ -102,7 +102,7 @@ class CombiningThreadTest {
     }
 
     @Test
-    void nothingIsForgottenAndNoTwoWorkAtOnceWhoeverHelps() throws InterruptedException {
+    void combiningThreadsLoseNoTaskAndNeverRunConcurrently() throws InterruptedException {
         ThreadLocal<Boolean> isHelper = ThreadLocal.withInitial(() -> false);
         restart(task -> {
             if (isHelper.get()) {

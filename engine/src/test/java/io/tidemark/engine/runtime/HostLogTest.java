@@ -316,7 +316,7 @@ class HostLogTest {
     }
 
     @Test
-    void aFollowerIsToldToAskAgainWhenMoreIsDeletedMeanwhile() throws IOException {
+    void aFollowerGetsARetriableErrorWhenTheLogStartAdvancesMeanwhile() throws IOException {
         log().port().restartAt(9, null);
         Outcome outcome = new Outcome();
 
@@ -344,7 +344,7 @@ class HostLogTest {
     }
 
     @Test
-    void whatALogTellsLateIsNotTakenForWordOfTheOneThatFollowsIt() throws IOException {
+    void aLateFailureOfAReplacedLogDoesNotAffectItsSuccessor() throws IOException {
         PartitionLog former = new MemoryLogStore()
                 .open("orders", KEY.topicId(), 0, LogConfig.DEFAULT)
                 .log();

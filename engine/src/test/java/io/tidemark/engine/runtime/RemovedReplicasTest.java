@@ -61,7 +61,7 @@ class RemovedReplicasTest {
     }
 
     @Test
-    void deletesNothingOnTheWordOfAnOlderImage() {
+    void deletesNothingBasedOnAnOlderImage() {
         removed.onRemoved(KEY, 8, 0);
 
         assertThat(removed.takeDue(withoutBroker4, RemovedReplicas.DELAY_MS)).isEmpty();

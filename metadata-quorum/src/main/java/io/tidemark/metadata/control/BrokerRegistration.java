@@ -49,9 +49,9 @@ final class BrokerRegistration {
     }
 
     private static boolean isForeignDirectory(BrokerImage previous, RegisterBroker command) {
-        boolean olderLife =
+        boolean olderIncarnation =
                 command.previousBrokerEpoch() >= 0 && command.previousBrokerEpoch() != previous.brokerEpoch();
-        return olderLife || !command.directoryId().equals(previous.directoryId());
+        return olderIncarnation || !command.directoryId().equals(previous.directoryId());
     }
 
     private Decision decide() {
@@ -93,7 +93,7 @@ final class BrokerRegistration {
                     "broker " + owner.brokerId() + " already advertises " + owner.endpoint()
                             + "; set advertised.listeners to an address that reaches broker " + command.brokerId());
         }
-        cluster.put(newLife());
+        cluster.put(newIncarnation());
         cluster.forEachPartition(this::leave);
         return registered(cluster.index());
     }
@@ -108,7 +108,7 @@ final class BrokerRegistration {
         return !other.fenced() && command.previousBrokerEpoch() != other.brokerEpoch();
     }
 
-    private BrokerImage newLife() {
+    private BrokerImage newIncarnation() {
         return new BrokerImage(
                 command.brokerId(),
                 cluster.index(),

@@ -33,7 +33,7 @@ final class ImageSubscription {
     }
 
     /** Sends what is new, and a heartbeat when nothing was sent for a while. */
-    void pump(ControllerHint hint, long nowNanos, long signOfLifeNanos) {
+    void pump(ControllerHint hint, long nowNanos, long keepaliveIntervalNanos) {
         while (observer.isReady()) {
             List<FeedStep> steps = feed.since(sentIndex);
             if (steps == null) {
@@ -46,7 +46,7 @@ final class ImageSubscription {
                 sendSteps(steps, hint, nowNanos);
             }
         }
-        boolean due = !hint.equals(sentHint) || nowNanos - sentNanos >= signOfLifeNanos;
+        boolean due = !hint.equals(sentHint) || nowNanos - sentNanos >= keepaliveIntervalNanos;
         if (due && observer.isReady()) {
             send(FollowMetadataResponse.newBuilder(), hint, nowNanos);
         }

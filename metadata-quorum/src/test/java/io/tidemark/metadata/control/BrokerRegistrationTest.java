@@ -237,14 +237,14 @@ class BrokerRegistrationTest {
     @Test
     void aDirectoryOfAnOlderIncarnationHoldsNothingThatWasPromised() {
         TestCluster cluster = TestCluster.withPartition(2, 1, 2, 0);
-        long olderLife = cluster.life(0).brokerEpoch();
+        long olderIncarnation = cluster.life(0).brokerEpoch();
         cluster.restartKilled(0);
         cluster.alterIsr(1, 2, 0);
         cluster.fence(1);
         cluster.fence(2);
         cluster.fence(0);
 
-        cluster.ok(cluster.registration(0, olderLife, false, "", List.of()));
+        cluster.ok(cluster.registration(0, olderIncarnation, false, "", List.of()));
 
         assertThat(cluster.p0().elr()).containsExactly(2);
     }

@@ -149,7 +149,7 @@ class ControllerDutiesTest {
     }
 
     @Test
-    void anUnknownBrokerIsToldToRegister() {
+    void anUnknownBrokerGetsBrokerNotRegistered() {
         assertThat(duties.onHeartbeat(cluster.image, new BrokerHeartbeat(new BrokerLife(8, 1), 1, true, false), 0)
                         .error())
                 .isEqualTo(ErrorCode.ERROR_CODE_BROKER_NOT_REGISTERED);

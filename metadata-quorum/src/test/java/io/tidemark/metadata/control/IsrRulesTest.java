@@ -98,7 +98,7 @@ class IsrRulesTest {
     }
 
     @Test
-    void aRetryWhoseFirstReplyWasLostIsToldThatThePartitionMovedOn() {
+    void aRetryAfterALostResponseGetsInvalidUpdateVersion() {
         IsrProposal proposal = cluster.proposal(1, 2);
         cluster.propose(1, proposal);
 

@@ -46,7 +46,7 @@ final class RandomCommands {
 
     private final TestCluster cluster;
     private final Random random;
-    private final List<BrokerLife> pastLives = new ArrayList<>();
+    private final List<BrokerLife> pastIncarnations = new ArrayList<>();
     private final List<IsrProposal> pastProposals = new ArrayList<>();
     private long topics;
 
@@ -146,7 +146,7 @@ final class RandomCommands {
         if (present == null) {
             return cluster.registration(brokerId, -1, false, "rack-" + brokerId % 3, List.of());
         }
-        pastLives.add(cluster.life(brokerId));
+        pastIncarnations.add(cluster.life(brokerId));
         List<PartitionKey> unclean =
                 cluster.image.topics().isEmpty() || random.nextInt(5) > 0 ? List.of() : List.of(partition());
         return switch (random.nextInt(4)) {
@@ -165,8 +165,8 @@ final class RandomCommands {
     }
 
     private BrokerLife life() {
-        if (!pastLives.isEmpty() && random.nextInt(10) == 0) {
-            return pastLives.get(random.nextInt(pastLives.size()));
+        if (!pastIncarnations.isEmpty() && random.nextInt(10) == 0) {
+            return pastIncarnations.get(random.nextInt(pastIncarnations.size()));
         }
         int brokerId = random.nextInt(BROKERS);
         return cluster.image.brokers().containsKey(brokerId) ? cluster.life(brokerId) : new BrokerLife(brokerId, 3);

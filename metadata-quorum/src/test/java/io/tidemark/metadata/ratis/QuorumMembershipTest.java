@@ -164,7 +164,7 @@ class QuorumMembershipTest {
 
     @Test
     @Tag("full")
-    void aVoterThatWasRemovedWhileItWasAwayIsToldSoAndCanBeAdded(@TempDir Path root) throws Exception {
+    void aVoterRemovedWhileDownLearnsOfItAndCanBeAddedAgain(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             int nodeId = quorum.anyFollower();
             QuorumMember member = quorum.node(nodeId).view().self();

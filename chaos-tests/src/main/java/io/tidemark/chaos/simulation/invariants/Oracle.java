@@ -46,7 +46,7 @@ public final class Oracle implements Witness {
     private final List<Invariant> invariants;
     /** What still holds when more was lost than is promised against: nothing is lost without being noticed. */
     private static final List<Invariant> BEYOND_BUDGET =
-            List.of(new HighWatermarkMonotone(), new MetadataRules(), new EpochsGrow(), new StaleLivesChangeNothing());
+            List.of(new HighWatermarkMonotone(), new MetadataRules(), new EpochsGrow(), new StaleBrokerEpochsChangeNothing());
 
     private boolean beyondBudget;
 
@@ -73,7 +73,7 @@ public final class Oracle implements Witness {
                 new MetadataRules(),
                 new DemotionKeepsAvailability(),
                 new EpochsGrow(),
-                new StaleLivesChangeNothing(),
+                new StaleBrokerEpochsChangeNothing(),
                 new UncleanRestartsAreOut(),
                 new CandidateCompleteness(),
                 new LogMatching(),
@@ -84,7 +84,7 @@ public final class Oracle implements Witness {
                 new LogsFollowTheirEpoch(),
                 new FlushedIsOnDisk(),
                 new SelfRepairIsHarmless(),
-                new MovesEndWhole(),
+                new ReassignmentsCompleteInSync(),
                 new TransactionsEndOnce(transactions),
                 new NoTransactionHangs(transactions),
                 new NoOffsetHangs(transactions),
@@ -184,7 +184,7 @@ public final class Oracle implements Witness {
                 truth(key).mayHaveCommitted(log.logEndOffset());
             }
             commitAcknowledged(key, log);
-            commitTold(key, log);
+            commitReported(key, log);
         }
     }
 
@@ -321,7 +321,7 @@ public final class Oracle implements Witness {
         }
     }
 
-    private void commitTold(PartitionKey key, PartitionLog log) {
+    private void commitReported(PartitionKey key, PartitionLog log) {
         long committed = told.getOrDefault(key, 0L);
         for (Served batch : served) {
             committed = batch.key.equals(key) ? Math.max(committed, batch.endOffset) : committed;
@@ -378,7 +378,7 @@ public final class Oracle implements Witness {
         PartitionImage metadata = stage.quorum().image().partition(key);
         PartitionLog log = broker.machine().disk().log(key);
         if (log != null && metadata != null && metadata.lastUncleanLeaderEpoch() < 0) {
-            commitTold(key, log);
+            commitReported(key, log);
         }
     }
 

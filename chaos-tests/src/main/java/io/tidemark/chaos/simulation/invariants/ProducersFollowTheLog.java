@@ -66,7 +66,7 @@ final class ProducersFollowTheLog implements Invariant {
                     return "broker " + machine.node() + " " + host.label() + " knows " + host.producers()
                             + ", its log says " + said;
                 }
-                if (state.highWatermark() < compactedEnd || isYetToBeTold(stage, machine.node(), host.key(), log)) {
+                if (state.highWatermark() < compactedEnd || awaitsProducerState(stage, machine.node(), host.key(), log)) {
                     continue;
                 }
                 Held held = new Held(machine.node(), state.highWatermark(), scanned);
@@ -108,7 +108,7 @@ final class ProducersFollowTheLog implements Invariant {
      * Whether the replica has lost its producer state and not yet rejoined the ISR. The leader sends the state before
      * it does.
      */
-    private static boolean isYetToBeTold(Stage stage, int broker, PartitionKey key, PartitionLog log) {
+    private static boolean awaitsProducerState(Stage stage, int broker, PartitionKey key, PartitionLog log) {
         PartitionImage partition = partition(stage, key);
         boolean isInSync = partition != null && partition.isr().contains(broker);
         return !isInSync && !knowsAllProducers(log);

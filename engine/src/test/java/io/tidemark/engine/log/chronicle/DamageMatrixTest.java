@@ -264,7 +264,7 @@ class DamageMatrixTest {
                 List<String> scrubbed = new ArrayList<>();
                 boolean whole = isWhole(files);
                 ((ChronicleLog) files.log()).scrub(Pace.UNBOUNDED, scrubbed::add);
-                assertThat(whole || !scrubbed.isEmpty() || isTold(files))
+                assertThat(whole || !scrubbed.isEmpty() || verifyReportsCorruption(files))
                         .as(which)
                         .isTrue();
                 if (!whole || !scrubbed.isEmpty()) {
@@ -284,7 +284,7 @@ class DamageMatrixTest {
     }
 
     /** What lies in the open segment and below a checkpoint is found when the log reads all of it again. */
-    private static boolean isTold(LogFiles files) throws IOException {
+    private static boolean verifyReportsCorruption(LogFiles files) throws IOException {
         files.abandon();
         Path topics = files.files().directory();
         try (LogInspector inspector = LogInspector.open(topics)) {

@@ -8,7 +8,7 @@ import io.tidemark.metadata.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
 /** A reassignment completes on its own only when all target replicas are in the ISR. */
-final class MovesEndWhole implements Invariant {
+final class ReassignmentsCompleteInSync implements Invariant {
     @Override
     public String name() {
         return "G44 a move ends with all that stay in sync";

@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A command of a stale incarnation changes nothing. */
-final class StaleLivesChangeNothing implements Invariant {
+final class StaleBrokerEpochsChangeNothing implements Invariant {
     @Override
     public String name() {
         return "I21 stale lives change nothing";
