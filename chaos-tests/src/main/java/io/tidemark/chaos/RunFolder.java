@@ -119,7 +119,7 @@ final class RunFolder {
         }
     }
 
-    /** The reason goes first: what is known of a run that broke off may be too little for a page. */
+    /** Writes the reason first, because an aborted run may have too little data for a report page. */
     private void keepWhatThereIs(ObservedRun.SoFar soFar, String word, Exception reason) throws IOException {
         StringWriter trace = new StringWriter();
         reason.printStackTrace(new PrintWriter(trace));

@@ -95,7 +95,7 @@ class KnownBadTest {
     }
 
     @Test
-    void theTableTellsTheRunTheTimeAndTheFirstFourProperties() {
+    void theTableShowsTheRunTheTimeAndTheFirstFourProperties() {
         List<RunResult> results = List.of(
                 anomalies("NodesGoOn"),
                 anomalies(
@@ -113,7 +113,7 @@ class KnownBadTest {
     }
 
     @Test
-    void theTableTellsWhatWasNotFoundAndWhatWasLeftOut() {
+    void theTableShowsWhatWasNotFoundAndWhatWasOmitted() {
         List<RunResult> results = List.of(anomalies("NodesGoOn"), result("abc", 2, RunResult.GOOD));
 
         assertThat(KnownBadTable.of(List.of(BAD), Map.of("bad", results)))

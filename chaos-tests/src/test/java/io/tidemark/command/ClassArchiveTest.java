@@ -69,7 +69,7 @@ class ClassArchiveTest {
     }
 
     @Test
-    void areMadeOnceLeftAsideWithoutAWordWhenDamagedAndMadeAgainForOtherLibraries() throws IOException {
+    void areCreatedOnceIgnoredSilentlyWhenCorruptAndRecreatedForOtherLibraries() throws IOException {
         String said = startAndStop();
         List<Path> first = archives();
         assertThat(first).as(said).hasSize(2);

@@ -56,7 +56,7 @@ class DemoInterruptTest {
         assertThat(demo.exitValue()).isNotZero();
         Matcher place = PLACE.matcher(said());
         assertThat(place.find()).isTrue();
-        // Nodes notice the end of a demo that could not say a word; the others have been waited for.
+        // Nodes detect by themselves that the demo was killed; in the other cases the demo has waited for them.
         await("no process is left", () -> processesOf(place.group(1)) == 0);
         // A process that dies loses its words before it loses its ports.
         await(

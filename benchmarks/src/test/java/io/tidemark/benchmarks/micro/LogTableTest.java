@@ -42,7 +42,7 @@ class LogTableTest {
     }
 
     @Test
-    void theTextTellsHowManyRoundsAreLeftOut() {
+    void theTextShowsHowManyRoundsAreOmitted() {
         List<Measured> results = List.of(
                 measured(KAFKA, 1, 1, 1),
                 measured(OURS, 1, 1, 1),

@@ -88,7 +88,7 @@ public record Battlefield(
                 .orElse(followers.get(0));
     }
 
-    /** A partition as the cluster describes it; empty while nobody answers. */
+    /** A partition as the cluster describes it; empty while no node responds. */
     Optional<PartitionRecord> described(int partition) {
         try {
             return Optional.of(cluster.describe(topic).getPartitions(partition));

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/** A group's committed offset of each partition is a register: who asks learns the last commit or a later one. */
+/** Each committed offset of a group is a register: a read returns the last commit or a later one. */
 public final class CommittedOffsetsAreRecent implements HistoryInvariant {
     private static final long NONE = -1;
 

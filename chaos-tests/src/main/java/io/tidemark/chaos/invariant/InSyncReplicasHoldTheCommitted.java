@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is in sync holds everything below the leader's high watermark (I8): a follower that was in sync when its leader reported
- * a high watermark, and that keeps running in the same leader epoch, has a log that reaches it when it is asked later.
+ * Every ISR member holds all records below the leader's high watermark (I8). If a follower was in sync when its leader
+ * reported a high watermark, and keeps running in the same leader epoch, later samples of its log reach that offset.
  */
 public final class InSyncReplicasHoldTheCommitted implements RunInvariant {
     /** Longest time between a sample's moment and the answer that it holds. */

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/** What an operator changes in a cluster that is at work: who holds which partition, and who votes. */
+/** Operator changes to a running cluster: replica assignments and quorum voters. */
 public final class ClusterChanges {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -89,7 +89,7 @@ public final class ClusterChanges {
                 .toList();
     }
 
-    /** Node ids of the voters as the first node knows them that answers. */
+    /** Node ids of the voters, according to the first node that responds. */
     public List<Integer> voters() {
         return admin.describeQuorum().getVotersList().stream()
                 .map(QuorumVoter::getNodeId)

@@ -26,7 +26,7 @@ public record Link(int from, int to, Lane lane) {
     public enum Lane {
         /** Those of the gRPC listener: clients, replication, heartbeats. */
         BROKER,
-        /** Of {@link #BROKER} what the sender's listener answers: the sender's own calls are not among it. */
+        /** The {@link #BROKER} traffic that consists of the sender's responses, without the sender's own requests. */
         BROKER_ANSWERS,
         /** Of {@link #BROKER} the calls to the receiver's listener, without the responses to the receiver's own calls. */
         BROKER_REQUESTS,

@@ -30,7 +30,7 @@ public final class NodePages {
         return readiness(node).equals(READY);
     }
 
-    /** What each of some nodes answers to whether it is ready. */
+    /** The response of each given node to a readiness probe. */
     static String readiness(Collection<NodePlan> nodes) {
         return nodes.stream()
                 .map(node -> "node " + node.nodeId() + ": " + readiness(node))

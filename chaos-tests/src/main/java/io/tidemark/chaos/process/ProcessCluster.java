@@ -354,7 +354,7 @@ public final class ProcessCluster implements AutoCloseable {
         return storage;
     }
 
-    /** Waits until every node answers that it is ready; says why one does not. */
+    /** Waits until every node reports ready. A failure includes the reason why a node is not ready. */
     private void awaitReady(Duration limit) throws IOException {
         try {
             await("every node ready", limit, () -> !endedByThemselves().isEmpty() || areReady());
@@ -371,7 +371,7 @@ public final class ProcessCluster implements AutoCloseable {
         return plans.values().stream().allMatch(NodePages::isReady);
     }
 
-    /** Whether a node answers that it is ready. */
+    /** Whether a node reports ready. */
     public boolean isReady(int nodeId) {
         return NodePages.isReady(plan(nodeId));
     }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Who led each partition, and who was in sync, over time, as the leaders reported. */
+/** Each partition's leader and ISR over time, as the leaders reported them. */
 final class LeadershipChart {
     private static final List<String> COLORS =
             List.of("#999999", "#1f77b4", "#ff7f0e", "#2ca02c", "#9467bd", "#8c564b", "#17becf");

@@ -91,7 +91,7 @@ public record Verdict(Map<String, List<String>> anomalies, List<String> gaps) {
         return anomalies.isEmpty() && gaps.isEmpty();
     }
 
-    /** In a word. */
+    /** A short label for the verdict. */
     public String word() {
         if (!anomalies.isEmpty()) {
             return "ANOMALIES " + anomalies.keySet();

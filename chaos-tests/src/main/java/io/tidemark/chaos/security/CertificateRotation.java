@@ -59,7 +59,7 @@ final class CertificateRotation {
                 served.put(node.ports().kafka(), handshake(sockets, node.ports().kafka()));
             }
         } catch (IOException unreachable) {
-            return; // Killed, frozen or partitioned. A node that never answers leaves the run unproven.
+            return; // Killed, frozen or partitioned. A node that never responds leaves the run unproven.
         }
         if (expected != null) {
             String subject = "node " + node.nodeId() + " (pid " + pid + ") ";

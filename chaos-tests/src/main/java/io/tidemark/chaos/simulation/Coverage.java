@@ -22,7 +22,7 @@ final class Coverage {
             "unclean",
             "nobody");
 
-    /** Answers of the controller to a leader's proposal. One from the future cannot be: images follow the log. */
+    /** The controller's responses to an ISR proposal. A proposal cannot have a future epoch, because images follow the log. */
     private static final List<String> PROPOSALS = List.of(
             "UNSPECIFIED",
             "FENCED_LEADER_EPOCH",

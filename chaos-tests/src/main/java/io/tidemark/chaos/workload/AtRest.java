@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param topic the topic under load
  * @param logs every replica's log, of it and of other topics, read from its files
- * @param members who was to hold each partition of these topics
+ * @param members the replicas required to hold each partition of these topics
  */
 public record AtRest(String topic, List<ReplicaLog> logs, List<Membership> members) {
     /** Nothing. */

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks every node who holds the partitions of some topics, and believes of each partition who knows the newest. */
+/** Queries every node for the replicas of some topics' partitions, and keeps the newest state of each partition. */
 public final class LastMembers {
     private record Place(String topic, int partition) {}
 

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * from every replica, and lets the group read on to the ends.
  */
 public final class LogWorkload {
-    /** More than a client may take for an operation and its farewell when nobody answers. */
+    /** Longer than a client may take for one operation and its shutdown when no node responds. */
     private static final Duration END_LIMIT = Duration.ofSeconds(150);
 
     private static final Duration LAST_LIMIT = Duration.ofSeconds(400);

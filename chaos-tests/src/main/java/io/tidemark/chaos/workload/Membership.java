@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Who holds a partition, as the metadata last showed before the nodes stopped.
+ * A partition's replica sets, as the metadata last showed them before the nodes stopped.
  *
  * @param topic topic
  * @param partition partition

@@ -12,7 +12,7 @@ import java.util.List;
  * @param invokedNanos when it was asked, on the history's one monotonic clock
  * @param completedNanos when its outcome was known, or when nobody waited for it any more
  * @param outcome the result that the client saw
- * @param steps what it consists of, with answers
+ * @param steps its steps, with their results
  */
 public record Operation(
         long index,

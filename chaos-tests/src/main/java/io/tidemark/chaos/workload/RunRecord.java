@@ -14,7 +14,7 @@ import java.util.List;
  */
 public record RunRecord(
         History history, AtRest rest, List<NodeSample> samples, List<FaultRecord> faults, Conditions conditions) {
-    /** Of one topic, with logs of which nobody knows who was to hold what. */
+    /** A record of one topic whose replica assignment is unknown. */
     public RunRecord(History history, List<ReplicaLog> replicas, List<NodeSample> samples, List<FaultRecord> faults) {
         this(
                 history,

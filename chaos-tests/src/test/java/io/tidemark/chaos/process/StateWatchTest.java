@@ -91,7 +91,7 @@ class StateWatchTest {
     }
 
     @Test
-    void keepsWhatANodeTellsOfTheTopicByTime() throws Exception {
+    void keepsANodesReportsOnTheTopicByTime() throws Exception {
         page = new StateDump("c", 2, 7, 30, 1, "RUNNING", true, List.of(snapshot("chaos"), snapshot("other"))).toJson();
         List<NodeSample> samples = watched();
         assertThat(samples)
@@ -107,7 +107,7 @@ class StateWatchTest {
     }
 
     @Test
-    void passesOverAnswersThatAreNone() throws Exception {
+    void skipsInvalidResponses() throws Exception {
         page = "no such page";
         assertThat(watched()).isEmpty();
     }

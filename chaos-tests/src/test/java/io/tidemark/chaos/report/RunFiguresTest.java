@@ -47,7 +47,7 @@ class RunFiguresTest {
     }
 
     @Test
-    void countNothingTwiceWhenANodeTellsOfOldEpochs() {
+    void countNothingTwiceWhenANodeReportsOldEpochs() {
         told(5_000, 3);
         told(9_000, 1);
         told(9_500, 3);

@@ -23,7 +23,7 @@ class ClientThreadsTest {
     }
 
     @Test
-    void tellsOfOneThatHangsAndWhereItStands() {
+    void reportsOneThatHangsAndWhere() {
         CountDownLatch never = new CountDownLatch(1);
         CountDownLatch running = new CountDownLatch(1);
         threads.start("good", () -> {});
@@ -43,7 +43,7 @@ class ClientThreadsTest {
     }
 
     @Test
-    void tellsOfOneThatFailedAndWhy() {
+    void reportsOneThatFailedAndWhy() {
         threads.start("reader", () -> {
             throw new IllegalArgumentException("bad offset");
         });

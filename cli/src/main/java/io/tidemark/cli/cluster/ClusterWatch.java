@@ -35,7 +35,7 @@ final class ClusterWatch {
         this.clients = clients;
     }
 
-    /** The state now, as the first node that answers sees it. */
+    /** The state now, as the first node that responds sees it. */
     ClusterStatus now() {
         for (LocalNode node : layout.nodes()) {
             Optional<DescribeClusterResponse> view = viewOf(node);

@@ -68,7 +68,7 @@ class ReplicaReasonsTest {
     }
 
     @Test
-    void aFencedBrokerThatAnswersIsNotDown() {
+    void aFencedBrokerThatRespondsIsNotDown() {
         ReplicaReports reports = reports(0, leading(10, 4), healthy());
         assertThat(new ReplicaReasons(cluster(true), reports, reports)
                         .of("orders", PARTITION)

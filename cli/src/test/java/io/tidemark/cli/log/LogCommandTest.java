@@ -92,7 +92,7 @@ class LogCommandTest {
     }
 
     @Test
-    void tellsDamageByItsExitCodeAndChangesNothing() throws IOException {
+    void reportsCorruptionByItsExitCodeAndChangesNothing() throws IOException {
         damage();
         CommandRun run = run("log", "verify", node.toString());
         assertThat(run.exitCode()).as(run.out()).isEqualTo(3);

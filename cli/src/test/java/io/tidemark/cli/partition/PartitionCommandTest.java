@@ -97,7 +97,7 @@ class PartitionCommandTest {
     }
 
     @Test
-    void showsMovesThatAreUnderWayUntilThereAreNone() {
+    void showsReassignmentsInProgressUntilThereAreNone() {
         cluster.create("orders", 2, 2);
         CommandRun none = CommandRun.of(cluster, "partition", "reassign", "--verify");
         assertThat(none.exitCode()).isZero();

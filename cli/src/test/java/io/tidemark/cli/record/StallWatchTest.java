@@ -88,7 +88,7 @@ class StallWatchTest {
     }
 
     @Test
-    void tellsTheSameReasonOnceAndAnotherOneToo() {
+    void reportsEachDistinctReasonOnce() {
         try (StallWatch watch = watch(PATIENCE_MS)) {
             watch.start();
             awaitPrinted("all nodes respond");
@@ -99,7 +99,7 @@ class StallWatchTest {
     }
 
     @Test
-    void saysNothingWhileWritesAreAcknowledgedOrNoneIsUnderWay() {
+    void printsNothingWhileWritesAreAcknowledgedOrNoneIsInFlight() {
         Terminal terminal = new Terminal(new ByteArrayOutputStream(), err, false, false);
         AtomicLong looks = new AtomicLong();
         try (StallWatch watch = new StallWatch(terminal, admin, () -> nodes, looks::incrementAndGet, () -> 9, 0)) {

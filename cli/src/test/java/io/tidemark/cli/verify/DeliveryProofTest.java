@@ -143,7 +143,7 @@ class DeliveryProofTest {
     }
 
     @Test
-    void tellsLinesApartByTheirFingerprint() {
+    void distinguishesLinesByTheirFingerprint() {
         assertThat(Fingerprint.of("ab".getBytes(UTF_8)))
                 .isEqualTo(Fingerprint.of("ab".getBytes(UTF_8)))
                 .isNotEqualTo(Fingerprint.of("ba".getBytes(UTF_8)))

@@ -139,7 +139,7 @@ final class ProduceStream implements ClientResponseObserver<ProduceStreamRequest
         }
     }
 
-    /** The attempt that a response answers; null when it was answered before. */
+    /** The attempt that a response belongs to; null if it has already completed. */
     @Nullable
     Attempt take(long sequence) {
         return attempts.remove(sequence);

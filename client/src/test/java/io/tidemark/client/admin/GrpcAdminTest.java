@@ -118,7 +118,7 @@ class GrpcAdminTest {
     }
 
     @Test
-    void failsTruthfullyWhenNoNodeAnswers() {
+    void failsWithAnAccurateErrorWhenNoNodeResponds() {
         ClientConfig nowhere = ClientConfig.of("127.0.0.1:1").with("default.api.timeout.ms", "200");
         try (Admin lonely = Admin.create(nowhere)) {
             TidemarkException failure = catchThrowableOfType(TidemarkException.class, lonely::listTopics);

@@ -29,6 +29,6 @@ public enum ProduceFault {
     APPEND_AND_MOVE_LEADER,
     /** Carries the write out twice, answering once. */
     APPEND_TWICE,
-    /** Appends and never answers. */
+    /** Appends and never responds. */
     APPEND_AND_HANG
 }

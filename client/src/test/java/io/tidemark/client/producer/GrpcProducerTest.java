@@ -309,7 +309,7 @@ class GrpcProducerTest {
     }
 
     @Test
-    void failsWithinMaxBlockWhenNoNodeAnswers() throws Exception {
+    void failsWithinMaxBlockWhenNoNodeResponds() throws Exception {
         ClientConfig nowhere = ClientConfig.of("127.0.0.1:1").with("max.block.ms", "200");
         try (Producer producer = Producer.create(nowhere)) {
             assertThat(failureOf(producer.send(record(0, "x"))))

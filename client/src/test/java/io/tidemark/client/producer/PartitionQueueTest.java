@@ -127,7 +127,7 @@ class PartitionQueueTest {
     }
 
     @Test
-    void tellsOfEachBatchOnceHoweverManyRecordsItTakes() {
+    void reportsEachBatchOnceRegardlessOfItsRecordCount() {
         queue.append(entry(1), ROOMY, () -> 0);
         queue.append(entry(1), ROOMY, () -> 0);
         queue.append(entry(1), ROOMY, () -> 0);

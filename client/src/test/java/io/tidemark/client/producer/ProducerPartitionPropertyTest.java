@@ -18,7 +18,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 
-/** Random faults against the real decisions: what is acknowledged is in the log, once and in order, and no word is false. */
+/** Random faults against the real logic: acknowledged records are logged once and in order, and every outcome is true. */
 class ProducerPartitionPropertyTest {
     private static final ByteString TOPIC = ByteString.copyFromUtf8("topic-id-16-byte");
     private static final int STEPS = 400;

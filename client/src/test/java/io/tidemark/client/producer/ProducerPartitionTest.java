@@ -188,7 +188,7 @@ class ProducerPartitionTest {
         }
 
         @Test
-        void ignoresAnswersToAttemptsGivenUp() {
+        void ignoresResponsesToAbandonedAttempts() {
             ready(1);
             SendBatch first = send(0);
             connect(4, 2);
@@ -291,7 +291,7 @@ class ProducerPartitionTest {
         }
 
         @Test
-        void rejectsForGoodWhatNoLeaderWouldTake() {
+        void permanentlyRejectsWritesThatNoLeaderWouldAccept() {
             ready(1);
             reply(send(0), ErrorCode.ERROR_CODE_BATCH_TOO_LARGE, false, 0);
 

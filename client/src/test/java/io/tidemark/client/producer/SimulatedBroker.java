@@ -15,8 +15,8 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /**
- * The leaders of one partition, one after the other, and the network to them: requests wait in their streams, answers
- * come in any order or never, what is not committed may be lost with its leader.
+ * Simulates the successive leaders of one partition and the network to them. Requests queue in their streams, responses
+ * arrive in any order or never, and uncommitted records may be lost with their leader.
  */
 final class SimulatedBroker {
     final FakeLog log = new FakeLog();

@@ -6,9 +6,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How far each member's commits have come, by the numbers that it gives them: one that was overtaken on another connection
- * must not put an older offset over a newer one. The same for those who commit without being members and name themselves.
- * Not in the log: a commit names the coordinator to which it was sent, and no other carries it out.
+ * Tracks each member's latest commit sequence, so that a commit overtaken on another connection cannot overwrite a newer
+ * offset. The same applies to non-members that supply a committer id. This state is not logged: a commit names the
+ * coordinator it was sent to, and no other coordinator applies it.
  */
 final class CommitOrder {
 

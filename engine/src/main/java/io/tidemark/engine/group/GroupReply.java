@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/** What a coordinator answers. */
+/** A group coordinator's response. */
 public sealed interface GroupReply {
     /** The request as a whole was not carried out. */
     record Failed(GroupError error, String message) implements GroupReply {}

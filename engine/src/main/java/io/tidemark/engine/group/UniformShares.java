@@ -88,7 +88,7 @@ final class UniformShares {
         }
     }
 
-    /** Moves partitions from who has most to who has at least two less; each move makes the numbers more equal. */
+    /** Moves partitions from the most loaded members to members with at least two fewer. Each move reduces the imbalance. */
     void level() {
         boolean hasMoved = true;
         while (hasMoved) {

@@ -16,7 +16,7 @@ public sealed interface Effect {
     void dispatch(EffectHandler handler);
 
     /**
-     * Append {@code batch} as it is; the host answers with {@code onAppended}, {@code
+     * Append {@code batch} as it is; the host responds with {@code onAppended}, {@code
      * onAppendRefused} or {@code onLogFailed}.
      *
      * @param baseOffset offset of its first record, set in the batch already
@@ -66,7 +66,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Raise the log start offset; the host answers only on failure. */
+    /** Raise the log start offset; the host responds only on failure. */
     record TrimLog(long logStartOffset) implements Effect {
         @Override
         public void dispatch(EffectHandler handler) {
@@ -268,7 +268,7 @@ public sealed interface Effect {
     }
 
     /**
-     * Fetch from the leader; the host answers with {@code onFetchReply} or {@code onFetchFailed}. A new fetch replaces
+     * Fetch from the leader; the host responds with {@code onFetchReply} or {@code onFetchFailed}. A new fetch replaces
      * an older one that is still open.
      *
      * @param flushedOffset end of what this replica has flushed

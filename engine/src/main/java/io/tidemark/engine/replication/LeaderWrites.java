@@ -66,7 +66,7 @@ final class LeaderWrites {
         reject(awaitingReplicas, log.nextOffset(), out);
     }
 
-    /** Answers acks=all writes below the high watermark, unless they have to wait for the lease. */
+    /** Completes acks=all writes below the high watermark, unless they have to wait for the lease. */
     void completeReplicated(Effects out) {
         if (mayAcknowledge()) {
             awaitingReplicas.reach(log.highWatermark(), produce -> completeReplicated(produce, out));

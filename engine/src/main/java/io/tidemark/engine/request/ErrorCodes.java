@@ -5,7 +5,7 @@ import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.v1.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
-/** The engine's errors in the words of the contract, and back. A new error does not compile until it has a word. */
+/** Maps the engine's errors to and from protocol error codes. A new error does not compile until it is mapped. */
 final class ErrorCodes {
     private ErrorCodes() {}
 

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 
-/** Answers of several partitions, in the order of the request; handed on once the last is there. Any thread. */
+/** Collects per-partition responses in request order and passes them on when the last arrives. Thread-safe. */
 final class GatheredAnswers<T> {
     private final AtomicReferenceArray<T> answers;
     private final AtomicInteger missing;

@@ -13,8 +13,8 @@ import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 
 /**
- * Reads a coordinator's state from its log, up to an offset below which everything is committed. Answers come on other
- * threads and are taken up on the coordinator's thread.
+ * Loads a coordinator's state from its log, up to an offset below which everything is committed. Read results arrive on
+ * other threads and are processed on the coordinator's thread.
  */
 final class CoordinatorLoad<S> {
     private static final int READ_BYTES = 1 << 20;

@@ -92,7 +92,7 @@ public final class GroupHost implements ImageListener {
         parts.start(this::tick);
     }
 
-    /** Answers everything that waits and ends the thread. */
+    /** Completes all pending requests and stops the thread. */
     public void stop() throws InterruptedException {
         parts.stop(() -> {
             hosted.values().forEach(HostedGroups::resign);

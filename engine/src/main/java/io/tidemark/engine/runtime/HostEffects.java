@@ -80,7 +80,7 @@ abstract sealed class HostEffects implements EffectHandler permits PartitionHost
         }
     }
 
-    // ---- answers
+    // ---- responses
 
     @Override
     public void serveFetch(Effect.ServeFetch effect) {

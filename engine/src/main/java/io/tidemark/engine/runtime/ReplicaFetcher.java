@@ -158,7 +158,7 @@ final class ReplicaFetcher {
                 .deliver(key, (host, nowMs) -> host.accept((r, now, out) -> r.onFetchReply(reply, now, out), nowMs));
     }
 
-    /** Answers of an earlier stream, or to a fetch that was replaced, are dropped here already (guard G20). */
+    /** Responses from an earlier stream, or to a replaced fetch, are dropped here (guard G20). */
     private boolean isAwaited(Connection from, PartitionKey key, long fetchId) {
         Long awaited = open.get(key);
         return from == connection && awaited != null && awaited == fetchId;

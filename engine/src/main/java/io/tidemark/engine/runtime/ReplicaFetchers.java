@@ -26,7 +26,7 @@ public final class ReplicaFetchers implements Runnable {
      *
      * @param sender opens streams to leaders
      * @param image the node's image as of now
-     * @param shards where answers go
+     * @param shards the shards that receive the responses
      * @param clock time, for limits on what is taken in
      */
     public record Parts(ReplicaFetchSender sender, Supplier<ClusterImage> image, Shards shards, Clock clock) {}

@@ -142,7 +142,7 @@ public final class TransactionHost implements ImageListener {
         thread.start(this::tick);
     }
 
-    /** Answers everything that waits and ends the thread. */
+    /** Completes all pending requests and stops the thread. */
     public void stop() throws InterruptedException {
         isRunning = false;
         thread.stop(() -> {

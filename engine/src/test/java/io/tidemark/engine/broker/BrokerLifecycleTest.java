@@ -74,7 +74,7 @@ class BrokerLifecycleTest {
     }
 
     @Test
-    void registersAgainWhenNoControllerAnswers() {
+    void registersAgainWhenNoControllerResponds() {
         life.onStart();
         life.onRegisterAnswer(CommandAnswer.failed(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE, "", -1), 0);
         taken();
@@ -193,7 +193,7 @@ class BrokerLifecycleTest {
     }
 
     @Test
-    void leavesAnywayWhenNoControllerAnswers() {
+    void shutsDownAnywayWhenNoControllerResponds() {
         runAt(0);
         life.onStop(100);
         life.onHeartbeatLost(200);

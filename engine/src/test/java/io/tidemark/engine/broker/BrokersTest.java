@@ -223,7 +223,7 @@ class BrokersTest {
     }
 
     @Test
-    void eachBrokerTellsHowFarItsReplicasAre() {
+    void eachBrokerReportsItsReplicasProgress() {
         createReplicated("orders");
         client.produceSomewhere(List.of(1, 2, 3), "orders", "one");
         int leader = leaderOf("orders");

@@ -71,7 +71,7 @@ class AssignorTest {
         int most = second.values().stream().mapToInt(Collection::size).max().orElse(0);
         assertThat(most - fewest).isLessThanOrEqualTo(1);
         if (after >= before) {
-            // Nobody who was there gets something that another who is still there had.
+            // No existing member gets a partition from another member that is still in the group.
             first.forEach((memberId, had) -> {
                 SortedSet<PartitionKey> has = new TreeSet<>(requireNonNull(second.get(memberId)));
                 has.removeAll(had);

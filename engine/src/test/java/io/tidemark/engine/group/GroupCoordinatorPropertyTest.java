@@ -112,7 +112,7 @@ class GroupCoordinatorPropertyTest {
             String memberId = member.memberId();
             GroupRequest.Heartbeat request = member.heartbeat(waitMs);
             old.add(request);
-            // Some answers are lost.
+            // Some responses are lost.
             Consumer<GroupReply> use = reply -> member.onReply(memberId, reply);
             ask(request, random.nextInt(10) == 0 && !isHealed ? reply -> {} : use);
         }

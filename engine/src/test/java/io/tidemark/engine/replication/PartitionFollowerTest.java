@@ -314,7 +314,7 @@ class PartitionFollowerTest {
         }
 
         @Test
-        void tellsTheLeaderByFetchingAgain() {
+        void notifiesTheLeaderByFetchingAgain() {
             appendTwo();
             assertThat(flushed.appended(2)).containsExactly(new Effect.FlushLog(2), fetch(2, 0));
 

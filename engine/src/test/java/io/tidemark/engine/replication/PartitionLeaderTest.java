@@ -75,7 +75,7 @@ class PartitionLeaderTest {
         }
 
         @Test
-        void duplicateOfAnAppendUnderWayWaitsForIt() {
+        void duplicateOfAnInFlightAppendWaitsForIt() {
             leader.produce(7, Batches.ofProducer(2, 5, 0, 0), 1);
 
             assertThat(leader.produce(8, Batches.ofProducer(2, 5, 0, 0), 1)).isEmpty();
@@ -519,7 +519,7 @@ class PartitionLeaderTest {
     @Nested
     class BesideALivePredecessor {
         @Test
-        void tellsNoEndUntilTheOtherLeaseIsOver() {
+        void withholdsTheLatestOffsetUntilTheOtherLeaseExpires() {
             ReplicaFixture node = ReplicaFixture.following();
             node.assign(assigned().replicas(1, 3).isr(1).minIsr(1).epochs(2, 2).besideALivePredecessor());
 

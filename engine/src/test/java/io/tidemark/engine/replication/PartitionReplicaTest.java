@@ -91,7 +91,7 @@ class PartitionReplicaTest {
         }
 
         @Test
-        void newRoleWaitsForTheAppendUnderWay() {
+        void newRoleWaitsForTheInFlightAppend() {
             ReplicaFixture replica = ReplicaFixture.following();
             replica.replyBatches(1, 1, 0, Batches.stored(0, 3, 1));
 
@@ -101,7 +101,7 @@ class PartitionReplicaTest {
         }
 
         @Test
-        void newRoleWaitsForTheTruncationUnderWay() {
+        void newRoleWaitsForTheInFlightTruncation() {
             ReplicaFixture replica = ReplicaFixture.over(ReplicaFixture.log(0, 9, 2, 1, 0));
             replica.assign(assigned().leader(2).epochs(2, 2));
             assertThat(replica.replyDiverging(1, 2, 1, 4)).containsExactly(new Effect.TruncateLog(4, 2));

@@ -33,7 +33,7 @@ class ErrorCodesTest {
     }
 
     @Test
-    void asksAgainAfterAWordItDoesNotKnow() {
+    void retriesAfterAnUnknownErrorCode() {
         assertThat(ErrorCodes.fromWire(ErrorCode.UNRECOGNIZED)).isEqualTo(ReplicaError.NOT_LEADER_OR_FOLLOWER);
     }
 }

@@ -87,7 +87,7 @@ class ReplicaWireTest {
     }
 
     @Example
-    void anOlderLeaderTellsOfNoProducers() {
+    void anOlderLeaderSendsNoProducerState() {
         assertThat(ReplicaWire.toReply(ReplicaFetchedPartition.getDefaultInstance())
                         .producers())
                 .isEmpty();

@@ -40,7 +40,7 @@ class FailureReportsTest {
     }
 
     @Test
-    void tellsOfAFailedLogUntilNobodyCountsOnIt() {
+    void reportsAFailedLogUntilThePartitionNoLongerReliesOnIt() {
         reports.logFailed(KEY, "input/output error");
         reports.run();
         reports.run();
@@ -57,7 +57,7 @@ class FailureReportsTest {
     }
 
     @Test
-    void tellsAgainWhenAFailedReplicaIsElected() {
+    void reportsAgainWhenAFailedReplicaIsElected() {
         reports.logFailed(KEY, "input/output error");
         image = led(2, 5, List.of(2));
         reports.run();

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Keeps commands until a test answers them. */
+/** Keeps commands until a test completes them. */
 final class RecordingMetadata implements MetadataClient {
     final List<ClusterCommand> commands = new ArrayList<>();
     final List<CompletableFuture<CommandAnswer>> answers = new ArrayList<>();

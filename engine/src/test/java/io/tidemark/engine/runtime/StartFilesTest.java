@@ -53,7 +53,7 @@ class StartFilesTest {
     }
 
     @Test
-    void tellsTheSameBootFromAnother(@TempDir Path directory) throws IOException {
+    void distinguishesTheSameBootFromAnother(@TempDir Path directory) throws IOException {
         Path kernel = directory.resolve("kernel");
         Path file = directory.resolve("boot-id");
         Files.writeString(kernel, "boot-1\n");

@@ -111,7 +111,7 @@ class StoredLogsTest {
     }
 
     @Test
-    void tellsNothingOfItsLogsWhenOneCouldNotBeOpenedG38() throws IOException {
+    void reportsNoLogsWhenOneCouldNotBeOpenedG38() throws IOException {
         store.create("orders", TestCluster.TOPIC_ID);
         store.failsToOpen = "orders";
         logs.recoverAll(image, Runnable::run);

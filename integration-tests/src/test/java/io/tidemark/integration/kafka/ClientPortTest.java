@@ -61,7 +61,7 @@ class ClientPortTest {
     }
 
     @Test
-    void eachPortAnswersWithItsOwnAddress() throws Exception {
+    void eachPortRespondsWithItsOwnAddress() throws Exception {
         for (String address : List.of(CLUSTER.bootstrapServers(), CLUSTER.kafkaBootstrap())) {
             try (KafkaSocket socket = new KafkaSocket(address)) {
                 var broker = socket.call(12, new MetadataRequestData(), new MetadataResponseData())

@@ -389,7 +389,7 @@ class TransactionFailoverTest {
 
     @Test
     @Tag("full")
-    void aFailbackTellsTheRecordsThatSurvivedFromThoseThatWereDropped() {
+    void aFailbackDistinguishesSurvivingFromDroppedRecords() {
         try (TransactionalProducer stuck = producer("stuck")) {
             tear(stuck);
             east.write(DEBITS.topic(), "kept");

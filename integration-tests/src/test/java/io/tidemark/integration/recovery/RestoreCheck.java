@@ -56,7 +56,7 @@ final class RestoreCheck {
         }
     }
 
-    /** No topic that the backup knows is left out without a word. */
+    /** Checks that no topic in the backup is silently omitted. */
     void checkComplete(Catalog catalog) {
         for (Topic topic : before.topics().values()) {
             boolean known = promised || catalog.topic(topic.id()).isPresent();

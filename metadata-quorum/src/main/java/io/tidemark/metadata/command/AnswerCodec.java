@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** Answers. Error codes that this version does not know are read as an unknown server error. */
+/** Converts command responses. An unrecognized error code is read as an unknown server error. */
 final class AnswerCodec {
     private AnswerCodec() {}
 

@@ -298,7 +298,7 @@ public sealed interface ClusterCommand {
         }
     }
 
-    /** A broker's word that the logs of some of its replicas failed. */
+    /** A broker's report that the logs of some of its replicas failed. */
     record ReportFailedReplicas(BrokerLife sender, List<FailedReplica> replicas) implements ClusterCommand {
         /** The partitions whose replicas failed. */
         public List<PartitionKey> partitions() {

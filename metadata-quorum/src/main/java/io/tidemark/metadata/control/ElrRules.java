@@ -13,7 +13,7 @@ final class ElrRules {
     private ElrRules() {}
 
     /**
-     * Gives the partition new in-sync replicas and works out who is eligible and who was.
+     * Sets the partition's ISR and recomputes its eligible leader replicas (ELR) and last known ELR.
      *
      * @param unclean brokers that may have lost records they held: they become last known ones (guard G31)
      */

@@ -12,8 +12,8 @@ import io.tidemark.v1.ErrorCode;
 import java.util.List;
 
 /**
- * Takes a broker's word that logs of its failed (KIP-858 for single partitions): it leaves the in-sync replicas there, and
- * stops being an eligible leader replica, because what it held may be lost. The broker itself stays.
+ * Handles a broker's report of failed logs (KIP-858 for single partitions). The broker leaves the ISR and the eligible
+ * leader replicas of those partitions, because it may have lost records. The broker itself stays registered.
  */
 final class FailedReplicas {
     private FailedReplicas() {}

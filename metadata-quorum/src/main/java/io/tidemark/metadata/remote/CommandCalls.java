@@ -43,7 +43,7 @@ final class CommandCalls {
         attempt.start();
     }
 
-    /** Answers every open command: what became of it is not known. */
+    /** Completes every pending command with an unknown outcome. */
     void close() {
         List.copyOf(open).forEach(attempt -> attempt.unknown("the client was closed"));
     }

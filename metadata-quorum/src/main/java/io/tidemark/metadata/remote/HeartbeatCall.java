@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One broker's heartbeat stream. The next heartbeat is asked for when the last one is answered, so at most one is open.
- * Requests come from the transport one at a time; answers from the controller's thread.
+ * One broker's heartbeat stream. The next heartbeat is requested only after the previous response, so at most one is in
+ * flight. Requests arrive from the transport one at a time; responses come from the controller's thread.
  */
 final class HeartbeatCall implements StreamObserver<BrokerHeartbeatsRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatCall.class);

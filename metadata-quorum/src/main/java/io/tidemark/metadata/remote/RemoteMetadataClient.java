@@ -27,9 +27,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A {@link MetadataClient} over gRPC. Three threads: one event loop for the sockets, one loop that owns the calls, and one
- * that delivers images, so that a slow listener holds up neither commands nor heartbeats. Answers complete on the loop
- * thread: stages that hang on them must not block.
+ * A {@link MetadataClient} over gRPC. It has three threads: an event loop for the sockets, a loop that owns the calls, and
+ * one that delivers images, so that a slow listener delays neither commands nor heartbeats. Futures complete on the loop
+ * thread, so dependent stages must not block.
  */
 public final class RemoteMetadataClient implements MetadataClient {
     private static final long DESCRIBE_TIMEOUT_MS = 5_000;

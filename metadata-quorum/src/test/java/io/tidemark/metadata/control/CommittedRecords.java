@@ -18,9 +18,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who holds every committed record, in a world that writes all the time: while enough replicas are in sync each step
- * commits something that only they hold, and who joins them holds all. A leader that was not elected uncleanly, and is
- * not recorded so, must be among the holders (invariants I1, I2 and I24).
+ * Tracks the replicas that hold every committed record, assuming continuous writes. While the ISR is large enough, each
+ * step commits records that only its members hold, and a replica that joins it holds all of them. A leader must be among
+ * the holders unless its election was unclean and recorded as such (invariants I1, I2 and I24).
  */
 final class CommittedRecords {
     private final Map<PartitionKey, SortedSet<Integer>> holders = new TreeMap<>();
@@ -47,7 +47,7 @@ final class CommittedRecords {
         });
     }
 
-    /** Who is let in holds everything, also when the same step ends a move and makes it the leader. */
+    /** A replica that joins the ISR holds everything, even if the same step completes a reassignment and elects it. */
     private void join(IsrProposal proposal, ClusterImage after) {
         PartitionImage now = after.partition(proposal.partition());
         if (now != null && now.partitionEpoch() == proposal.partitionEpoch() + 1) {
@@ -73,7 +73,7 @@ final class CommittedRecords {
 
     private void step(PartitionKey key, @Nullable PartitionImage before, PartitionImage after) {
         SortedSet<Integer> held = holders.computeIfAbsent(key, unused -> new TreeSet<>(after.replicas()));
-        // Who is no replica any more drops its log.
+        // A broker that is no longer a replica deletes its log.
         held.retainAll(after.replicas());
         boolean newLeader = before != null && before.leaderEpoch() != after.leaderEpoch() && after.hasLeader();
         if (newLeader && after.lastUncleanLeaderEpoch() == after.leaderEpoch()) {

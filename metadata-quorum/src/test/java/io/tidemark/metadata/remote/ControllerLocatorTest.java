@@ -49,7 +49,7 @@ class ControllerLocatorTest {
     }
 
     @Test
-    void aHintWithoutAddressTellsNothing() {
+    void aHintWithoutAddressIsIgnored() {
         assertThat(locator.learn(ControllerHint.newBuilder().setNodeId(-1).build(), A))
                 .isFalse();
         assertThat(locator.target()).isEqualTo(A);

@@ -7,7 +7,7 @@ import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import java.util.List;
 
-/** Everything that plays in a run, for those who act on each other. */
+/** The components of a simulation run, through which they reach each other. */
 public interface Stage {
     World world();
 

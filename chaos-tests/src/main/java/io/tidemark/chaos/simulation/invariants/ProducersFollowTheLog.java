@@ -26,9 +26,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What every replica knows of producers is what its log says, also of what was deleted; and who has the same committed
- * knows the same, however it came by its log. That holds for compacted logs too, which keep the headers of the last five
- * batches of each producer.
+ * Every replica's producer state matches its log, including deleted records. Replicas with the same committed records have
+ * the same producer state, however they obtained their logs. This also holds for compacted logs, which keep the headers of
+ * each producer's last five batches.
  */
 final class ProducersFollowTheLog implements Invariant {
     @Override

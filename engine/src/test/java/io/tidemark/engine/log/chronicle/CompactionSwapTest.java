@@ -171,7 +171,7 @@ class CompactionSwapTest {
     }
 
     @Test
-    void tellsDamageOfACompactedSegment() throws IOException {
+    void reportsDamageOfACompactedSegment() throws IOException {
         write(files.log(), 200, new Random(1));
         compact();
         files.reopenClean();

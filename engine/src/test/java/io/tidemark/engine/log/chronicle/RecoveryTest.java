@@ -78,7 +78,7 @@ class RecoveryTest {
     }
 
     @Test
-    void tellsAFlippedPayloadBit() throws IOException {
+    void reportsAFlippedPayloadBit() throws IOException {
         files.fill(10);
         files.crash();
         files.flip(segment(0), files.records(0).get(4) + 500, 1);
@@ -87,7 +87,7 @@ class RecoveryTest {
     }
 
     @Test
-    void tellsAFlippedBitInABatchHeaderOutsideTheBatchChecksum() throws IOException {
+    void reportsAFlippedBitInABatchHeaderOutsideTheBatchChecksum() throws IOException {
         files.fill(10);
         files.crash();
         files.flip(segment(0), files.records(0).get(4) + Envelope.BYTES + 13, 1);
@@ -96,7 +96,7 @@ class RecoveryTest {
     }
 
     @Test
-    void tellsAFlippedBitInAnEnvelope() throws IOException {
+    void reportsAFlippedBitInAnEnvelope() throws IOException {
         files.fill(10);
         files.crash();
         files.flip(segment(0), files.records(0).get(4) + 9, 4);
@@ -105,7 +105,7 @@ class RecoveryTest {
     }
 
     @Test
-    void tellsAWrongLengthOfADocument() throws IOException {
+    void reportsAWrongLengthOfADocument() throws IOException {
         files.fill(10);
         files.crash();
         files.flip(segment(0), files.records(0).get(4) - 4, 8);
@@ -114,7 +114,7 @@ class RecoveryTest {
     }
 
     @Test
-    void tellsADocumentThatIsHidden() throws IOException {
+    void reportsADocumentThatIsHidden() throws IOException {
         files.fill(10);
         files.crash();
         files.flip(segment(0), files.records(0).get(9) - 1, 0x40);
@@ -123,7 +123,7 @@ class RecoveryTest {
     }
 
     @Test
-    void tellsADocumentThatIsNotCommittedAnyMore() throws IOException {
+    void reportsADocumentThatIsNotCommittedAnyMore() throws IOException {
         files.fill(10);
         files.crash();
         files.flip(segment(0), files.records(0).get(9) - 1, 0x80);
@@ -132,7 +132,7 @@ class RecoveryTest {
     }
 
     @Test
-    void tellsAZeroedPage() throws IOException {
+    void reportsAZeroedPage() throws IOException {
         files.fill(15);
         files.crash();
         long page = (files.records(0).get(4) + 4095) & -4096;
@@ -144,7 +144,7 @@ class RecoveryTest {
     }
 
     @Test
-    void tellsDamageAtTheTailAlsoWhenTheNextSegmentsFileIsThere() throws IOException {
+    void reportsDamageAtTheTailAlsoWhenTheNextSegmentsFileIsThere() throws IOException {
         files.fill(10);
         files.crash();
         PosixSpace.open(directory).allocate(segment(1), 0, 65536);
@@ -154,7 +154,7 @@ class RecoveryTest {
     }
 
     @Test
-    void tellsAZeroedTailBelowTheFlushedEnd() throws IOException {
+    void reportsAZeroedTailBelowTheFlushedEnd() throws IOException {
         files.fill(10);
         files.log().flush();
         files.crash();
@@ -177,7 +177,7 @@ class RecoveryTest {
     }
 
     @Test
-    void tellsAFlippedBitInAMarker() throws IOException {
+    void reportsAFlippedBitInAMarker() throws IOException {
         files.fill(10);
         files.log().truncateTo(5, 1);
         files.fill(2);
@@ -189,7 +189,7 @@ class RecoveryTest {
     }
 
     @Test
-    void tellsAZeroedHeaderOfASegment() throws IOException {
+    void reportsAZeroedHeaderOfASegment() throws IOException {
         files.fill(40);
         files.crash();
         files.zero(segment(1), 0, 4096);
@@ -200,7 +200,7 @@ class RecoveryTest {
     }
 
     @Test
-    void tellsAMissingSegment() throws IOException {
+    void reportsAMissingSegment() throws IOException {
         files.fill(60);
         files.crash();
         Files.delete(segment(1));
@@ -211,7 +211,7 @@ class RecoveryTest {
     }
 
     @Test
-    void tellsAMissingFirstSegment() throws IOException {
+    void reportsAMissingFirstSegment() throws IOException {
         files.fill(60);
         files.reopenClean();
         files.crash();
@@ -223,7 +223,7 @@ class RecoveryTest {
     }
 
     @Test
-    void tellsASegmentThatWasEmptied() throws IOException {
+    void reportsASegmentThatWasEmptied() throws IOException {
         files.fill(10);
         files.log().flush();
         files.crash();
@@ -233,7 +233,7 @@ class RecoveryTest {
     }
 
     @Test
-    void tellsACutFile() throws IOException {
+    void reportsACutFile() throws IOException {
         files.fill(10);
         files.crash();
         files.cut(segment(0), files.records(0).get(5) + 200);
@@ -305,7 +305,7 @@ class RecoveryTest {
     }
 
     @Test
-    void tellsALostManifestOrMark() throws IOException {
+    void reportsALostManifestOrMark() throws IOException {
         files.fill(5);
         files.crash();
         Files.delete(files.files().manifest());
@@ -318,7 +318,7 @@ class RecoveryTest {
     }
 
     @Test
-    void tellsDamageAtEachStartUntilTheLogIsChanged() throws IOException {
+    void reportsDamageAtEachStartUntilTheLogIsChanged() throws IOException {
         files.fill(60);
         files.crash();
         Files.delete(segment(1));

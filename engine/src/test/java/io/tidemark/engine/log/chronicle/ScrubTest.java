@@ -57,7 +57,7 @@ class ScrubTest {
     }
 
     @Test
-    void tellsDamageAtEveryPassAndTheNextOpenFindsIt() throws IOException {
+    void reportsDamageAtEveryPassAndTheNextOpenFindsIt() throws IOException {
         assertThat(files.files().checkpoint(1)).exists();
         damage(1, 3);
         assertThat(scrub()).singleElement().asString().contains("segment 1");
@@ -201,7 +201,7 @@ class ScrubTest {
     }
 
     @Test
-    void tellsASegmentThatIsGone() throws IOException {
+    void reportsASegmentThatIsGone() throws IOException {
         Files.delete(files.files().segment(2));
         assertThat(scrub()).singleElement().asString().contains("cannot be read");
     }
