@@ -22,10 +22,10 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Parses a message out of an array of its own, in which its byte fields stay. The stock marshaller copies the message to a
- * buffer of the thread, and each field from there to an array: for a batch of 1 MiB that is one copy and one array more.
- * Nobody but the message has the array. It stays as long as any of its byte fields: who keeps a small one for long copies it.
- * Thread-safe.
+ * Parses a message from a dedicated array that its byte fields then alias. The stock marshaller copies the message to a
+ * thread-local buffer and each field from there to an array, which costs an extra copy and array per batch. Only the
+ * message references the array, which is retained as long as any byte field is: copy a small field before keeping it for
+ * long. Thread-safe.
  */
 public final class AliasingMarshaller<M> implements MethodDescriptor.PrototypeMarshaller<M> {
     private final MethodDescriptor.PrototypeMarshaller<M> stock;

@@ -97,7 +97,7 @@ public final class ClusterSource implements BackupSource {
         Map<UUID, TopicSettings> topics = list();
         // A node that is catching up must not make topics look deleted. A new process cannot tell what is missing.
         if (listedMs == 0 || !unlisted.isEmpty() || !topics.keySet().containsAll(listed.keySet())) {
-            // This empty change returns once the node is up to date. What it lacks then, the cluster does not have.
+            // This empty change returns once the node is up to date. A topic it still lacks then does not exist.
             admin.alterTopics(List.of());
             topics = list();
             checkCluster();

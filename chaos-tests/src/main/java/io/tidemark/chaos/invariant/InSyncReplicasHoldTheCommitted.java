@@ -40,8 +40,11 @@ public final class InSyncReplicasHoldTheCommitted implements RunInvariant {
                     leaders.computeIfAbsent(partition.partition(), unused -> new ArrayList<>())
                             .add(new TimedSample(sample.timeNanos(), partition));
                 } else if (partition.role().equals("FOLLOWER")) {
-                    TimedSample reported = latest(leaders.getOrDefault(partition.partition(), List.of()), sample, partition);
-                    if (reported != null && first.timeNanos() <= reported.timeNanos() && lacks(partition, reported.sample())) {
+                    TimedSample reported =
+                            latest(leaders.getOrDefault(partition.partition(), List.of()), sample, partition);
+                    if (reported != null
+                            && first.timeNanos() <= reported.timeNanos()
+                            && lacks(partition, reported.sample())) {
                         found.add("node " + sample.nodeId() + " was in sync but lacks what is committed: " + partition
                                 + ", earlier " + reported.sample());
                     }
@@ -56,7 +59,8 @@ public final class InSyncReplicasHoldTheCommitted implements RunInvariant {
     }
 
     /** What the leader of the follower's own epoch last reported, certainly before the follower was asked. */
-    private static @Nullable TimedSample latest(List<TimedSample> leaders, NodeSample sample, PartitionSample follower) {
+    private static @Nullable TimedSample latest(
+            List<TimedSample> leaders, NodeSample sample, PartitionSample follower) {
         for (int i = leaders.size() - 1; i >= 0; i--) {
             TimedSample reported = leaders.get(i);
             if (reported.timeNanos() + ANSWER_NANOS < sample.timeNanos()) {

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What is left on a broker that is to be emptied. Pure.
+ * The leaderships and replicas that remain on a broker being drained. Pure.
  *
  * @param successors partitions whose lead can go now, with the broker that takes it
  * @param moving partitions whose replica is on its way to another broker
@@ -75,7 +75,7 @@ record DrainState(Map<String, Integer> successors, List<String> moving, Map<Stri
     private void addReplica(String name, PartitionRecord partition, int brokerId) {
         if (partition.getRemovingList().contains(brokerId)) {
             moving.add(name);
-            // The move takes the lead along, also where nobody else could lead before.
+            // The reassignment also moves leadership, even if no other replica could lead before.
             kept.remove(name);
         } else {
             kept.putIfAbsent(name, NO_ROOM);

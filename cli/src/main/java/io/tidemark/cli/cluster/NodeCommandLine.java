@@ -41,7 +41,7 @@ final class NodeCommandLine {
         return words;
     }
 
-    /** Whether the node needs nobody at the other end of its standard input. */
+    /** Whether the node keeps running after its standard input is closed. */
     boolean isDetached() {
         return life == NodeLife.OWN;
     }

@@ -75,7 +75,7 @@ public final class ServerCommand implements Callable<Integer> {
 
     private static void awaitEnd(InputStream in) {
         try {
-            // Nobody writes to it; what counts is its end.
+            // Nothing writes to this stream; only its end matters.
             in.transferTo(OutputStream.nullOutputStream());
         } catch (IOException e) {
             // A broken pipe is an end too.

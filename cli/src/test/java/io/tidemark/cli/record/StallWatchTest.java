@@ -50,8 +50,9 @@ class StallWatchTest {
         cluster.fenced.add(3);
         try (StallWatch watch = watch(PATIENCE_MS)) {
             watch.start();
-            awaitPrinted("still waiting, 0 of 5 writes acknowledged: nodes 2 (127.0.0.1:9092), 3 (127.0.0.1:9093) do not"
-                    + " answer: only 1 of 3 voters of the metadata quorum are left, so no leader can be elected\n");
+            awaitPrinted(
+                    "still waiting, 0 of 5 writes acknowledged: nodes 2 (127.0.0.1:9092), 3 (127.0.0.1:9093) do not"
+                            + " answer: only 1 of 3 voters of the metadata quorum are left, so no leader can be elected\n");
         }
     }
 

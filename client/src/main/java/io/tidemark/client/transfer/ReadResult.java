@@ -56,7 +56,7 @@ public record ReadResult(
         return new ReadResult(status, from, next, response, served);
     }
 
-    /** Who served a read with the status OK; see {@link HistoryCheck}. */
+    /** The session that served a read with the status OK; see {@link HistoryCheck}. */
     public ReadSession session() {
         return ReadSession.of(connection, response.getTransfer());
     }

@@ -4,7 +4,8 @@ package io.tidemark.client.transfer;
 import io.tidemark.v1.TransferInfo;
 
 /**
- * Who served a read. A source cannot be replaced by an older copy of itself between two reads of equal sessions.
+ * The session that served a read. A source cannot be replaced by an older copy of itself between two reads of equal
+ * sessions.
  *
  * @param connection differs after every reconnection
  * @param brokerStartedMs when the broker started, in epoch milliseconds; 0 if unknown

@@ -206,7 +206,7 @@ public final class BrokerLifecycle {
                 beat(nowMs);
             }
             default -> {
-                // Already on its way out.
+                // Already shutting down.
             }
         }
     }

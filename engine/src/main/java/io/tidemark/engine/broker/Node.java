@@ -344,7 +344,7 @@ public final class Node {
                 if (inGoodOrder) {
                     broker.leave();
                 }
-                // Nobody is answered by partitions that are being closed.
+                // Stop serving first, so that no request reaches a partition that is closing.
                 closing.close("gRPC server");
                 closing.close("extensions");
                 broker.stop(inGoodOrder);

@@ -31,7 +31,7 @@ final class CommitOrder {
                 : Membership.failed(GroupError.OVERTAKEN);
     }
 
-    /** Notes a commit; false when a later one came before it. One without a number, or of nobody, has no order. */
+    /** Records a commit; false if a later one arrived first. A commit without a sequence or a sender id is unordered. */
     boolean isInOrder(GroupRequest.Commit commit, Group group) {
         boolean isMember = !commit.memberId().isEmpty();
         String id = isMember ? commit.memberId() : commit.committerId();

@@ -325,7 +325,7 @@ public final class GroupCoordinator {
                 : Membership.assigned(group, memberId);
     }
 
-    /** Moves on those that wait, again until nobody can: what one has given up another may get. */
+    /** Reconciles waiting members until none makes progress, since a partition that one revokes may go to another. */
     private List<Waiting> reconcileWaiting(GroupDraft draft) {
         List<Waiting> members = waiting.of(draft.group().groupId());
         boolean hasMoved = true;

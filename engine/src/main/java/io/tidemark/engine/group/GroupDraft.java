@@ -101,7 +101,7 @@ final class GroupDraft {
         return true;
     }
 
-    /** The members changed: a new epoch with a new assignment, or the note that nobody is left. */
+    /** After a membership change, starts a new epoch with a new assignment, or records that the group is empty. */
     void assign(GroupTopics topics, long wallMs) {
         if (group.members().isEmpty()) {
             emit(new GroupRecord.Epoch(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.group;
 
-/** Why a request about a group was not carried out. What each means: see {@code errors.proto}. */
+/** The reason a group request failed. {@code errors.proto} describes each value. */
 public enum GroupError {
     /** Carried out. */
     NONE,
@@ -9,7 +9,7 @@ public enum GroupError {
     NOT_COORDINATOR,
     /** The state is being read. */
     COORDINATOR_LOADING,
-    /** Nobody can be sure to be the coordinator. */
+    /** No broker can confirm that it is the coordinator. */
     COORDINATOR_NOT_AVAILABLE,
     /** It may have been carried out. */
     REQUEST_TIMED_OUT,

@@ -28,7 +28,7 @@ public sealed interface GroupRequest
      * @param memberId member id
      * @param memberEpoch member epoch of the last answer; 0 to join
      * @param member the member as it describes itself
-     * @param seenVersion newest assignment that it has heard of
+     * @param seenVersion newest assignment that it has received
      * @param appliedVersion assignment that it has put into force
      * @param waitMs longest wait for news, milliseconds
      */

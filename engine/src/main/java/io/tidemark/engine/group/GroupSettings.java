@@ -4,7 +4,7 @@ package io.tidemark.engine.group;
 /**
  * Settings of coordinators.
  *
- * @param sessionTimeoutMs a member is out when nothing was heard of it for so long, milliseconds
+ * @param sessionTimeoutMs a member is removed after this long without a heartbeat, milliseconds
  * @param heartbeatIntervalMs time between heartbeats, and the longest that one waits for news, milliseconds
  * @param offsetsRetentionMs how long offsets of a group without members are kept, milliseconds
  * @param maxMembers most members of a group

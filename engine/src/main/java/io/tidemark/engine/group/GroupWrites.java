@@ -177,7 +177,7 @@ final class GroupWrites {
         }
     }
 
-    /** Sends what waits, if nothing is on its way. */
+    /** Sends the pending writes, unless a batch is in flight. */
     void flush(Consumer<GroupEffect> out) {
         if (underWay != null || waiting.isEmpty()) {
             return;
@@ -213,7 +213,7 @@ final class GroupWrites {
                         .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** What was on its way is committed. */
+    /** Called when the in-flight batch is committed. */
     void onAppended(Consumer<GroupEffect> out) {
         Step done = underWay;
         if (done == null) {
@@ -225,7 +225,7 @@ final class GroupWrites {
         done.answers.forEach(out);
     }
 
-    /** Nothing of what waits will be answered well: what was on its way may be committed yet, the rest never will be. */
+    /** Fails all pending requests. The in-flight batch may still be committed; the queued writes never will be. */
     void failAll(GroupError underWayError, GroupError waitingError, Consumer<GroupEffect> out) {
         if (underWay != null) {
             underWay.answers.forEach(answer -> out.accept(new Answer(answer.token(), new Failed(underWayError, ""))));

@@ -8,7 +8,7 @@ import io.tidemark.engine.group.GroupRequest.Heartbeat;
 import io.tidemark.engine.group.GroupRequest.Leave;
 import org.jspecify.annotations.Nullable;
 
-/** Who comes, stays and goes. Changes the draft only when the request is carried out. */
+/** Handles members' joins, heartbeats and departures. Changes the draft only if the request succeeds. */
 final class Membership {
     private final int maxMembers;
 

@@ -6,9 +6,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Brings a member one step nearer to what it shall read. First it gives up what it shall not read any more; once it has
- * applied that, it comes to the group's epoch and gets what nobody else owns; the rest follows when the others have given
- * it up. So no partition ever has two owners.
+ * Moves a member one step towards its target assignment. It first revokes the partitions it must give up. Once it has
+ * applied that, it advances to the group epoch and receives the partitions that no other member owns. The rest follow as
+ * their owners revoke them, so a partition never has two owners.
  */
 final class Reconciliation {
     private Reconciliation() {}

@@ -8,8 +8,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * When members were heard of last, and until when they must have given up partitions. Not in the log: a new coordinator
- * grants full times.
+ * Members' session deadlines and partition revocation deadlines. They are not logged: a new coordinator restarts all
+ * timeouts.
  */
 final class Sessions {
     private final int timeoutMs;
@@ -50,7 +50,7 @@ final class Sessions {
         sessions.clear();
     }
 
-    /** The member was heard of. A classic member chooses its own timeout. */
+    /** Renews the member's session. A classic member chooses its own timeout. */
     void heard(Group group, String memberId, long nowMs) {
         Member member = group.members().get(memberId);
         sessions.computeIfAbsent(new MemberKey(group.groupId(), memberId), absent -> new Session()).endMs = nowMs

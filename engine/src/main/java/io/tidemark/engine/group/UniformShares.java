@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** One sharing out in equal numbers, step by step. */
 final class UniformShares {
     private final SortedMap<String, Share> shares = new TreeMap<>();
-    /** Who reads each partition. */
+    /** The subscribers of each partition. */
     private final SortedMap<PartitionKey, List<Share>> readers = new TreeMap<>();
 
     private final SortedMap<PartitionKey, SortedSet<String>> racks = new TreeMap<>();
@@ -67,7 +67,7 @@ final class UniformShares {
         }
     }
 
-    /** Members near a replica get what is free, as long as nobody gets more than its part. */
+    /** Assigns unassigned partitions to members in the same rack as a replica, up to each member's even share. */
     void giveNear() {
         int part = shares.isEmpty() ? 0 : readers.size() / shares.size();
         for (PartitionKey partition : new ArrayList<>(free)) {

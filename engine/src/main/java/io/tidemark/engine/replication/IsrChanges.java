@@ -88,7 +88,7 @@ final class IsrChanges {
         return !leadership.isr.isProposalOpen() && !isRecovering() && nowMs >= notBeforeMs;
     }
 
-    /** Until metadata has confirmed a leader that was elected uncleanly, nobody joins or leaves (KIP-704). */
+    /** Until metadata has confirmed a leader that was elected uncleanly, the ISR does not change (KIP-704). */
     private boolean isRecovering() {
         return leadership.assignment().recovering();
     }

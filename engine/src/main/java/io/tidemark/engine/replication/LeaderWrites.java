@@ -122,7 +122,7 @@ final class LeaderWrites {
         await(input, baseOffset, log.nextOffset(), false, out);
     }
 
-    /** Appends a batch for which nobody waits. */
+    /** Appends a batch that needs no response. */
     void append(ByteBuffer batch, long nowMs, Effects out) {
         RecordBatch.setBaseOffset(batch, log.nextOffset());
         RecordBatch.setLeaderEpoch(batch, leadership.leaderEpoch);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication;
 
-/** Why a request was rejected by the replication core. What each means for a write: see {@code errors.proto}. */
+/** The reason the replication core rejected a request. {@code errors.proto} describes each value's effect on a write. */
 public enum ReplicaError {
     /** Not the leader. */
     NOT_LEADER_OR_FOLLOWER,

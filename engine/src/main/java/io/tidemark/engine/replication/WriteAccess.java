@@ -29,9 +29,9 @@ public record WriteAccess(Mode mode, String owner, boolean exactArrivals, Trunca
         PRODUCE,
         /** The owner's imports. */
         IMPORT,
-        /** Nobody. */
+        /** No writer may append. */
         SEALED,
-        /** Nobody, while imports give way to producers. */
+        /** No writer may append while the partition switches from imports to producers. */
         PROMOTING;
 
         boolean isClosed() {

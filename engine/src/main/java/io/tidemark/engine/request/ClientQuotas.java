@@ -45,7 +45,7 @@ public record ClientQuotas(ByteRateQuota produce, ByteRateQuota fetch, RequestTi
                         debtMs -> requestDelays.accept(Math.min(debtMs, RequestTimeQuota.DELAY_MAX_MS)))));
     }
 
-    /** Limits nobody. */
+    /** Quotas without limits. */
     public static ClientQuotas none() {
         return new ClientQuotas(unlimited(), unlimited());
     }

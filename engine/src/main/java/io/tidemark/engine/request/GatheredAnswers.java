@@ -16,7 +16,7 @@ final class GatheredAnswers<T> {
     /** @param complete called once, on the thread of the last answer */
     GatheredAnswers(int count, Consumer<List<T>> complete) {
         this.answers = new AtomicReferenceArray<>(count);
-        // One more for the asking itself, so that it also ends when there is nobody to ask.
+        // One extra count for the dispatch itself, so that a request without partitions also completes.
         this.missing = new AtomicInteger(count + 1);
         this.complete = complete;
     }

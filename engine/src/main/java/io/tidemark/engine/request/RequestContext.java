@@ -2,7 +2,7 @@
 package io.tidemark.engine.request;
 
 /**
- * Who sent a request, and over which listener.
+ * The sender of a request, and the listener that received it.
  *
  * @param principal the authenticated caller
  * @param listener the protocol that carried the request: {@code grpc}, {@code kafka}, {@code http} or {@code local}

@@ -29,7 +29,7 @@ final class LogEndReports implements Runnable {
     /** Carries the reports to the controller; does not block. */
     @FunctionalInterface
     interface Sender {
-        /** Sends them. What becomes of them shows in the image; they are sent again until then. */
+        /** Sends the log end offsets. They are resent until the metadata image shows the result. */
         void send(SortedMap<PartitionKey, LogEnd> ends);
     }
 

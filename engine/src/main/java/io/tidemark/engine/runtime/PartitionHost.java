@@ -340,7 +340,7 @@ public final class PartitionHost extends HostEffects {
     }
 
     private void rejectAll(ReplicaError error) {
-        // What waits here may have been appended: the outcome of a write is not known.
+        // Pending writes may have been appended, so their outcome is unknown.
         replies.takeAll().forEach(reply -> reply.rejected(new Rejection(error, true, -1, -1, -1, -1)));
     }
 

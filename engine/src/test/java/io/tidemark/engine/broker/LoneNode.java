@@ -18,7 +18,8 @@ final class LoneNode {
      */
     static NodeConfig config(Path directory, List<Integer> ports, Map<String, String> more) throws ConfigException {
         VoterAddress self = NodeLayout.voter(1, "127.0.0.1", ports.get(1), ports.get(0));
-        Map<String, String> values = new NodeLayout(1, "127.0.0.1:" + ports.get(0), directory, List.of(self)).settings();
+        Map<String, String> values =
+                new NodeLayout(1, "127.0.0.1:" + ports.get(0), directory, List.of(self)).settings();
         values.putAll(more);
         return NodeConfig.load(null, Map.of(), values);
     }

@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Something that may be asked of the metadata quorum. A command states intent; what comes of it is decided in the log. */
+/** A request to the metadata quorum. A command states intent; its outcome is decided when it is applied from the log. */
 public sealed interface ClusterCommand {
     /** Calls the visitor's method for this kind of command. */
     <R> R accept(Visitor<R> visitor);

@@ -61,7 +61,7 @@ public final class BrokerLeases {
         return true;
     }
 
-    /** The broker's heartbeat stream broke: it will be probed until it is heard of again or its lease ends. */
+    /** The broker's heartbeat stream broke. The broker is probed until its next heartbeat or the end of its lease. */
     public void onConnectionLost(BrokerLife life, long nowMs) {
         Lease lease = current(life);
         if (lease != null) {
@@ -101,7 +101,7 @@ public final class BrokerLeases {
         return lease != null && lease.endMs - nowMs > 0;
     }
 
-    /** Incarnations whose lease has ended, in order of their broker ids. They stay listed until they are heard of or forgotten. */
+    /** Incarnations whose lease has ended, by broker id. Each stays listed until it sends a heartbeat or is forgotten. */
     public List<BrokerLife> expired(long nowMs) {
         List<BrokerLife> expired = new ArrayList<>();
         for (Lease lease : leases.values()) {

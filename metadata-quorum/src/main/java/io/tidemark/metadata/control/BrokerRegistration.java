@@ -98,7 +98,7 @@ final class BrokerRegistration {
         return registered(cluster.index());
     }
 
-    /** Another incarnation was registered after the sender looked: this may be a registration that was delayed on its way. */
+    /** Whether another incarnation registered after the sender read the image, so that this registration may be stale. */
     private boolean isOvertaken(BrokerImage other) {
         long observed = command.observedBrokerEpoch();
         return observed != RegisterBroker.NOT_OBSERVED && observed != other.brokerEpoch();

@@ -5,9 +5,9 @@ import io.tidemark.metadata.command.ClusterCommand.DrainBroker;
 import io.tidemark.metadata.image.BrokerImage;
 
 /**
- * Drains a broker: its leaders go to other in-sync replicas at once, and where there is none now, as soon as there is one.
- * Until that is ended, or the broker is started again, it is elected, and gets replicas of new partitions, only where
- * nobody else is. It stays in sync, so nothing becomes less safe, and it is never left without a leader in its place.
+ * Drains a broker. Its leaderships move to other in-sync replicas immediately, or as soon as there is one. Until the drain
+ * is cancelled or the broker restarts, it is elected or given replicas of new partitions only if there is no alternative.
+ * It stays in the ISR, so durability is unaffected, and it gives up a leadership only to a successor.
  */
 final class Draining {
     private Draining() {}

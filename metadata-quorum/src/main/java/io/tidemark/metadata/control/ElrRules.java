@@ -5,9 +5,9 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Eligible leader replicas (KIP-966). Who leaves the in-sync replicas when they fall below the minimum still holds all
- * that is below the high watermark, because the high watermark stands still from then on (guard G12). So it may lead when
- * no in-sync replica is left.
+ * Eligible leader replicas (KIP-966). A replica that leaves the ISR as it falls below the minimum still holds every record
+ * below the high watermark, because the high watermark stops advancing (guard G12). It may therefore lead when the ISR is
+ * empty.
  */
 final class ElrRules {
     private ElrRules() {}

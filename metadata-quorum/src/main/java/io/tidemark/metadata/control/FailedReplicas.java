@@ -43,11 +43,11 @@ final class FailedReplicas {
             PartitionDraft draft = new PartitionDraft(partition);
             // Not even where losing records is accepted: it has nothing to lead with.
             draft.barred = brokerId;
-            // What it acknowledged before must never count again, however late it comes: its log may be reset.
+            // Its log may be reset, so its earlier acknowledgements must never count again, however late they arrive.
             draft.bumpLeaderEpoch();
             IsrDeparture.leave(cluster, key, draft, List.of(brokerId), List.of(brokerId));
         } else if (failed.waitsForTheEndOf(partition.leaderEpoch())) {
-            // Nobody counts on it, but its leader may be about to: it would be by what the log held before.
+            // It is not in the ISR, but the leader may be about to add it based on the log's previous contents.
             PartitionDraft draft = new PartitionDraft(partition);
             draft.bumpLeaderEpoch();
             cluster.put(key, draft);

@@ -9,7 +9,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who leads a partition. The first that applies:
+ * Elects a partition's leader. The first rule that applies wins:
  *
  * <ol>
  *   <li>the present leader, if it is in sync and eligible;

@@ -65,7 +65,7 @@ final class PartitionDraft {
         leader = brokerId;
         isr = List.of(brokerId);
         elr = BrokerIds.without(elr, isr);
-        // A lone leader that makes up the minimum commits alone, so nobody else stays a candidate.
+        // A lone leader that satisfies the minimum ISR commits alone, so no other replica stays eligible.
         ElrRules.clearIfEnough(this);
     }
 

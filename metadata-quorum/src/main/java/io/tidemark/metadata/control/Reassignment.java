@@ -105,7 +105,7 @@ final class Reassignment {
         return ErrorCode.ERROR_CODE_UNSPECIFIED;
     }
 
-    /** Takes replicas out at once. False when nobody who stays would hold what is committed. */
+    /** Removes replicas immediately. False if no remaining replica would hold all committed records. */
     private static boolean leaveAllBut(
             ClusterDraft cluster, PartitionKey key, PartitionDraft partition, List<Integer> staying) {
         List<Integer> leaving = BrokerIds.without(partition.replicas, staying);

@@ -5,7 +5,7 @@ import io.tidemark.metadata.command.ClusterCommand;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Remembers which commands were handed out lately, so that one on its way is not submitted over and over. */
+/** Tracks recently issued commands, so that one in flight is not submitted repeatedly. */
 final class Submissions {
     private final int resubmitMs;
     private final Map<ClusterCommand, Long> submittedAtMs = new LinkedHashMap<>();

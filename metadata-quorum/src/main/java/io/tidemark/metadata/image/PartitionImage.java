@@ -92,7 +92,7 @@ public record PartitionImage(
         return throttleBytesPerS != NO_THROTTLE && adding.contains(brokerId) && !isr.contains(brokerId);
     }
 
-    /** Whether nobody is left who surely holds all that was committed. */
+    /** Whether no replica is left that is guaranteed to hold all committed records. */
     public boolean lacksEligible() {
         return !hasLeader() && isr.isEmpty() && elr.isEmpty();
     }

@@ -65,7 +65,7 @@ public final class FreePorts {
         return ports;
     }
 
-    /** Whether nobody listens on it. */
+    /** Whether the port can be bound on the loopback address. */
     public static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);

@@ -71,7 +71,7 @@ final class DeliveredImage {
     private void replace(ClusterImage whole) {
         ClusterImage before = image;
         if (RecoveryGaps.separatesIndexes(before.index(), whole.index())) {
-            // Topics that the recovered quorum never heard of would look deleted, and their logs would be removed.
+            // Topics unknown to the recovered quorum would look deleted, and their logs would be removed.
             if (!superseded) {
                 LOG.error("The quorum was recovered while this node was running; restart the node");
             }

@@ -45,8 +45,8 @@ public final class Oracle implements Witness {
     private final TransactionModel transactions;
     private final List<Invariant> invariants;
     /** What still holds when more was lost than is promised against: nothing is lost without being noticed. */
-    private static final List<Invariant> BEYOND_BUDGET =
-            List.of(new HighWatermarkMonotone(), new MetadataRules(), new EpochsGrow(), new StaleBrokerEpochsChangeNothing());
+    private static final List<Invariant> BEYOND_BUDGET = List.of(
+            new HighWatermarkMonotone(), new MetadataRules(), new EpochsGrow(), new StaleBrokerEpochsChangeNothing());
 
     private boolean beyondBudget;
 

@@ -66,7 +66,8 @@ final class ProducersFollowTheLog implements Invariant {
                     return "broker " + machine.node() + " " + host.label() + " knows " + host.producers()
                             + ", its log says " + said;
                 }
-                if (state.highWatermark() < compactedEnd || awaitsProducerState(stage, machine.node(), host.key(), log)) {
+                if (state.highWatermark() < compactedEnd
+                        || awaitsProducerState(stage, machine.node(), host.key(), log)) {
                     continue;
                 }
                 Held held = new Held(machine.node(), state.highWatermark(), scanned);
