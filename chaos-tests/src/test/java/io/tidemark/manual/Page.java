@@ -35,6 +35,8 @@ record Page(String text) {
     /** The Java blocks as the body of one main method. */
     String javaProgram() {
         return IMPORTS.stream().map(name -> "import " + name + ".*;\n").collect(Collectors.joining())
+                // The generated API has an Admin too.
+                + "import io.tidemark.client.admin.Admin;\n"
                 + "class Guide { public static void main(String[] args) throws Exception {\n" + code("java") + "}}\n";
     }
 
