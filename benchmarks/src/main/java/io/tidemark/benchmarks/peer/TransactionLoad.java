@@ -56,6 +56,8 @@ final class TransactionLoad implements AutoCloseable {
         long count = 0;
         while (System.nanoTime() - startNanos < duration.toNanos()) {
             write();
+            // Without this, kafka-clients 4 can send the commit ahead of the records.
+            producer.flush();
             producer.commitTransaction();
             count++;
         }
