@@ -28,6 +28,9 @@ import java.util.function.UnaryOperator;
  * long. Thread-safe.
  */
 public final class AliasingMarshaller<M> implements MethodDescriptor.PrototypeMarshaller<M> {
+    /** A message retains an array of at most 9/8 of its serialized size, plus this. */
+    private static final int PADDING_MAX_BYTES = 256;
+
     private final MethodDescriptor.PrototypeMarshaller<M> stock;
     private final Parser<?> parser;
 
@@ -105,11 +108,12 @@ public final class AliasingMarshaller<M> implements MethodDescriptor.PrototypeMa
                                 "the request has too many entries or too much text for this node's heap; split it")
                         .asRuntimeException();
             }
-            CodedInputStream input = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
-            input.enableAliasing(true);
-            M parsed = getMessageClass().cast(parser.parseFrom(input, ExtensionRegistryLite.getEmptyRegistry()));
-            input.checkLastTagWas(0);
-            return parsed;
+            MessageLite parsed = parse(bytes);
+            // Budgets charge the serialized size, which omits values that a later occurrence of their field has
+            // replaced.
+            long size = parsed.getSerializedSize();
+            boolean isPadded = bytes.length > size + size / 8 + PADDING_MAX_BYTES;
+            return getMessageClass().cast(isPadded ? parse(parsed.toByteArray()) : parsed);
         } catch (InvalidProtocolBufferException malformed) {
             throw Status.INTERNAL
                     .withDescription("malformed protobuf message")
@@ -121,6 +125,14 @@ public final class AliasingMarshaller<M> implements MethodDescriptor.PrototypeMa
                     .withCause(broken)
                     .asRuntimeException();
         }
+    }
+
+    private MessageLite parse(byte[] bytes) throws IOException {
+        CodedInputStream input = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
+        input.enableAliasing(true);
+        MessageLite parsed = (MessageLite) parser.parseFrom(input, ExtensionRegistryLite.getEmptyRegistry());
+        input.checkLastTagWas(0);
+        return parsed;
     }
 
     private static byte[] whole(InputStream message, int decompressedBytes) throws IOException {

@@ -57,6 +57,20 @@ class AliasingMarshallerTest {
     }
 
     @Test
+    void aMessageDoesNotRetainAValueThatALaterOneReplaced() throws IOException {
+        ProduceStreamRequest last = message(1, "t", new byte[16]);
+        byte[] bytes = message(1, "t", new byte[1 << 20])
+                .toByteString()
+                .concat(last.toByteString())
+                .toByteArray();
+
+        ProduceStreamRequest parsed = MARSHALLER.parse(new Received(bytes));
+
+        assertThat(parsed).isEqualTo(last);
+        assertThat(arrayOf(parsed.getProduce().getBatch()).length).isEqualTo(last.getSerializedSize());
+    }
+
+    @Test
     void twoMessagesOfTheSameBytesShareNothing() throws IOException {
         byte[] bytes = message(1, "t", new byte[100]).toByteArray();
 
