@@ -33,7 +33,10 @@ final class FaultInterceptor implements ServerInterceptor {
         };
     }
 
-    /** A call that ignores further messages once it is closed. The client may have sent them before it saw the status. */
+    /**
+     * A call that ignores further messages once it is closed. The client may have sent them before it saw the status. The network
+     * thread may close the call while a shard responds to an earlier request, and gRPC would then throw on the shard.
+     */
     private static final class Guarded<Q, R> extends SimpleForwardingServerCall<Q, R> {
         private volatile boolean closed;
 
@@ -41,9 +44,16 @@ final class FaultInterceptor implements ServerInterceptor {
             super(call);
         }
 
+        @Override
+        public synchronized void sendHeaders(Metadata headers) {
+            if (!closed) {
+                super.sendHeaders(headers);
+            }
+        }
+
         /** Responses are sent from shards, which must not fail because one call did. */
         @Override
-        public void sendMessage(R message) {
+        public synchronized void sendMessage(R message) {
             if (closed) {
                 return;
             }
@@ -60,7 +70,7 @@ final class FaultInterceptor implements ServerInterceptor {
         }
 
         @Override
-        public void close(Status status, Metadata trailers) {
+        public synchronized void close(Status status, Metadata trailers) {
             if (!closed) {
                 closed = true;
                 super.close(status, trailers);
