@@ -152,9 +152,9 @@ final class GroupWire {
                             .setTopic(nameOf(id)))
                     .addPartitions(key.partition());
         }
-        return byTopic.values().stream()
-                .filter(topic -> isVisible(topic.getTopic()))
-                .map(TopicPartitions.Builder::build)
+        return byTopic.entrySet().stream()
+                .filter(topic -> isVisible(topic.getKey()))
+                .map(topic -> topic.getValue().build())
                 .toList();
     }
 
@@ -162,11 +162,17 @@ final class GroupWire {
         return authorizer.allows(context, Permission.TOPIC_DESCRIBE, topic);
     }
 
+    /** A deleted topic is reported without its name, but its ACLs apply until it is purged. */
+    private boolean isVisible(UUID topicId) {
+        TopicImage topic = image.get().topics().get(topicId);
+        return isVisible(topic == null ? "" : topic.name());
+    }
+
     private List<io.tidemark.v1.CommittedOffset> visibleOffsets(Group group) {
         return group.offsets().entrySet().stream()
-                .filter(entry -> entry.getValue().isPosition())
+                .filter(entry -> entry.getValue().isPosition()
+                        && isVisible(entry.getKey().topicId()))
                 .map(entry -> offset(entry.getKey(), entry.getValue()))
-                .filter(offset -> isVisible(offset.getTopic()))
                 .toList();
     }
 

@@ -62,6 +62,29 @@ class GroupWireTest {
     }
 
     @Test
+    void aDeletedTopicStaysHidden() {
+        TopicImage deleted =
+                new TopicImage(SECRET, "secret", topic(SECRET, "secret").partitions(), new TreeMap<>(), 1);
+        ClusterImage image = new ClusterImage(
+                1,
+                "c",
+                TreePMap.empty(),
+                TreePMap.singleton(OPEN, topic(OPEN, "open")).plus(SECRET, deleted),
+                TreePMap.singleton("open", OPEN),
+                TreePMap.empty(),
+                0,
+                FeatureLevel.LATEST);
+        GroupWire later = new GroupWire(
+                () -> image, (context, permission, resource) -> !resource.equals("secret"), RequestContext.LOCAL);
+        FetchOffsetsRequest all = FetchOffsetsRequest.getDefaultInstance();
+
+        assertThat(later.description(reply).build())
+                .isEqualTo(wire.description(reply).build());
+        assertThat(later.offsets(all, reply).build())
+                .isEqualTo(wire.offsets(all, reply).build());
+    }
+
+    @Test
     void deniesTheOffsetOfAHiddenTopicThatIsRequestedByName() {
         FetchOffsetsRequest request = FetchOffsetsRequest.newBuilder()
                 .addTopics(TopicPartitions.newBuilder().setTopic("secret").addPartitions(0))
