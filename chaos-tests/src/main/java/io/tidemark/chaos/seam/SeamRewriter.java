@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.seam;
 
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
@@ -14,7 +15,7 @@ final class SeamRewriter {
     private static final String SEAMS = "io/tidemark/chaos/seam/Seams";
     private static final String OWN = "io/tidemark/chaos/seam/Seam";
     private static final String LOG = "io/tidemark/engine/log/";
-    private static final String WRITER = LOG + "chronicle/SegmentWriter";
+    private static final Set<String> WRITERS = Set.of(LOG + "chronicle/SegmentWriter", LOG + "chronicle/ClosedQueue");
 
     private SeamRewriter() {}
 
@@ -46,7 +47,7 @@ final class SeamRewriter {
                 @Nullable String signature,
                 String @Nullable [] exceptions) {
             MethodVisitor next = super.visitMethod(access, name, descriptor, signature, exceptions);
-            boolean appends = className.equals(WRITER) && name.equals("write");
+            boolean appends = WRITERS.contains(className) && name.equals("write");
             return new Calls(next, appends, className.startsWith(LOG) ? "forceLog" : "force");
         }
     }
