@@ -21,7 +21,7 @@ import java.util.Set;
 
 /** Checks the results that backups and restore drills have recorded, and what restores have left to do. */
 final class BackupCheckup {
-    static final String GROUP_OFFSETS = "__consumer_offsets";
+    static final String GROUP_OFFSETS = ReservedNames.OFFSETS_TOPIC;
     static final Set<String> INTERNAL_TOPICS = Set.of(GROUP_OFFSETS, ReservedNames.TRANSACTION_TOPIC);
 
     /** The limit of {@code BackupStatus.other_locations}. */

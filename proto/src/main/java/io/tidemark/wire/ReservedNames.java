@@ -9,6 +9,9 @@ public final class ReservedNames {
     /** The prefix of the temporary topics of drills. */
     public static final String DRILL_PREFIX = "tidemark-drill-";
 
+    /** The topic of the group coordinators. */
+    public static final String OFFSETS_TOPIC = "__consumer_offsets";
+
     /** The topic of the transaction coordinators. Below feature level 9, a topic of this name is a user's. */
     public static final String TRANSACTION_TOPIC = "__transaction_state";
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.catalog;
 
+import io.tidemark.wire.ReservedNames;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +27,7 @@ public record TopicSettings(
         @Nullable Boolean mirror,
         @Nullable Long truncatedMs) {
     /** The internal topic of committed group offsets, which every backup includes. */
-    public static final String GROUP_OFFSETS = "__consumer_offsets";
+    public static final String GROUP_OFFSETS = ReservedNames.OFFSETS_TOPIC;
 
     public TopicSettings {
         configs = Collections.unmodifiableSortedMap(new TreeMap<>(configs));

@@ -11,6 +11,7 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.wire.ReservedNames;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,7 @@ import java.util.zip.CRC32C;
  */
 public final class OffsetsTopic {
     /** Its name. */
-    public static final String NAME = "__consumer_offsets";
+    public static final String NAME = ReservedNames.OFFSETS_TOPIC;
 
     /** The config that may not be changed: all that keeps committed offsets. */
     public static final String CLEANUP_POLICY = "cleanup.policy";

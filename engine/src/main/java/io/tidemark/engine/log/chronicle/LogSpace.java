@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /** Gives one log disk blocks as far as the {@link Volume} allows for what the log is doing. Thread-safe. */
 final class LogSpace extends ForwardingSpace {
     /** A consumer group cannot read, and a transaction cannot end, without writing to these topics. */
-    private static final Set<String> INTERNAL_TOPICS = Set.of("__consumer_offsets", ReservedNames.TRANSACTION_TOPIC);
+    private static final Set<String> INTERNAL_TOPICS =
+            Set.of(ReservedNames.OFFSETS_TOPIC, ReservedNames.TRANSACTION_TOPIC);
     /** A directory, a mark and a manifest. */
     private static final long NEW_LOG_BYTES = 12 << 10;
 
