@@ -115,6 +115,7 @@ final class TransactionLoad implements AutoCloseable {
 
     private boolean commitOrAbort() {
         try {
+            producer.flush();
             producer.commitTransaction();
             return true;
         } catch (KafkaException e) {
