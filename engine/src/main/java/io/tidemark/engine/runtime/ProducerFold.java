@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * neither write nor read the times, so either version opens the other's snapshots.
  *
  * <p>Version 2 is written only for a log that has had transactions. It appends each producer's {@link ProducerTransaction}
- * and the {@link MarkerIndex}.
+ * and the {@code MarkerIndex}.
  */
 public final class ProducerFold implements LogFold {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerFold.class);

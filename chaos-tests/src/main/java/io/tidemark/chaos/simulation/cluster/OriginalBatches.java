@@ -18,7 +18,7 @@ import java.util.TreeMap;
 
 /**
  * The batches of one partition as they were before any replica compacted them. Through it the replication invariants see
- * logs as if nothing had been compacted; {@link CompactionKeepsLatestValues} checks what compaction has left.
+ * logs as if nothing had been compacted; {@code CompactionKeepsLatestValues} checks what compaction has left.
  */
 public final class OriginalBatches {
     /** By leader epoch and base offset, which together identify a batch. */
