@@ -44,6 +44,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What people get wrong, against a real cluster: one line that says what to do, an exit code, no stack trace, no hang. */
@@ -171,10 +172,6 @@ class BadInputTest {
                 new Case("topic list --bootstrap-server nonsense", 2, "nonsense is invalid: must be HOST:PORT"),
                 new Case("server --config {dir}/nosuch", 2, "nosuch: no such file"),
                 new Case("server --config {dir}/unknown.properties", 2, "unknown config key \"no.such\""),
-                new Case("server --config {dir}/unformatted.properties", 1, "empty"),
-                new Case("server --config {dir}/locked.properties", 1, "is in use by another node; stop that one"),
-                new Case("server --config {dir}/foreign.properties", 1, "correct log.dirs, node.id or cluster.id"),
-                new Case("server --config {dir}/taken.properties", 1, "free it or set listeners"),
                 new Case("format --config {dir}/locked.properties", 1, "is already formatted, for node 1"));
     }
 
@@ -191,6 +188,29 @@ class BadInputTest {
                 .contains(bad.line())
                 .doesNotContain("Exception", "internal error");
         assertThat(ended.exitCode()).isEqualTo(bad.exitCode());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "unformatted | empty",
+                "locked | is in use by another node; stop that one",
+                "foreign | correct log.dirs, node.id or cluster.id",
+                "taken | free it or set listeners"
+            })
+    @Order(1)
+    void aFailedStartLogsItsCauseAndEndsWithOneLineThatSaysWhatToDo(String config, String advice) {
+        Distribution.Ended ended = run("server --config {dir}/" + config + ".properties");
+
+        List<String> lines = ended.err().lines().toList();
+        assertThat(ended.out()).isEmpty();
+        assertThat(lines.get(0)).endsWith("Node 1 failed to start");
+        assertThat(lines.get(lines.size() - 1))
+                .startsWith("error: ")
+                .contains(advice)
+                .doesNotContain("Exception", "internal error");
+        assertThat(ended.exitCode()).isEqualTo(1);
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.metadata.control.TopicConfigs;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 
 /** What a campaign of a thousand seeds must reach for its silence to mean something. */
@@ -140,7 +141,10 @@ final class Coverage {
         }
         for (ReplicaError error : ReplicaError.values()) {
             // What simulated logs hold does not change behind their backs: only a read of real files finds that.
-            if (error != ReplicaError.CORRUPT_BATCH && error != ReplicaError.INVALID_TRANSACTION_STATE) {
+            // No replica raises DUPLICATE_SEQUENCE; the constant remains for compatibility.
+            if (error != ReplicaError.CORRUPT_BATCH
+                    && error != ReplicaError.INVALID_TRANSACTION_STATE
+                    && error != ReplicaError.DUPLICATE_SEQUENCE) {
                 all.add("error " + error);
             }
         }
@@ -148,7 +152,8 @@ final class Coverage {
             all.add("fault " + fault);
         }
         TopicConfigs.keys().forEach(key -> all.add("config " + key.name()));
-        for (Maintenance.Task task : Maintenance.Task.values()) {
+        // Only the plans of SelfRepair have the later tasks.
+        for (Maintenance.Task task : EnumSet.range(Maintenance.Task.UNDELETE, Maintenance.Task.THROTTLED_MOVE)) {
             all.add("maintenance " + task);
         }
         ELECTIONS.forEach(election -> all.add("election: " + election));

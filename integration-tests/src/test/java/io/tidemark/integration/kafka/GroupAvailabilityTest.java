@@ -75,6 +75,7 @@ class GroupAvailabilityTest {
     void aNewCoordinatorServesOffsetsBelowMinIsr() throws Exception {
         requireAllReplicas();
         int leader = partition().leader().id();
+        awaitHighWatermarkOnFollowers();
         cluster.stop(leader);
         assertReadable(7);
 
@@ -106,6 +107,16 @@ class GroupAvailabilityTest {
         admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, OFFSETS), List.of(set)))
                 .all()
                 .get();
+    }
+
+    /** Below the minimum ISR, a new leader cannot establish a high watermark that it has not learned as a follower. */
+    private void awaitHighWatermarkOnFollowers() throws Exception {
+        try (var nodes = io.tidemark.client.admin.Admin.create(cluster.clientConfig())) {
+            await(() -> nodes.describeCluster().getBrokersList().stream()
+                    .map(broker ->
+                            nodes.describeReplicas(broker, List.of(OFFSETS)).getReplicas(0))
+                    .allMatch(replica -> replica.getHighWatermark() == replica.getLogEndOffset()));
+        }
     }
 
     private void assertReadable(long offset) throws Exception {

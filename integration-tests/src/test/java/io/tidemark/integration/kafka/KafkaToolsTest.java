@@ -37,8 +37,8 @@ class KafkaToolsTest {
     @Test
     void topicsAndConfigs() throws Exception {
         tool("TopicCommand", "--create --topic orders --partitions 2 --replication-factor 2");
-        run("kafka.admin.ConfigCommand", "--alter --topic orders --add-config retention.ms=60000", "");
-        assertThat(run("kafka.admin.ConfigCommand", "--describe --topic orders", ""))
+        tool("ConfigCommand", "--alter --topic orders --add-config retention.ms=60000");
+        assertThat(tool("ConfigCommand", "--describe --topic orders"))
                 .contains("DYNAMIC_TOPIC_CONFIG:retention.ms=60000");
         assertThat(tool("TopicCommand", "--describe --topic orders"))
                 .contains("PartitionCount: 2", "retention.ms=60000", "Elr: \tLastKnownElr:");

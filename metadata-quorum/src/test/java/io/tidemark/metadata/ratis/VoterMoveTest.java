@@ -77,8 +77,12 @@ class VoterMoveTest {
             quorum.kill(lost);
             quorum.reformat(lost);
             quorum.start(lost);
-            quorum.awaitController();
+            Await.until(
+                    "the new disk learns of the quorum",
+                    () -> quorum.node(lost).view().founded());
+            Await.until("the other voters replicate", () -> quorum.replicating().size() >= 2);
             assertThat(quorum.replicating()).hasSize(2).doesNotContain(lost);
+            assertThat(quorum.node(lost).image().clusterId()).isNotEqualTo(TestQuorum.CLUSTER);
 
             quorum.add(lost);
 

@@ -51,14 +51,15 @@ class DiskErrorTest {
             EnumSet.of(Operation.OPEN, Operation.READ, Operation.MAP, Operation.SIZE);
     private static final String SEGMENT = " 0-0P.cq0";
     private static final String WRITE_OF_A_SEGMENT = Operation.WRITE + SEGMENT;
-    /** Large batches are written so, and the begin of each segment. */
+    /** Large batches, segment headers and the first append to an idle log bypass the mapping. */
     private static final Set<Step> WRITE_AT_A_POSITION = EnumSet.of(
             Step.APPEND_LARGE,
             Step.APPEND_LARGE_WITHIN_SEGMENT,
             Step.ROLL_WITHOUT_A_WRITE,
             Step.ROLL_AND_CHECKPOINT,
             Step.TRUNCATE,
-            Step.RESTART);
+            Step.RESTART,
+            Step.REST);
 
     /** Nobody knows how much of it was done. */
     private static final Set<String> LEAVES_BYTES = Set.of(WRITE_OF_A_SEGMENT, Operation.WRITE + " mark");
