@@ -84,10 +84,13 @@
     <checkstyle.version>10.26.1</checkstyle.version>
     <lint>-Xlint:all,-processing</lint>
 
-    <!-- The gate; the profile "full" overrides these. Short-lived test JVMs do not repay the optimizing compiler. -->
+    <!--
+      The gate; the profile "full" overrides these. Short-lived test JVMs do not repay the optimizing compiler.
+      Netty tracks every buffer, but takes a stack trace only when it is allocated.
+    -->
     <excludedGroups>full</excludedGroups>
     <test.forks>2</test.forks>
-    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms768m</test.jvm>
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms768m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Dio.netty.leakDetection.targetRecords=0 -Dio.netty.leakDetection.trackClose=false</test.jvm>
     <maven.javadoc.skip>true</maven.javadoc.skip>
 
     <!-- What Chronicle Queue and Netty need of the JVM; the launcher and the jar manifests say the same. -->
@@ -274,7 +277,6 @@
           <java>
             <includes><include>src/*/java/**/*.java</include></includes>
             <palantirJavaFormat><version>${palantir-java-format.version}</version></palantirJavaFormat>
-            <removeUnusedImports/>
             <licenseHeader><content>// SPDX-License-Identifier: Apache-2.0</content></licenseHeader>
           </java>
         </configuration>

@@ -4,10 +4,6 @@
   <parent><groupId>io.tidemark</groupId><artifactId>tidemark</artifactId><version>0.3.0</version></parent>
   <artifactId>tidemark-chaos-tests</artifactId>
   <name>Tidemark: chaos tests</name>
-  <properties>
-    <!-- A cluster of real processes needs both cores. -->
-    <test.forks>1</test.forks>
-  </properties>
   <dependencies>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-cli</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-charts</artifactId></dependency>
@@ -40,12 +36,22 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Tests on real processes check liveness, so nothing may compete with them for the processors. -->
-          <forkCount>1</forkCount>
+          <excludedGroups>exclusive,${excludedGroups}</excludedGroups>
           <systemPropertyVariables>
             <tidemark.home>${maven.multiModuleProjectDirectory}/cli/target/tidemark</tidemark.home>
           </systemPropertyVariables>
         </configuration>
+        <executions>
+          <execution>
+            <!-- These tests check the liveness of real processes, so nothing may compete with them for the processors. -->
+            <id>exclusive</id><goals><goal>test</goal></goals>
+            <configuration>
+              <groups>exclusive</groups>
+              <excludedGroups combine.self="override">${excludedGroups}</excludedGroups>
+              <forkCount>1</forkCount>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
  * little happened, on a machine that was busy with other things, is done again; one that never proves anything is a failure,
  * for nobody would notice a proof that is always passed over. What there is to look at lies below {@link #DIRECTORY}.
  */
+@Tag("exclusive")
 @Timeout(1_200)
 class ChaosSelectionTest {
     private static final Path HOME = Path.of(System.getProperty("tidemark.home"));

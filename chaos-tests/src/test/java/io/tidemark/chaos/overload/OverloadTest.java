@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A small case of every load, on real nodes with the small profile. */
+@Tag("exclusive")
 @Timeout(600)
 class OverloadTest {
     private static final Path HOME = Path.of(System.getProperty("tidemark.home"));
