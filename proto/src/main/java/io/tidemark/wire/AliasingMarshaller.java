@@ -2,6 +2,7 @@
 package io.tidemark.wire;
 
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.ExtensionRegistryLite;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -77,6 +78,13 @@ public final class AliasingMarshaller<M> implements MethodDescriptor.PrototypeMa
                 : stock;
     }
 
+    /** As this marshaller, but without unknown fields, whose objects are many times their serialized size. */
+    AliasingMarshaller<M> withoutUnknownFields() {
+        return getMessagePrototype() instanceof Message type
+                ? new AliasingMarshaller<>(stock, DiscardUnknownFieldsParser.wrap(type.getParserForType()))
+                : this;
+    }
+
     @Override
     public Class<M> getMessageClass() {
         return stock.getMessageClass();
@@ -109,8 +117,7 @@ public final class AliasingMarshaller<M> implements MethodDescriptor.PrototypeMa
                         .asRuntimeException();
             }
             MessageLite parsed = parse(bytes);
-            // Budgets charge the serialized size, which omits values that a later occurrence of their field has
-            // replaced.
+            // Budgets charge the serialized size, which omits discarded fields and replaced values.
             long size = parsed.getSerializedSize();
             boolean isPadded = bytes.length > size + size / 8 + PADDING_MAX_BYTES;
             return getMessageClass().cast(isPadded ? parse(parsed.toByteArray()) : parsed);

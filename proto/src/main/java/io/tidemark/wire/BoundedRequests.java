@@ -13,7 +13,8 @@ import java.io.InputStream;
 
 /**
  * Makes a service parse its requests as {@link AliasingMarshaller} does, within a limit on the objects of one request. gRPC
- * hides a marshaller's exception from the client, so the failure travels to the call's listener as a value.
+ * hides a marshaller's exception from the client, so the failure travels to the call's listener as a value. Unknown fields are
+ * discarded.
  */
 public final class BoundedRequests {
     private BoundedRequests() {}
@@ -30,7 +31,8 @@ public final class BoundedRequests {
             return stock;
         }
         MethodDescriptor<Object, R> bounded = method.toBuilder(
-                        new Parsing(requests, objectBytes, decompressedBytes), method.getResponseMarshaller())
+                        new Parsing(requests.withoutUnknownFields(), objectBytes, decompressedBytes),
+                        method.getResponseMarshaller())
                 .build();
         return ServerMethodDefinition.create(
                 bounded, (call, headers) -> start(stock.getServerCallHandler(), call, headers));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -231,6 +232,25 @@ class ServerLimitsTest extends ListenerFixture {
                 .isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
         assertThatThrownBy(() -> result(gzip.produce(SteppedBroker.write(0, Compression.NONE, 1, 7 << 20))))
                 .hasMessageContaining("INVALID_ARGUMENT: the request decompresses to more than");
+    }
+
+    @Test
+    void aParkedFetchDoesNotKeepUnknownFields() {
+        UnknownFieldSet.Builder unknown = UnknownFieldSet.newBuilder();
+        IntStream.range(3_000, 13_000).forEach(number -> unknown.mergeVarintField(number, 1));
+        var call = start(FetchServiceGrpc.getFetchMethod(), new CompletableFuture<>());
+        call.sendMessage(FetchRequest.newBuilder()
+                .setMaxWaitMs(60_000)
+                .setUnknownFields(unknown.build())
+                .addPartitions(FetchPartition.newBuilder().setTopic("orders").setUnknownFields(unknown.build()))
+                .build());
+        call.halfClose();
+
+        await(() -> memory.open().usedBytes() > 0);
+
+        assertThat(memory.open().usedBytes())
+                .as("the charge for the parsed request")
+                .isLessThan(4_000);
     }
 
     @Test
