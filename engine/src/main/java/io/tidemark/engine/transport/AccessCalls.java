@@ -94,7 +94,10 @@ final class AccessCalls implements ServerInterceptor {
             return new SimpleForwardingServerCallListener<Q>(next.startCall(this, headers)) {
                 @Override
                 public void onMessage(Q request) {
-                    unrecorded.set((Message) request);
+                    // A request that cannot be parsed arrives as an exception.
+                    if (request instanceof Message parsed) {
+                        unrecorded.set(parsed);
+                    }
                     super.onMessage(request);
                 }
 
