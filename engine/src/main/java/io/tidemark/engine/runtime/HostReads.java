@@ -32,7 +32,7 @@ final class HostReads {
     private final TruncationCounter cuts;
     private final LogFaults faults;
     private final PartitionShard shard;
-    private final Executor coldReads;
+    private final QueuedReads coldReads;
     private final Supplier<ProducerFold> folds;
     private final RecentBatches recent = new RecentBatches();
     private long appendedBytes;
@@ -50,7 +50,7 @@ final class HostReads {
         this.cuts = cuts;
         this.faults = faults;
         this.shard = shard;
-        this.coldReads = coldReads;
+        this.coldReads = new QueuedReads(coldReads);
         this.folds = folds;
         this.hotFromOffset = log.logEndOffset();
         this.nextHotFromOffset = hotFromOffset;
@@ -70,6 +70,10 @@ final class HostReads {
             nextHotFromOffset = endOffset;
             appendedBytes = 0;
         }
+    }
+
+    void cancel(Reply reply) {
+        coldReads.cancel(reply);
     }
 
     void onTick() {
@@ -98,7 +102,7 @@ final class HostReads {
         reply.beforeRead(log);
         if (isCold(effect)) {
             int cutsBefore = cuts.count();
-            coldReads.execute(() -> readCold(effect, reply, index, cutsBefore));
+            coldReads.submit(reply, () -> readCold(effect, reply, index, cutsBefore));
         } else {
             serveHere(effect, reply, index);
         }
@@ -207,7 +211,7 @@ final class HostReads {
     /** Responds with the producer state below the follower's reset offset, which a log thread has to read. */
     void answerOutOfRange(Effect.AnswerOutOfRange effect, ReadReply reply) {
         int cutsBefore = cuts.count();
-        coldReads.execute(() -> foldForRestart(effect, reply, cutsBefore));
+        coldReads.submit(reply, () -> foldForRestart(effect, reply, cutsBefore));
     }
 
     private void foldForRestart(Effect.AnswerOutOfRange effect, ReadReply reply, int cutsBefore) {
@@ -234,7 +238,7 @@ final class HostReads {
 
     /** Looks up the timestamp and responds, both on a log thread. */
     void lookUp(Effect.LookUpTime effect, OffsetReply reply) {
-        coldReads.execute(() -> lookUpNow(effect, reply));
+        coldReads.submit(reply, () -> lookUpNow(effect, reply));
     }
 
     private void lookUpNow(Effect.LookUpTime effect, OffsetReply reply) {

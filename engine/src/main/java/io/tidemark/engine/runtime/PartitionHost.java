@@ -138,6 +138,7 @@ public final class PartitionHost extends HostEffects {
 
     /** Cancels a request whose caller has gone. Its reply is not used again. */
     public void cancel(Reply reply) {
+        log.reads().cancel(reply);
         Long token = replies.forget(reply);
         if (token != null && offlineReason == null) {
             replica.onCancelled(token);
