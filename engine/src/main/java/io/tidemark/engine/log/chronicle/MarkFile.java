@@ -19,6 +19,7 @@ final class MarkFile implements Closeable {
     private static final int SLOT_BYTES = 512;
 
     private final Path path;
+    private final RunningFsyncs fsyncs = new RunningFsyncs();
     private @Nullable FileChannel channel;
     private @Nullable LogMark newest;
     private long sequence;
@@ -60,7 +61,7 @@ final class MarkFile implements Closeable {
         }
     }
 
-    private FileChannel channel() throws IOException {
+    private synchronized FileChannel channel() throws IOException {
         if (closed) {
             throw new ClosedChannelException();
         }
@@ -99,29 +100,24 @@ final class MarkFile implements Closeable {
     }
 
     void force() throws IOException {
-        FileChannel target;
-        synchronized (this) {
-            target = channel();
+        while (true) {
+            FileChannel target = channel();
+            try {
+                fsyncs.force(target, true);
+                return;
+            } catch (ClosedChannelException e) {
+                if (Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                // The channel was closed meanwhile; a new one fsyncs the same file.
+            }
         }
-        try {
-            target.force(true);
-        } catch (ClosedChannelException e) {
-            // The channel was closed meanwhile; a new one fsyncs the same file.
-            forceAgain(e);
-        }
-    }
-
-    private synchronized void forceAgain(ClosedChannelException first) throws IOException {
-        if (closed || Thread.currentThread().isInterrupted()) {
-            throw first;
-        }
-        channel().force(true);
     }
 
     /** Closes the file until it is next needed. */
     synchronized void rest() throws IOException {
         if (channel != null) {
-            channel.close();
+            fsyncs.closeWhenDone(channel);
             channel = null;
         }
     }
@@ -130,5 +126,6 @@ final class MarkFile implements Closeable {
     public synchronized void close() throws IOException {
         closed = true;
         rest();
+        fsyncs.closeUnused();
     }
 }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class SegmentFile {
     private final Path path;
     private final int generation;
+    private final RunningFsyncs fsyncs = new RunningFsyncs();
     private @Nullable FileChannel channel;
     private volatile boolean nameForced;
     private boolean retired;
@@ -82,7 +83,7 @@ final class SegmentFile {
                 return;
             }
             try {
-                target.force(first);
+                fsyncs.force(target, first);
                 break;
             } catch (ClosedChannelException e) {
                 if (e instanceof ClosedByInterruptException) {
@@ -138,7 +139,7 @@ final class SegmentFile {
     /** Closes the channel until it is needed again: sealed segments hold no file descriptor. */
     synchronized void release() throws IOException {
         if (channel != null) {
-            channel.close();
+            fsyncs.closeWhenDone(channel);
             channel = null;
         }
     }
@@ -146,5 +147,6 @@ final class SegmentFile {
     synchronized void retire() throws IOException {
         retired = true;
         release();
+        fsyncs.closeUnused();
     }
 }
