@@ -27,6 +27,9 @@ final class CombiningThread {
     private volatile long sleepsUntilMs = AWAKE;
     private volatile boolean stopping;
 
+    /** Set after a slow iteration. A network thread has one task queued for each input, and would otherwise run them all. */
+    private volatile boolean hasBacklog;
+
     CombiningThread(String name, Rounds rounds, Helpers helpers, Clock clock, FatalListener fatal) {
         this.rounds = rounds;
         this.helpers = helpers;
@@ -60,13 +63,19 @@ final class CombiningThread {
     private void run() {
         while (!stopping) {
             if (!work()) {
+                hasBacklog = false;
                 sleep();
             }
         }
     }
 
     private void help() {
-        work();
+        if (!hasBacklog) {
+            long startMs = clock.monotonicMs();
+            if (work() && !rounds.isIdle() && clock.monotonicMs() - startMs >= PartitionShard.ROUND_MS) {
+                hasBacklog = true;
+            }
+        }
         if (!rounds.isIdle() || nextTickMs < sleepsUntilMs) {
             LockSupport.unpark(thread);
         }

@@ -11,6 +11,12 @@ import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.TopicState;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -28,6 +34,9 @@ final class Housekeeping {
     private static final long REMOVED_MS = 10_000;
     private static final long SPACE_MS = 2_000;
 
+    /** Each log may start a segment, and replication waits in the same queue of the shard. */
+    private static final int LOGS_PER_TURN = 16;
+
     private final ScheduledExecutorService thread;
     private final ExecutorService cleaner;
     private final PartitionDirectory directory;
@@ -35,6 +44,10 @@ final class Housekeeping {
     private final TopicSettings settings;
     private final Supplier<ClusterImage> image;
     private final Clock clock;
+    private final Set<Pass> unfinished = ConcurrentHashMap.newKeySet();
+
+    /** A retention pass over one shard, which queues the turns after the first itself. */
+    private record Pass(PartitionShard shard, boolean compacts) {}
 
     Housekeeping(
             EngineThreads threads,
@@ -89,9 +102,32 @@ final class Housekeeping {
     }
 
     private void retain(boolean compacts) {
+        Map<Pass, List<PartitionKey>> passes = new LinkedHashMap<>();
+        for (PartitionKey key : directory.assigned()) {
+            passes.computeIfAbsent(new Pass(directory.shardFor(key), compacts), pass -> new ArrayList<>())
+                    .add(key);
+        }
+        passes.forEach((pass, keys) -> {
+            if (unfinished.add(pass)) {
+                queueTurn(pass, keys);
+            }
+        });
+    }
+
+    private void queueTurn(Pass pass, List<PartitionKey> left) {
+        int count = Math.min(LOGS_PER_TURN, left.size());
+        guarded(() -> queueRetention(left.subList(0, count), pass.compacts()));
+        if (count < left.size() && !thread.isShutdown()) {
+            pass.shard().handBack(() -> queueTurn(pass, left.subList(count, left.size())));
+        } else {
+            unfinished.remove(pass);
+        }
+    }
+
+    private void queueRetention(List<PartitionKey> keys, boolean compacts) {
         ClusterImage current = image.get();
         long wallMs = clock.wallMs();
-        for (PartitionKey key : directory.assigned()) {
+        for (PartitionKey key : keys) {
             TopicImage topic = current.topics().get(key.topicId());
             if (topic != null) {
                 RetentionPolicy policy = mayExpire(topic, key) ? settings.retention(topic) : KEEP_ALL;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 class CombiningThreadTest {
     private static final long FAR_MS = 3_600_000;
 
-    private final Clock clock = Clock.system();
+    private Clock clock = Clock.system();
     private final List<String> faults = new ArrayList<>();
     private final ManualRounds rounds = new ManualRounds();
     private final LinkedBlockingQueue<Runnable> helps = new LinkedBlockingQueue<>();
@@ -89,6 +89,33 @@ class CombiningThreadTest {
             assertThat(workers.take()).isEqualTo(Thread.currentThread());
         }
         assertThat(workers.take().getName()).isEqualTo("rounds");
+    }
+
+    @Test
+    void aNetworkThreadLeavesTheBacklogAfterOneSlowIteration() throws InterruptedException {
+        ManualClock manual = new ManualClock();
+        manual.advance(clock.monotonicMs());
+        clock = manual;
+        restart(helps::add);
+        Runnable help = awaitHelp();
+        LinkedBlockingQueue<Thread> workers = new LinkedBlockingQueue<>();
+        int inputs = 10 * ManualRounds.MOST;
+        for (int i = 0; i < inputs; i++) {
+            rounds.waiting.add(() -> {
+                manual.advance(PartitionShard.ROUND_MS);
+                workers.add(Thread.currentThread());
+            });
+        }
+
+        for (int i = 0; i < inputs; i++) {
+            help.run();
+        }
+
+        int runHere = 0;
+        for (int i = 0; i < inputs; i++) {
+            runHere += workers.take().equals(Thread.currentThread()) ? 1 : 0;
+        }
+        assertThat(runHere).isLessThanOrEqualTo(ManualRounds.MOST);
     }
 
     @Test

@@ -29,6 +29,7 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
+import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.BatchBuilder;
@@ -37,7 +38,9 @@ import io.tidemark.v1.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -45,6 +48,8 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -185,6 +190,10 @@ class PartitionDirectoryTest {
     }
 
     private boolean produce(int acks) {
+        return produce(KEY, acks);
+    }
+
+    private boolean produce(PartitionKey key, int acks) {
         ProduceReply reply = new ProduceReply() {
             @Override
             public void completed(Effect.CompleteProduce result) {
@@ -198,9 +207,9 @@ class PartitionDirectoryTest {
         };
         ByteBuffer batch = batch(0, 0);
         return directory
-                .shardFor(KEY)
+                .shardFor(key)
                 .submit(
-                        KEY,
+                        key,
                         reply,
                         (host, nowMs) -> host.produce(
                                 reply,
@@ -275,13 +284,7 @@ class PartitionDirectoryTest {
         TopicImage topic =
                 TestCluster.topic(TestCluster.partition(1, 0, 0, List.of(1))).withConfigs(compacted);
         follow(TestCluster.image(5, topic));
-        Housekeeping housekeeping = new Housekeeping(
-                EngineThreads.own(null, 2),
-                directory,
-                HighWatermarkHints.load(folder.resolve("high-watermarks")),
-                new TopicSettings(new TopicDefaults(1 << 20, 60_000, -1, -1, 1 << 20), () -> metadata.image),
-                () -> metadata.image,
-                clock);
+        Housekeeping housekeeping = housekeeping(folder);
         housekeeping.retain();
 
         housekeeping.stop();
@@ -289,6 +292,58 @@ class PartitionDirectoryTest {
         housekeeping.stopCompaction();
 
         assertThat(snapshot().offline()).isNull();
+    }
+
+    private Housekeeping housekeeping(Path folder) {
+        return new Housekeeping(
+                EngineThreads.own(null, 2),
+                directory,
+                HighWatermarkHints.load(folder.resolve("high-watermarks")),
+                new TopicSettings(new TopicDefaults(1 << 20, 60_000, -1, -1, 1 << 20), () -> metadata.image),
+                () -> metadata.image,
+                clock);
+    }
+
+    @Test
+    void replicationDoesNotWaitForAWholeRetentionPass(@TempDir Path folder) throws Exception {
+        PartitionImage[] partitions = new PartitionImage[200];
+        Arrays.fill(partitions, TestCluster.partition(1, 0, 0, List.of(1)));
+        follow(TestCluster.image(
+                5, TestCluster.topic(partitions).withConfigs(new TreeMap<>(Map.of("retention.ms", "1")))));
+        PartitionShard shard = directory.shardFor(KEY);
+        for (PartitionHost host : shard.hosts()) {
+            produce(host.key(), 1);
+            run();
+        }
+        LongSupplier expired = () -> shard.hosts().stream()
+                .filter(host -> host.state().logStartOffset() > 0)
+                .count();
+        Housekeeping housekeeping = housekeeping(folder);
+        clock.advance(Duration.ofDays(36_500).toMillis());
+        AtomicLong expiredBefore = new AtomicLong();
+
+        housekeeping.retain();
+        housekeeping.retain();
+        shard.handBack(() -> expiredBefore.set(expired.getAsLong()));
+        run();
+        housekeeping.stop();
+        housekeeping.stopCompaction();
+
+        assertThat(expiredBefore).hasValue(16);
+        assertThat(expired.getAsLong()).isEqualTo(shard.hosts().size()).isGreaterThan(32);
+    }
+
+    @Test
+    void slowInputsEndARoundEarly() {
+        PartitionShard shard = directory.shardFor(KEY);
+        for (int i = 0; i < 100; i++) {
+            shard.handBack(() -> clock.advance(10));
+        }
+
+        shard.runOnce();
+
+        assertThat(clock.monotonicMs()).isEqualTo(PartitionShard.ROUND_MS);
+        assertThat(shard.isIdle()).isFalse();
     }
 
     @Test
