@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.benchmarks.peer;
 
+import io.tidemark.benchmarks.load.LoadConsumer;
 import io.tidemark.benchmarks.load.LoadProducer;
 import io.tidemark.benchmarks.load.LogSystem;
 import io.tidemark.benchmarks.load.ProducerSettings;
@@ -26,13 +27,15 @@ import picocli.CommandLine.Option;
         name = "many-partitions",
         showDefaultValues = true,
         description =
-                "Create many partitions, write a record to each, and kill a node. Exits with 1 if a write fails, or if"
-                        + " the load alone makes Tidemark demote a broker or hand over the controller.")
+                "Create many partitions, write a record to each, and kill a node. Exits with 1 if a write fails or is lost, or if"
+                        + " the load alone makes Tidemark fence or demote a broker or hand over the controller.")
 public final class ManyPartitions implements Callable<Integer> {
     private static final int PARTITIONS_PER_TOPIC = 100;
+    private static final int WRITES_PER_PARTITION = 3;
     private static final Duration LIMIT = Duration.ofMinutes(10);
     private static final byte[] VALUE = new byte[100];
-    private static final Pattern FALSE_ALARM = Pattern.compile("is demoted: |is handing over the leadership");
+    private static final Pattern FALSE_ALARM =
+            Pattern.compile("is demoted: |is fenced, |is handing over the leadership");
 
     @Option(names = "--systems", split = ",", description = "Systems, which run one after the other.")
     private List<String> systems = List.of("tidemark-kafka", "kafka");
@@ -64,6 +67,9 @@ public final class ManyPartitions implements Callable<Integer> {
             try (LogSystem system = Systems.open(name, new SystemOptions(work.toAbsolutePath(), "1g", profiles))) {
                 measure(system);
                 measureKill(system);
+                if (failedWrites.get() == 0) {
+                    readAll(system);
+                }
                 alarms.addAll(falseAlarms(system));
             }
         }
@@ -113,6 +119,19 @@ public final class ManyPartitions implements Callable<Integer> {
                 }
             }
             producer.flush();
+        }
+    }
+
+    private void readAll(LogSystem system) throws InterruptedException {
+        int expected = WRITES_PER_PARTITION * PARTITIONS_PER_TOPIC;
+        for (TopicSpec topic : topics()) {
+            AtomicInteger seen = new AtomicInteger();
+            try (LoadConsumer consumer = system.consumer(topic, LogSystem.StartAt.BEGINNING)) {
+                Waiting.until("a read of " + expected + " records of " + topic.name(), LIMIT, () -> {
+                    consumer.poll(Duration.ofSeconds(1), value -> seen.incrementAndGet());
+                    return seen.get() == expected;
+                });
+            }
         }
     }
 
