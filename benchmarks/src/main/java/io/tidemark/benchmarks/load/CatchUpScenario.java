@@ -23,7 +23,9 @@ final class CatchUpScenario implements Scenario {
     /** The number of passes over warm data, so that a small topic gives as good a sample as a large one. */
     private static final int WARM_PASSES = 3;
 
-    private static final String WARM_UP_TOPIC = "restarted";
+    /** Tidemark unmaps the pages that were read when a log is appended to, at most once a second. */
+    private static final long UNMAP_INTERVAL_MS = 1_100;
+
     private static final Duration POLL = Duration.ofMillis(200);
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final Path DROP_CACHES = Path.of("/proc/sys/vm/drop_caches");
@@ -41,10 +43,9 @@ final class CatchUpScenario implements Scenario {
         return name;
     }
 
-    /** A cold read follows a restart, which discards the compiled code. */
     @Override
     public Timing timing() {
-        return isCold ? new Timing(55, false, 15) : Timing.shortTurns(45);
+        return Timing.shortTurns(isCold ? 55 : 45);
     }
 
     @Override
@@ -61,16 +62,18 @@ final class CatchUpScenario implements Scenario {
         try {
             long count = times.catchUpMb() * 1_000_000 / VALUE_BYTES;
             preload(system, topic, count);
+            warmUp(system, topic, count, times.warmUp());
             if (isCold) {
-                dropCaches(system, count, times.warmUp());
-            } else {
-                warmUp(system, topic, count, times.warmUp());
+                dropCaches(system, topic);
             }
             List<Pass> passes = new ArrayList<>();
             while (passes.size() < (isCold ? 1 : WARM_PASSES)) {
                 passes.add(pass(system, topic, count));
             }
             double gb = sum(passes, pass -> pass.to.records() - pass.from.records()) * VALUE_BYTES / 1e9;
+            if (isCold) {
+                outcome.metrics().put("diskReadPercent", requireCold(sum(passes, Pass::diskReadGb), gb));
+            }
             outcome.metrics().put("mbPerSecond", gb * 1e3 / sum(passes, pass -> pass.to.secondsSince(pass.from)));
             outcome.metrics()
                     .put("nodeCpuSecondsPerGb", sum(passes, pass -> pass.cpuSeconds(ThroughputSample::nodes)) / gb);
@@ -80,9 +83,6 @@ final class CatchUpScenario implements Scenario {
             return outcome;
         } finally {
             system.deleteTopic(name);
-            if (isCold) {
-                system.deleteTopic(WARM_UP_TOPIC);
-            }
         }
     }
 
@@ -90,6 +90,20 @@ final class CatchUpScenario implements Scenario {
         double cpuSeconds(Function<ThroughputSample, ResourceUse> of) {
             return of.apply(to).cpuSeconds() - of.apply(from).cpuSeconds();
         }
+
+        double diskReadGb() {
+            return (to.nodes().diskReadBytes() - from.nodes().diskReadBytes()) / 1e9;
+        }
+    }
+
+    /** Returns the nodes' disk reads in percent of the consumed bytes. Read-ahead moves a few percent out of the timed part. */
+    static double requireCold(double diskReadGb, double consumedGb) {
+        double percent = 100 * diskReadGb / consumedGb;
+        if (percent < 80) {
+            throw new IllegalStateException("the read was not cold: only " + Math.round(percent)
+                    + " % came from disk; put the nodes' data on a block device");
+        }
+        return percent;
     }
 
     private static Pass pass(LogSystem system, TopicSpec topic, long count) throws IOException {
@@ -125,17 +139,12 @@ final class CatchUpScenario implements Scenario {
         }
     }
 
-    /**
-     * Mapped files stay in the page cache, so the processes stop first. Another topic then warms them up, because only
-     * the data should be cold.
-     */
-    private static void dropCaches(LogSystem system, long count, Duration warmUp)
-            throws IOException, InterruptedException {
-        system.restart();
-        TopicSpec other = new TopicSpec(WARM_UP_TOPIC, PARTITION_COUNT, false);
-        system.createTopic(other, RunTimes.LIMIT);
-        preload(system, other, count);
-        warmUp(system, other, count, warmUp);
+    /** Mapped pages stay in the page cache. A restart would unmap them too, but the read would then measure the JIT. */
+    private static void dropCaches(LogSystem system, TopicSpec topic) throws IOException, InterruptedException {
+        Thread.sleep(UNMAP_INTERVAL_MS);
+        try (LoadProducer producer = system.producer(PRELOAD)) {
+            ClosedLoop.writeToEachPartition(producer, topic, new Values(VALUE_BYTES).shared());
+        }
         new ProcessBuilder("sync").start().waitFor();
         Files.writeString(DROP_CACHES, "1");
     }

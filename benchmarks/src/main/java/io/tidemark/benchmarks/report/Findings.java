@@ -63,7 +63,7 @@ record Findings(String title, List<String> lines) {
             // Just after the start, it is mostly the JIT compilers'.
             return !row.scenario().equals("idle-memory");
         }
-        return !row.metric().matches("turn.*|.*Count|.*(Max|P90)Micros|recordsPerSecond|anonymousMb");
+        return !row.metric().matches("turn.*|.*Count|.*(Max|P90)Micros|recordsPerSecond|anonymousMb|diskReadPercent");
     }
 
     /** Above 1 if Tidemark is better. Rates are better when higher, and everything else is a cost. */

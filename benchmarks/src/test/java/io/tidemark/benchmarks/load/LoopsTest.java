@@ -83,9 +83,9 @@ class LoopsTest {
     void residentMemoryIsReadFromTheSystemsAccount() {
         List<String> status = List.of("Name:\tjava", "VmRSS:\t  123456 kB", "RssAnon:\t     456 kB");
 
-        assertThat(ResourceUse.kib(status, "VmRSS:")).isEqualTo(123_456);
-        assertThat(ResourceUse.kib(status, "RssAnon:")).isEqualTo(456);
-        assertThat(ResourceUse.kib(status, "Absent:")).isZero();
+        assertThat(ResourceUse.number(status, "VmRSS:")).isEqualTo(123_456);
+        assertThat(ResourceUse.number(status, "RssAnon:")).isEqualTo(456);
+        assertThat(ResourceUse.number(status, "Absent:")).isZero();
     }
 
     /** Acknowledges, or refuses, at once. */

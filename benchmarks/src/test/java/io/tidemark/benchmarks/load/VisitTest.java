@@ -94,6 +94,12 @@ class VisitTest {
     }
 
     @Test
+    void aColdReadFailsIfThePageCacheServedIt() {
+        assertThat(CatchUpScenario.requireCold(0.5, 0.5)).isEqualTo(100);
+        assertThatThrownBy(() -> CatchUpScenario.requireCold(0.25, 0.5)).hasMessageContaining("only 50 %");
+    }
+
+    @Test
     void nodesThatUseNoCpuHaveSettled() throws Exception {
         assertThat(new IdleScenario().run(new IdleSystem(), AT_ONCE).metrics()).containsEntry("cpuPercent", 0.0);
     }
