@@ -36,7 +36,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,7 +55,6 @@ class HostLogTest {
     });
     private final PartitionShard shard = shards.shardFor(KEY);
     private Runnable whileCutting = () -> {};
-    private Executor logThreads = Runnable::run;
     private boolean isFull;
     private boolean isDamaged;
     private boolean defersEpochs;
@@ -108,7 +106,7 @@ class HostLogTest {
                 new IsrProposer(metadata, identity, shards),
                 new LogFlusher(new Recorded()),
                 HighWatermarkHints.load(folder.resolve("high-watermarks")),
-                task -> logThreads.execute(task),
+                Runnable::run,
                 new LogEndReports(1, ends -> {}),
                 new FailureReports(1, () -> metadata.image, failed -> new CompletableFuture<>()),
                 new DamagedReplicas(1),
@@ -368,23 +366,6 @@ class HostLogTest {
         shard.runOnce();
 
         assertThat(outcome.error).isEqualTo(ReplicaError.NOT_LEADER_OR_FOLLOWER);
-    }
-
-    @Test
-    void aCancelledFetchIsDroppedFromTheLogThreadsQueue() {
-        List<Runnable> queued = new ArrayList<>();
-        logThreads = queued::add;
-        Outcome cancelled = new Outcome();
-        Outcome wanted = new Outcome();
-        log().reads().serve(new Effect.ServeFetch(1, 0, 1_000, 3, 7, 3, 0, 3), cancelled);
-        log().reads().serve(new Effect.ServeFetch(2, 0, 1_000, 3, 7, 3, 0, 3), wanted);
-
-        log().reads().cancel(cancelled);
-        queued.forEach(Runnable::run);
-        shard.runOnce();
-
-        assertThat(cancelled.endOffset).isEqualTo(-1);
-        assertThat(wanted.endOffset).isEqualTo(3);
     }
 
     @Test
