@@ -129,8 +129,11 @@ public final class ManyPartitions implements Callable<Integer> {
             try (LoadConsumer consumer = system.consumer(topic, LogSystem.StartAt.BEGINNING)) {
                 Waiting.until("a read of " + expected + " records of " + topic.name(), LIMIT, () -> {
                     consumer.poll(Duration.ofSeconds(1), value -> seen.incrementAndGet());
-                    return seen.get() == expected;
+                    return seen.get() >= expected;
                 });
+            }
+            if (seen.get() > expected) {
+                throw new IllegalStateException(topic.name() + " has duplicates: " + seen + " records");
             }
         }
     }
