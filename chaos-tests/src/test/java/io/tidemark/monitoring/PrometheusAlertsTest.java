@@ -242,17 +242,16 @@ class PrometheusAlertsTest {
                     .boxed()
                     .collect(
                             Collectors.toMap(partition -> new TopicPartition("orders", partition), partition -> start));
-            NodePlan coordinator = cluster.plan(cluster.coordinator());
             try (GroupAdmin groups = GroupAdmin.create(cluster.config())) {
-                for (int group = 0;
-                        group % 10 != 0 || offsetPool(coordinator, "used") < 0.81 * offsetPool(coordinator, "capacity");
-                        group++) {
+                for (int group = 0; group % 10 != 0 || offsetPool("used") < 0.81 * offsetPool("capacity"); group++) {
                     groups.alterGroupOffsets("team \"é\\" + group, offsets);
                 }
             }
         }
 
-        private static double offsetPool(NodePlan node, String value) {
+        /** The coordinator can move meanwhile, for example back to its preferred broker after the rolling restart. */
+        private double offsetPool(String value) {
+            NodePlan node = cluster.plan(cluster.coordinator());
             return NodePages.metric(node, "tidemark_memory_pool_" + value + "_bytes{pool=\"group_offsets\"}")
                     .orElseThrow();
         }
