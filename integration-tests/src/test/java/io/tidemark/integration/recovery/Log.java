@@ -34,6 +34,17 @@ record Log(List<Entry> entries, long committed, boolean ownCommit, boolean mayBe
                         && !other.entries.get(offset).isRemovable(timeMs));
     }
 
+    /** This log, with the entries of a later state at the offsets where those may have been removed by a time. */
+    Log withRemovalsOf(Log later, long timeMs) {
+        List<Entry> merged = IntStream.range(0, end())
+                .mapToObj(offset ->
+                        offset < later.end() && later.entries.get(offset).isRemovable(timeMs)
+                                ? later.entries.get(offset)
+                                : entries.get(offset))
+                .toList();
+        return new Log(merged, committed, ownCommit, mayBeCopy);
+    }
+
     IntStream lacks(Log other) {
         return lacks(other, System.currentTimeMillis());
     }

@@ -23,6 +23,16 @@ class ReadingTest {
     }
 
     @Test
+    void aTrimOfAnotherHistoryExcusesOnlyItsOffsetsAndOnlyFromThen() {
+        Log held = new Log(log, -1, false);
+        Log other = new Log(List.of(entry("x", "1"), entry("x", "2")), -1, false);
+        other.entries().get(0).allowRemoval(100);
+
+        assertThat(other.lacks(held.withRemovalsOf(other, 100), 100)).containsExactly(1, 2, 3);
+        assertThat(other.lacks(held.withRemovalsOf(other, 99), 99)).containsExactly(0, 1, 2, 3);
+    }
+
+    @Test
     void aRecordMayBeMissingOnlyAfterItsRemoval() {
         log.get(0).allowRemoval(100);
         assertThat(reading(1, 2, 1).mismatch(log, 100, false)).isEmpty();

@@ -121,7 +121,11 @@ final class RestoreCheck {
                 .flatMapToInt(state -> state.log(partition).lacks(log, 0))
                 .min()
                 .orElse(log.end());
-        return new Log(log.entries().subList(0, common), -1, false);
+        Log kept = new Log(log.entries().subList(0, common), -1, false);
+        // A mirror follows a trim by offset, even if a rollback has put other records at those offsets in its source.
+        return world.rolledBack && held.listing().isMirror() && states.size() > 1
+                ? kept.withRemovalsOf(states.get(1).log(partition), plan.timeMs())
+                : kept;
     }
 
     /** It has what the partition held then, and nothing that was written later. */
