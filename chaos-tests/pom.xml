@@ -55,4 +55,16 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>full</id>
+      <dependencies>
+        <!-- Only orders the build: the long integration tests would starve the real processes of this module. -->
+        <dependency>
+          <groupId>io.tidemark</groupId><artifactId>tidemark-integration-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
