@@ -159,6 +159,10 @@ final class TransactionSteps {
         if (version >= 3 && dice.oneIn(2)) {
             Epoch sent = client.tag("resumes", epoch(dice, producer));
             request.setProducerId(sent.id).setProducerEpoch((short) sent.epoch);
+            if (!producer.isVersion2) {
+                // Its transactions do not raise the epoch, so any of them has used the current one.
+                client.tag("version-1", sent);
+            }
         }
         boolean isVersion2 = dice.oneIn(2);
         tagState(producer);
