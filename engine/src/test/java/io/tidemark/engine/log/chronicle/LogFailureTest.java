@@ -235,12 +235,12 @@ class LogFailureTest {
         };
         log.trimTo(end);
         assertThat(failedTwice.await(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(segment(0)).exists();
         faults = (operation, file) -> {
             if (operation == Operation.DELETE && file.endsWith(segment(0).getFileName())) {
                 deleted.countDown();
             }
         };
-        assertThat(segment(0)).exists();
         assertThatThrownBy(() -> fill(1000)).isInstanceOf(DiskFullException.class);
         assertThat(deleted.await(20, TimeUnit.SECONDS)).isTrue();
     }
