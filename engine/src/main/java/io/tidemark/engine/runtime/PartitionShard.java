@@ -59,6 +59,7 @@ public final class PartitionShard implements Rounds {
     private long recentBytes;
     private final StepCounter progress = new StepCounter(this::isIdle);
     private long nextTickMs;
+    private boolean isBehind;
     private volatile @Nullable CombiningThread thread;
     private volatile TransactionGrants grants = TransactionGrants.NONE;
 
@@ -114,6 +115,11 @@ public final class PartitionShard implements Rounds {
     /** Runs the action once when the current round ends, however often it is asked for. Owner only. */
     public void atRoundEnd(Runnable action) {
         roundEnd.add(action);
+    }
+
+    /** Whether a round has run out of time since the mailbox was last empty. Owner only. */
+    boolean isBehind() {
+        return isBehind;
     }
 
     TransactionGrants grants() {
@@ -290,11 +296,13 @@ public final class PartitionShard implements Rounds {
                 request.run(clock.monotonicMs());
             }
             if (inner == null && request == null) {
+                isBehind = false;
                 break;
             }
             progress.step();
             worked = true;
             if (!isIdle() && clock.monotonicMs() >= endMs) {
+                isBehind = true;
                 break;
             }
         }

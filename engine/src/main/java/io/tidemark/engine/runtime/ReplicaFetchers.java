@@ -3,6 +3,7 @@ package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,11 +13,14 @@ import java.util.function.Supplier;
 public final class ReplicaFetchers implements Runnable {
     private final Map<Integer, ReplicaFetcher> byLeader = new ConcurrentHashMap<>();
     private final Map<PartitionKey, Integer> leaders = new ConcurrentHashMap<>();
+    private final Map<PartitionKey, Effect.SendFetch> deferred = new ConcurrentHashMap<>();
+    private final int brokerId;
     private final Parts parts;
     private final AddedReplicasThrottle throttle;
 
     /** Without a stream; streams open with the first fetch. */
     public ReplicaFetchers(int brokerId, Parts parts) {
+        this.brokerId = brokerId;
         this.parts = parts;
         this.throttle = new AddedReplicasThrottle(brokerId, parts.image());
     }
@@ -31,7 +35,32 @@ public final class ReplicaFetchers implements Runnable {
      */
     public record Parts(ReplicaFetchSender sender, Supplier<ClusterImage> image, Shards shards, Clock clock) {}
 
+    /**
+     * Queues a fetch. That of a replica outside the ISR first waits for its shard's backlog: it could make the replica a
+     * member, and then the leader, while the shard cannot serve it. Call this on the partition's shard.
+     */
     void fetch(PartitionKey key, Effect.SendFetch fetch) {
+        PartitionShard shard = parts.shards().shardFor(key);
+        if (!shard.isBehind() || isInSync(key)) {
+            deferred.remove(key);
+            add(key, fetch);
+            return;
+        }
+        deferred.put(key, fetch);
+        shard.handBack(() -> {
+            if (deferred.remove(key, fetch)) {
+                add(key, fetch);
+                shard.atRoundEnd(this);
+            }
+        });
+    }
+
+    private boolean isInSync(PartitionKey key) {
+        PartitionImage partition = parts.image().get().partition(key);
+        return partition != null && partition.isr().contains(brokerId);
+    }
+
+    private void add(PartitionKey key, Effect.SendFetch fetch) {
         Integer before = leaders.put(key, fetch.leader());
         if (before != null && before != fetch.leader()) {
             fetcher(before).drop(key);
@@ -40,6 +69,7 @@ public final class ReplicaFetchers implements Runnable {
     }
 
     void drop(PartitionKey key) {
+        deferred.remove(key);
         Integer leader = leaders.remove(key);
         if (leader != null) {
             fetcher(leader).drop(key);
@@ -53,6 +83,7 @@ public final class ReplicaFetchers implements Runnable {
 
     /** Ends every stream. */
     public void close() {
+        deferred.clear();
         byLeader.values().forEach(ReplicaFetcher::close);
     }
 

@@ -78,6 +78,72 @@ class ReplicaFetchersTest {
         }
     }
 
+    @Test
+    void onlyAReplicaOutsideTheIsrWaitsForTheBacklogOfItsShard() {
+        PartitionShard shard = shardWithOneSlowTaskLeft();
+
+        fetch(ADDED);
+        fetch(IN_SYNC);
+        shard.runOnce();
+        assertThat(sent()).containsExactly(IN_SYNC);
+
+        shard.runOnce();
+        assertThat(sent()).containsExactly(ADDED);
+        fetch(ADDED);
+        assertThat(sent()).containsExactly(ADDED);
+    }
+
+    @Test
+    void aDeferredFetchDoesNotWaitForLaterWork() {
+        PartitionShard shard = shardWithOneSlowTaskLeft();
+        fetch(ADDED);
+        queueSlowTasks(shard, 5);
+
+        shard.runOnce();
+        shard.runOnce();
+
+        assertThat(sent()).containsExactly(ADDED);
+    }
+
+    @Test
+    void aDeferredFetchIsNotSentOnceItsPartitionStopsFetching() {
+        PartitionShard shard = shardWithOneSlowTaskLeft();
+        fetch(ADDED);
+        fetchers.drop(ADDED);
+
+        shard.runOnce();
+        shard.runOnce();
+
+        assertThat(sent()).isEmpty();
+    }
+
+    @Test
+    void aDeferredFetchDoesNotReplaceALaterOne() {
+        PartitionShard shard = shardWithOneSlowTaskLeft();
+        fetch(ADDED);
+        image = image(1_000, List.of(2, 1));
+        fetch(ADDED);
+
+        shard.runOnce();
+        shard.runOnce();
+
+        assertThat(sender.lastFetch().fetch().fetchId()).isEqualTo(fetchId);
+        assertThat(sent()).containsExactly(ADDED);
+    }
+
+    private PartitionShard shardWithOneSlowTaskLeft() {
+        PartitionShard shard = shards.shardFor(ADDED);
+        queueSlowTasks(shard, 2);
+        shard.runOnce();
+        return shard;
+    }
+
+    private void queueSlowTasks(PartitionShard shard, int count) {
+        for (int task = 0; task < count; task++) {
+            shard.handBack(() -> clock.advance(PartitionShard.ROUND_MS));
+        }
+    }
+
     private void fetchABatch() {
         fetch(ADDED);
         assertThat(sent()).containsExactly(ADDED);
