@@ -14,6 +14,9 @@ public final class ReplicaFetchers implements Runnable {
     private final Map<Integer, ReplicaFetcher> byLeader = new ConcurrentHashMap<>();
     private final Map<PartitionKey, Integer> leaders = new ConcurrentHashMap<>();
     private final Map<PartitionKey, Effect.SendFetch> deferred = new ConcurrentHashMap<>();
+    /** The offset of each first fetch, until a later one differs. */
+    private final Map<PartitionKey, Long> firstOffsets = new ConcurrentHashMap<>();
+
     private final int brokerId;
     private final Parts parts;
     private final AddedReplicasThrottle throttle;
@@ -36,12 +39,14 @@ public final class ReplicaFetchers implements Runnable {
     public record Parts(ReplicaFetchSender sender, Supplier<ClusterImage> image, Shards shards, Clock clock) {}
 
     /**
-     * Queues a fetch. That of a replica outside the ISR first waits for its shard's backlog: it could make the replica a
-     * member, and then the leader, while the shard cannot serve it. Call this on the partition's shard.
+     * Queues a fetch. Call this on the partition's shard.
+     *
+     * <p>A replica outside the ISR reports its first progress only after its shard's backlog. It could otherwise join, and
+     * then lead, while the shard cannot serve it. Later fetches are not deferred: the high watermark may wait for them.
      */
     void fetch(PartitionKey key, Effect.SendFetch fetch) {
         PartitionShard shard = parts.shards().shardFor(key);
-        if (!shard.isBehind() || isInSync(key)) {
+        if (!takeFirstProgress(key, fetch) || !shard.isBehind() || isInSync(key)) {
             deferred.remove(key);
             add(key, fetch);
             return;
@@ -53,6 +58,14 @@ public final class ReplicaFetchers implements Runnable {
                 shard.atRoundEnd(this);
             }
         });
+    }
+
+    private boolean takeFirstProgress(PartitionKey key, Effect.SendFetch fetch) {
+        if (!leaders.containsKey(key)) {
+            firstOffsets.put(key, fetch.fetchOffset());
+        }
+        Long first = firstOffsets.get(key);
+        return first != null && first != fetch.fetchOffset() && firstOffsets.remove(key, first);
     }
 
     private boolean isInSync(PartitionKey key) {
@@ -69,6 +82,7 @@ public final class ReplicaFetchers implements Runnable {
     }
 
     void drop(PartitionKey key) {
+        firstOffsets.remove(key);
         deferred.remove(key);
         Integer leader = leaders.remove(key);
         if (leader != null) {

@@ -31,6 +31,7 @@ class ReplicaFetchersTest {
     private final ReplicaFetchers fetchers =
             new ReplicaFetchers(1, new ReplicaFetchers.Parts(sender, () -> image, shards, clock));
     private long fetchId;
+    private long offset;
 
     @Test
     void aReplicaThatIsAddedIsHeldBackUntilWhatItTookIsPaidFor() {
@@ -89,18 +90,28 @@ class ReplicaFetchersTest {
 
         shard.runOnce();
         assertThat(sent()).containsExactly(ADDED);
-        fetch(ADDED);
-        assertThat(sent()).containsExactly(ADDED);
     }
 
     @Test
-    void aDeferredFetchDoesNotWaitForLaterWork() {
+    void aReplicaWaitsOnlyOnceForAShardThatStaysBehind() {
         PartitionShard shard = shardWithOneSlowTaskLeft();
         fetch(ADDED);
         queueSlowTasks(shard, 5);
 
         shard.runOnce();
         shard.runOnce();
+        assertThat(sent()).containsExactly(ADDED);
+
+        offset++;
+        fetch(ADDED);
+        assertThat(sent()).containsExactly(ADDED);
+    }
+
+    @Test
+    void noFetchIsDeferredOnceTheShardHasCaughtUp() {
+        shardWithOneSlowTaskLeft().runOnce();
+
+        fetch(ADDED);
 
         assertThat(sent()).containsExactly(ADDED);
     }
@@ -121,7 +132,6 @@ class ReplicaFetchersTest {
     void aDeferredFetchDoesNotReplaceALaterOne() {
         PartitionShard shard = shardWithOneSlowTaskLeft();
         fetch(ADDED);
-        image = image(1_000, List.of(2, 1));
         fetch(ADDED);
 
         shard.runOnce();
@@ -135,6 +145,10 @@ class ReplicaFetchersTest {
         PartitionShard shard = shards.shardFor(ADDED);
         queueSlowTasks(shard, 2);
         shard.runOnce();
+        fetch(ADDED);
+        fetch(IN_SYNC);
+        assertThat(sent()).containsExactly(ADDED, IN_SYNC);
+        offset++;
         return shard;
     }
 
@@ -151,7 +165,7 @@ class ReplicaFetchersTest {
     }
 
     private void fetch(PartitionKey key) {
-        fetchers.fetch(key, new Effect.SendFetch(++fetchId, 2, 4, 0, 0, OptionalInt.empty(), 0, 0, false, false));
+        fetchers.fetch(key, new Effect.SendFetch(++fetchId, 2, 4, offset, 0, OptionalInt.empty(), 0, 0, false, false));
         fetchers.run();
     }
 
