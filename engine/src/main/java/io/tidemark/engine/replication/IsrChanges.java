@@ -18,7 +18,7 @@ final class IsrChanges {
     /** Proposes that a follower joins after its fetch, if it qualifies. Its lag time is not checked here. */
     void onFollowerFetch(ReplicaProgress progress, long nowMs, Effects out) {
         if (mayPropose(nowMs) && mayJoin(progress)) {
-            proposeJoin(List.of(progress.replica), nowMs, out);
+            proposeJoin(List.of(progress), nowMs, out);
         }
     }
 
@@ -63,10 +63,10 @@ final class IsrChanges {
     }
 
     private void considerMembers(long nowMs, Effects out) {
-        List<Integer> joining = new ArrayList<>();
+        List<ReplicaProgress> joining = new ArrayList<>();
         for (ReplicaProgress progress : leadership.followers.all()) {
             if (mayJoin(progress) && isCaughtUp(progress, nowMs)) {
-                joining.add(progress.replica);
+                joining.add(progress);
             }
         }
         if (!joining.isEmpty()) {
@@ -116,17 +116,20 @@ final class IsrChanges {
             return true;
         }
         ReplicaProgress progress = leadership.followers.of(replica);
-        return progress != null && isCaughtUp(progress, nowMs);
+        return progress != null
+                && (isCaughtUp(progress, nowMs) || progress.hasJustJoined(leadership.config.lagMaxMs(), nowMs));
     }
 
     private boolean isCaughtUp(ReplicaProgress progress, long nowMs) {
         return progress.isCaughtUp(leadership.log, leadership.config.lagMaxMs(), nowMs);
     }
 
-    private void proposeJoin(List<Integer> joining, long nowMs, Effects out) {
+    private void proposeJoin(List<ReplicaProgress> joining, long nowMs, Effects out) {
+        joining.forEach(progress -> progress.onJoinProposed(nowMs));
+        List<Integer> added = joining.stream().map(progress -> progress.replica).toList();
         List<Integer> members = new ArrayList<>(leadership.isr.committed());
-        members.addAll(joining);
-        propose(members, List.copyOf(joining), nowMs, out);
+        members.addAll(added);
+        propose(members, added, nowMs, out);
     }
 
     private void propose(List<Integer> members, List<Integer> added, long nowMs, Effects out) {

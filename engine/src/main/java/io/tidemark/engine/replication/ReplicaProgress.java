@@ -20,6 +20,7 @@ final class ReplicaProgress {
     private long sampledMs = NEVER;
     private long sampledLeaderEnd;
     private long lastCaughtUpMs = NEVER;
+    private long joinedMs = NEVER;
     private long arrivalFloorMs;
     private boolean alarmed;
 
@@ -43,6 +44,16 @@ final class ReplicaProgress {
         logStartOffset = UNKNOWN;
         sampledMs = NEVER;
         lastCaughtUpMs = NEVER;
+        joinedMs = NEVER;
+    }
+
+    void onJoinProposed(long nowMs) {
+        joinedMs = nowMs;
+    }
+
+    /** A follower joins at the high watermark, which can be far behind the log end, so it gets the lag time to catch up. */
+    boolean hasJustJoined(long lagMaxMs, long nowMs) {
+        return joinedMs != NEVER && nowMs - joinedMs <= lagMaxMs;
     }
 
     void onFetch(FetchInput.Follower fetch, ReplicaLog log, long nowMs) {
