@@ -79,6 +79,11 @@ final class IsrChanges {
                 staying.add(replica);
             }
         }
+        if (staying.size() < leadership.assignment().minIsr()) {
+            staying = leadership.isr.committed().stream()
+                    .filter(replica -> isInSync(replica, nowMs) || hasJustJoined(replica, nowMs))
+                    .toList();
+        }
         if (staying.size() < leadership.isr.committed().size()) {
             propose(staying, List.of(), nowMs, out);
         }
@@ -116,8 +121,12 @@ final class IsrChanges {
             return true;
         }
         ReplicaProgress progress = leadership.followers.of(replica);
-        return progress != null
-                && (isCaughtUp(progress, nowMs) || progress.hasJustJoined(leadership.config.lagMaxMs(), nowMs));
+        return progress != null && isCaughtUp(progress, nowMs);
+    }
+
+    private boolean hasJustJoined(int replica, long nowMs) {
+        ReplicaProgress progress = leadership.followers.of(replica);
+        return progress != null && progress.hasJustJoined(leadership.config.lagMaxMs(), nowMs);
     }
 
     private boolean isCaughtUp(ReplicaProgress progress, long nowMs) {

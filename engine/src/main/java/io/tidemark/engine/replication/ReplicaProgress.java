@@ -51,7 +51,7 @@ final class ReplicaProgress {
         joinedMs = nowMs;
     }
 
-    /** A follower joins at the high watermark, which can be far behind the log end, so it gets the lag time to catch up. */
+    /** Whether the leader proposed it as a member within the lag time (R38). */
     boolean hasJustJoined(long lagMaxMs, long nowMs) {
         return joinedMs != NEVER && nowMs - joinedMs <= lagMaxMs;
     }
