@@ -25,6 +25,7 @@ import java.util.Map;
 /** The gRPC side of {@link Requests}. */
 final class GrpcRequests {
     static final Request LARGE_WRITE = write(Request.largeBatch());
+    static final Request LARGE_COMMIT = commit(0);
 
     private GrpcRequests() {}
 

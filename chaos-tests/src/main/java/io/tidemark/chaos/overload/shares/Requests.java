@@ -16,7 +16,7 @@ enum Requests {
     LARGE_WRITES(n -> GrpcRequests.LARGE_WRITE, n -> KafkaRequests.LARGE_WRITE),
     LARGE_READS(n -> GrpcRequests.largeRead(), n -> KafkaRequests.largeRead()),
     DENIED_LOOKUPS(GrpcRequests::deniedLookup, KafkaRequests::deniedLookup),
-    COMMITS(n -> GrpcRequests.commit(0), n -> KafkaRequests.commit(0)),
+    COMMITS(n -> GrpcRequests.LARGE_COMMIT, n -> KafkaRequests.commit(0)),
     NEW_GROUPS(GrpcRequests::commit, KafkaRequests::commit),
     JOINS(GrpcRequests::join, KafkaRequests::join),
     NEW_PRODUCERS(GrpcRequests::newProducer, KafkaRequests::newProducer),
