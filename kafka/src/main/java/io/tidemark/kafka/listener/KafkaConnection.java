@@ -17,6 +17,7 @@ import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.transport.connection.ConnectionShares;
 import io.tidemark.engine.transport.connection.Progress;
+import io.tidemark.engine.transport.connection.ReadTurn;
 import io.tidemark.kafka.KafkaProtocol;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaCall;
@@ -94,6 +95,11 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private int idleChecks;
     private boolean advancing;
     private boolean inputEnded;
+    private boolean suspended;
+
+    /** Whether reading was suspended at any time since the last check, so that slow input may not be the peer's fault. */
+    private boolean delayed;
+
     private boolean closed;
 
     KafkaConnection(
@@ -169,7 +175,16 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
                 || (event instanceof SslCloseCompletionEvent end && end.isSuccess())) {
             inputEnded = true;
             advance();
+        } else if (event instanceof ReadTurn turn) {
+            suspended = turn == ReadTurn.SUSPENDED;
+            delayed = true;
+            updateReading();
         }
+    }
+
+    /** Reading continues during a long poll, to notice a peer that leaves. */
+    private void updateReading() {
+        channel.config().setAutoRead(!suspended && !frames.hasBacklog() && !isInputShutdown());
     }
 
     @Override
@@ -236,8 +251,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
                 // A producer with acks=0 closes without waiting, so its last requests are still carried out.
                 channel.close();
             }
-            // Reading continues during a long poll, to notice a peer that leaves.
-            channel.config().setAutoRead(!frames.hasBacklog() && !isInputShutdown());
+            updateReading();
         } catch (RuntimeException | LinkageError | OutOfMemoryError failed) {
             fail(failed);
         } finally {
@@ -376,7 +390,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         if (awaitedBytes > 0) {
             advance();
         }
-        boolean receiveContended = frames.isContended();
+        boolean receiveContended = frames.isContended() && !delayed;
+        delayed = suspended;
         idleChecks = responses.isEmpty() ? idleChecks + 1 : 0;
         if (receiving.isStalled(
                 frames.awaitsPeer() || awaitedBytes > 0,

@@ -24,6 +24,7 @@ import io.tidemark.engine.memory.PooledBytes;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.request.RejectedRequestException;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.transport.connection.ReadTurn;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaCall;
 import java.nio.ByteBuffer;
@@ -301,6 +302,35 @@ class KafkaConnectionTest {
         assertThat(stalled.isOpen()).isFalse();
         send(waiting, Arrays.copyOfRange(large, 100, large.length));
         assertThat(started).hasSize(1);
+    }
+
+    @Test
+    void aConnectionThatWaitsForItsTurnIsNotReadAndKeepsContendedMemory() {
+        byte[] large = produce(1, 900_000);
+        EmbeddedChannel channel = send(connect(), Arrays.copyOf(large, 100));
+        send(connect(), Arrays.copyOf(large, 100));
+        channel.pipeline().fireUserEventTriggered(ReadTurn.SUSPENDED);
+        send(channel, Arrays.copyOfRange(large, 100, 200));
+        passSeconds(10);
+        assertThat(channel.config().isAutoRead()).isFalse();
+
+        channel.pipeline().fireUserEventTriggered(ReadTurn.RESUMED);
+        assertThat(channel.config().isAutoRead()).isTrue();
+        send(channel, Arrays.copyOfRange(large, 200, large.length));
+        assertThat(started).hasSize(1);
+    }
+
+    @Test
+    void turnsNeitherEndAWaitForMemoryNorHideAStallForever() {
+        byte[] beginning = Arrays.copyOf(produce(1, 900_000), 100);
+        EmbeddedChannel stalled = send(connect(), beginning);
+        EmbeddedChannel waiting = send(connect(), beginning);
+        waiting.pipeline().fireUserEventTriggered(ReadTurn.SUSPENDED).fireUserEventTriggered(ReadTurn.RESUMED);
+        assertThat(waiting.config().isAutoRead()).isFalse();
+
+        stalled.pipeline().fireUserEventTriggered(ReadTurn.SUSPENDED);
+        passSeconds(32);
+        assertThat(stalled.isOpen()).isFalse();
     }
 
     @Test

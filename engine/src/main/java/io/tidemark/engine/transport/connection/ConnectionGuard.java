@@ -87,6 +87,10 @@ final class ConnectionGuard extends ChannelDuplexHandler {
     private boolean turnExpired;
     private boolean turnOver;
     private boolean settlePlanned;
+    private boolean suspended;
+
+    /** Whether reading was suspended at any time since the last check, so that slow input may not be the peer's fault. */
+    private boolean delayed;
 
     private ConnectionGuard(
             ChannelHandlerContext http2Context, ConnectionKind kind, NodeMemory memory, int maxMessageBytes) {
@@ -177,7 +181,18 @@ final class ConnectionGuard extends ChannelDuplexHandler {
     }
 
     private boolean isPaused() {
-        return budget.isPaused() || (allowance != null && allowance.isHolding());
+        return suspended || budget.isPaused() || (allowance != null && allowance.isHolding());
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ReadTurn turn) {
+            suspended = turn == ReadTurn.SUSPENDED;
+            delayed = true;
+            channel.config().setAutoRead(!isPaused());
+        } else {
+            ctx.fireUserEventTriggered(event);
+        }
     }
 
     private long unsentBytes() {
@@ -315,8 +330,10 @@ final class ConnectionGuard extends ChannelDuplexHandler {
         }
         dropAnswered();
         turnExpired = !budget.isPaused() && !receiving.isEmpty();
-        int receivePatience = budget.isContended() ? CONTENDED_CHECKS : PATIENT_CHECKS;
+        int receivePatience = budget.isContended() && !delayed ? CONTENDED_CHECKS : PATIENT_CHECKS;
         int sendPatience = sendPool != null && sendPool.isExhausted() ? CONTENDED_CHECKS : PATIENT_CHECKS;
+        int windowPatience = delayed ? PATIENT_CHECKS : sendPatience;
+        delayed = suspended;
         long unsentBytes = unsentBytes();
         if (socket.isStalled(unsentBytes > 0, writtenBytes - unsentBytes, sendPatience)
                 || frame.isStalled(isInLargeFrame() && !budget.isPaused(), readBytes, receivePatience)) {
@@ -331,7 +348,7 @@ final class ConnectionGuard extends ChannelDuplexHandler {
         if (!budget.isPaused() && !streams.isEmpty()) {
             for (StreamMeter meter : List.copyOf(streams.values())) {
                 if (meter.isRequestStalled(receivePatience)
-                        || meter.isResponseStalled(channel.isWritable(), sendPatience)) {
+                        || meter.isResponseStalled(channel.isWritable(), windowPatience)) {
                     reset(meter, Http2Error.ENHANCE_YOUR_CALM, "it has stalled");
                 }
             }

@@ -89,6 +89,7 @@ public final class ConnectionShares {
             if (users.size() < limit && connection.isOpen()) {
                 users.put(connection, user);
                 connection.attr(USER).set(authorizer.shareOf(caller));
+                ReadMeter.install(connection);
                 byUser.computeIfAbsent(user, first -> new ArrayDeque<>()).add(connection);
             }
         }

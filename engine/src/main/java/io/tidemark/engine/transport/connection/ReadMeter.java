@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.transport.connection;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.concurrent.EventExecutor;
+import io.tidemark.security.FairShare;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/** Charges a connection's reads, including decryption, to its thread's {@link ReadRounds}, and fires the {@link ReadTurn} events. */
+final class ReadMeter extends ChannelInboundHandlerAdapter {
+    private static final ThreadLocal<ReadRounds> ROUNDS =
+            ThreadLocal.withInitial(() -> new ReadRounds(System.nanoTime()));
+
+    private boolean suspended;
+
+    /** Meters the connection from now on, if its user has a share. */
+    static void install(Channel connection) {
+        if (!ConnectionShares.userOf(connection).equals(FairShare.EXEMPT)
+                && connection.pipeline().get(ReadMeter.class) == null) {
+            connection.pipeline().addFirst(new ReadMeter());
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+        long startNanos = System.nanoTime();
+        ctx.fireChannelRead(bytes);
+        long readNanos = System.nanoTime() - startNanos;
+        String user = ConnectionShares.userOf(ctx.channel());
+        if (user.equals(FairShare.EXEMPT)) {
+            return;
+        }
+        ReadRounds rounds = ROUNDS.get();
+        if (rounds.isIdle()) {
+            planNext(rounds, ctx.executor());
+        }
+        if (rounds.charge(user, this, readNanos) && !suspended) {
+            suspended = true;
+            rounds.await(user, readNanos, () -> resume(ctx));
+            ctx.fireUserEventTriggered(ReadTurn.SUSPENDED);
+        }
+    }
+
+    private void resume(ChannelHandlerContext ctx) {
+        suspended = false;
+        if (ctx.channel().isActive()) {
+            ctx.fireUserEventTriggered(ReadTurn.RESUMED);
+        }
+    }
+
+    /** Netty polls the sockets before it runs a task that another task has scheduled, but not before one passed to execute(). */
+    private static void planNext(ReadRounds rounds, EventExecutor thread) {
+        Future<?> unused = thread.schedule(
+                () -> {
+                    List<Runnable> resumed = rounds.next(System.nanoTime());
+                    if (!rounds.isIdle()) {
+                        planNext(rounds, thread);
+                    }
+                    resumed.forEach(Runnable::run);
+                },
+                0,
+                TimeUnit.NANOSECONDS);
+    }
+}
