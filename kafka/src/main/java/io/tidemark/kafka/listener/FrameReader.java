@@ -135,6 +135,8 @@ final class FrameReader {
         boolean held = reserved.tryHold(sizeBytes());
         if (!held && !claimed) {
             reserved.await(sizeBytes(), granted);
+            // An overdraft is granted at once. Waiting for the callback would allow only one request for each poll.
+            held = reserved.bytes() >= sizeBytes();
         }
         claimed = true;
         return held;
