@@ -19,7 +19,12 @@ import java.util.Set;
  * pause while a connection waits, so a single user can still have the whole thread. Not thread-safe.
  */
 final class ReadRounds {
-    static final long QUANTUM_MIN_NANOS = 2_000_000;
+    static final long QUANTUM_MIN_NANOS = 500_000;
+
+    /** Applies once only one user has read for {@link #SOLE_AFTER_NANOS}. Longer rounds replicate in larger batches. */
+    static final long SOLE_QUANTUM_NANOS = 20_000_000;
+
+    static final long SOLE_AFTER_NANOS = 1_000_000_000;
 
     /** A user with at most so many busy connections never waits: Netty's own turns are fair enough for it. */
     static final int FEW_CONNECTIONS = 4;
@@ -39,6 +44,8 @@ final class ReadRounds {
     private long quantumNanos = QUANTUM_MIN_NANOS;
     private long startNanos;
     private long chargedNanos;
+    private String lastUser = "";
+    private long userChangedNanos;
 
     private record Waiter(long readNanos, Runnable resume) {}
 
@@ -54,6 +61,10 @@ final class ReadRounds {
     /** Charges a read, and returns whether the connection has to wait. */
     boolean charge(String user, Object connection, long readNanos) {
         Account account = accountOf(user);
+        if (!user.equals(lastUser)) {
+            lastUser = user;
+            userChangedNanos = startNanos;
+        }
         chargedNanos += readNanos;
         account.spentNanos += readNanos;
         if (account.busy.size() <= FEW_CONNECTIONS) {
@@ -70,7 +81,8 @@ final class ReadRounds {
     /** Starts the next round, and returns the callbacks of the connections that may read in it. */
     List<Runnable> next(long nowNanos) {
         long unchargedNanos = nowNanos - startNanos - chargedNanos;
-        quantumNanos = Math.min(QUANTUM_MAX_NANOS, Math.max(QUANTUM_MIN_NANOS, unchargedNanos / UNCHARGED_DIVISOR));
+        long leastNanos = nowNanos - userChangedNanos < SOLE_AFTER_NANOS ? QUANTUM_MIN_NANOS : SOLE_QUANTUM_NANOS;
+        quantumNanos = Math.min(QUANTUM_MAX_NANOS, Math.max(leastNanos, unchargedNanos / UNCHARGED_DIVISOR));
         startNanos = nowNanos;
         chargedNanos = 0;
         accounts.values().removeIf(account -> account.waiting.isEmpty());

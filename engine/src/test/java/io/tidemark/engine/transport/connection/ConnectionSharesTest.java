@@ -4,6 +4,8 @@ package io.tidemark.engine.transport.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.request.AuditLog;
@@ -19,6 +21,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class ConnectionSharesTest {
     private static final int LIMIT = 20;
@@ -60,6 +63,32 @@ class ConnectionSharesTest {
             }
         }
         return admitted;
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void busyConnectionsOfAUserAreSuspendedAndResumeWithoutFurtherInput() {
+        List<Channel> connections = connect("greedy", 10);
+        List<Object> events = new ArrayList<>();
+        connections.forEach(connection -> connection.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext ctx, Object ignored) {}
+
+            @Override
+            public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+                events.add(event);
+            }
+        }));
+        while (events.size() < connections.size()) {
+            connections.forEach(connection -> connection.pipeline().fireChannelRead("request"));
+        }
+        assertThat(events).hasSize(10).containsOnly(ReadTurn.SUSPENDED);
+
+        events.clear();
+        while (events.size() < connections.size()) {
+            connections.forEach(connection -> ((EmbeddedChannel) connection).runPendingTasks());
+        }
+        assertThat(events).hasSize(10).containsOnly(ReadTurn.RESUMED);
     }
 
     @Test

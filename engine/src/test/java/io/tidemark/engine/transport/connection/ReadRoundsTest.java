@@ -59,6 +59,16 @@ class ReadRoundsTest {
     }
 
     @Test
+    void aSoleUserHasLongTurnsUntilAnotherReads() {
+        rounds.charge("a", 0, ReadRounds.SOLE_AFTER_NANOS);
+        rounds.next(ReadRounds.SOLE_AFTER_NANOS);
+        assertThat(waitsAmongMany("a", ReadRounds.SOLE_QUANTUM_NANOS)).isFalse();
+        rounds.charge("b", 0, 0);
+        rounds.next(ReadRounds.SOLE_AFTER_NANOS + ReadRounds.SOLE_QUANTUM_NANOS);
+        assertThat(waitsAmongMany("a", QUANTUM_MIN_NANOS + 1)).isTrue();
+    }
+
+    @Test
     void aUserGetsTheSameTimeHoweverManyConnectionsItHas() {
         await("many", 500, QUANTUM_MIN_NANOS);
         await("few", 3, QUANTUM_MIN_NANOS / 2);
