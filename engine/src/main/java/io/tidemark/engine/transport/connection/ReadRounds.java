@@ -26,7 +26,7 @@ final class ReadRounds {
 
     static final long SOLE_AFTER_NANOS = 1_000_000_000;
 
-    /** A user with at most so many busy connections never waits: Netty's own turns are fair enough for it. */
+    /** A user with at most so many busy connections does not start to wait: Netty's own turns are fair enough. */
     static final int FEW_CONNECTIONS = 4;
 
     /** An overrun is forgiven after so many rounds, so that every waiting connection resumes. */
@@ -35,7 +35,7 @@ final class ReadRounds {
     private static final long QUANTUM_MAX_NANOS = 100_000_000;
 
     /**
-     * The quantum grows to this fraction of a round's other work, which would otherwise crowd out the users. A write causes about
+     * The quantum grows to this fraction of a round's uncharged time, so that other work cannot crowd out users. A write causes about
      * twice its reading time in such work, so a larger fraction would make each round longer than the last.
      */
     private static final int UNCHARGED_DIVISOR = 4;

@@ -6,7 +6,7 @@ package io.tidemark.engine.transport.connection;
  * the protocol may switch reading on and off, since it also pauses for memory.
  */
 public enum ReadTurn {
-    /** Stop reading. Until {@link #RESUMED}, a lack of input does not mean that the peer has stalled. */
+    /** Stop reading. The peer is not at fault for the delay, so only the long stall timeout applies. */
     SUSPENDED,
     /** Reading may continue. */
     RESUMED
