@@ -372,6 +372,15 @@ final class QuorumDivision {
         }
     }
 
+    /** Keeps a close that has begun from deadlocking. Does not block. */
+    void watchClose() {
+        try {
+            CloseDeadlockBreaker.watch(division());
+        } catch (IOException | IllegalStateException e) {
+            LOG.trace("The Raft division is not available", e);
+        }
+    }
+
     void close() throws IOException {
         RaftServer server = attached;
         if (server != null) {

@@ -432,7 +432,10 @@ public final class QuorumNode implements AutoCloseable {
             }
             if (told == null) {
                 onFatal("the metadata state machine closed unexpectedly", null);
-            } else if (!told.closing.get()) {
+                return;
+            }
+            told.division.watchClose();
+            if (!told.closing.get()) {
                 told.reentry.onClosed();
             }
         }

@@ -10,14 +10,15 @@
  *       ImageSnapshots} stores snapshots.
  *   <li>Active controller: {@code ControllerLoop}, {@code Proposals} and {@code ProcessProbe}.
  *   <li>Bootstrap: {@code QuorumFounding}, {@code QuorumBootstrap} and {@code QuorumOriginFile}.
- *   <li>Membership: {@code QuorumMembership}, {@code VoterDiscovery} and {@code VoterReentry}.
+ *   <li>Membership: {@code QuorumMembership}, {@code VoterDiscovery}, {@code VoterReentry} and {@code
+ *       CloseDeadlockBreaker}.
  *   <li>Failover: {@code LeaderWatch}, {@code StepDownTimer} and {@code GrayHandover}.
  *   <li>Transport: {@code RaftTransport}, {@code RaftHandshake} and {@code RecipientCheck}.
  * </ul>
  *
  * <p>Ratis' own threads replicate and apply the log. Each node also runs the threads {@code controller}, {@code
- * leader-watch} and {@code quorum-discovery}, suffixed with its id. Bootstrap, reentry, handover, probes and the close
- * watchdog use short-lived threads.
+ * leader-watch} and {@code quorum-discovery}, suffixed with its id. Bootstrap, reentry, handover, probes and closing
+ * use short-lived threads.
  */
 @NullMarked
 package io.tidemark.metadata.ratis;

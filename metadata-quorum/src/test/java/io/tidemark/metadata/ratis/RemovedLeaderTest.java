@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.metadata.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.metadata.command.ClusterCommand.AllocateProducerIds;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A leader that removed itself stays open for one election timeout, and requests can still reach it. */
+@Timeout(value = 120, unit = TimeUnit.SECONDS)
+class RemovedLeaderTest {
+    @Test
+    void reopensAfterALateWrite(@TempDir Path root) throws Exception {
+        try (TestQuorum quorum = TestQuorum.started(root)) {
+            int removed = removeLeader(quorum);
+            QuorumDivision division = quorum.node(removed).division();
+
+            Future<?> call = start(() -> division.submit(new byte[0], division.nextCallId()));
+
+            assertRejoins(quorum, removed, call);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void reopensAfterALateLeadershipTransfer(@TempDir Path root) throws Exception {
+        try (TestQuorum quorum = TestQuorum.started(root)) {
+            int removed = removeLeader(quorum);
+            QuorumDivision division = quorum.node(removed).division();
+
+            Future<?> call = start(() -> division.transferLeadership(
+                    QuorumIdentity.peerId(division.voters().get(0)), 1000));
+
+            assertRejoins(quorum, removed, call);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void shutsDownGracefullyRightAfterTheRemoval(@TempDir Path root) throws Exception {
+        try (TestQuorum quorum = TestQuorum.started(root)) {
+            QuorumNode node = quorum.node(removeLeader(quorum));
+
+            Future<?> stop = start(() -> {
+                node.close();
+                return null;
+            });
+
+            Await.until("the node has stopped", stop::isDone);
+            assertThat(quorum.fatal()).isEmpty();
+        }
+    }
+
+    private static int removeLeader(TestQuorum quorum) {
+        int leader = quorum.awaitController();
+        QuorumMembershipTest.change(quorum, controller -> controller.removeVoter(leader, 20_000));
+        return leader;
+    }
+
+    private static Future<?> start(Callable<Future<?>> call) {
+        FutureTask<?> task = new FutureTask<>(call);
+        Thread thread = new Thread(task, "late-request");
+        thread.setDaemon(true);
+        thread.start();
+        return task;
+    }
+
+    private static void assertRejoins(TestQuorum quorum, int removed, Future<?> call) {
+        Await.until("the call returns", () -> call.isDone() || !quorum.fatal().isEmpty());
+        assertThat(quorum.fatal()).isEmpty();
+        quorum.add(removed);
+        quorum.awaitEqualImages(QuorumNodeTest.submit(quorum.client(), new AllocateProducerIds(1))
+                .index());
+        assertThat(quorum.fatal()).isEmpty();
+    }
+}
