@@ -17,7 +17,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +26,10 @@ final class QuorumMembership implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumMembership.class);
     private static final long DESCRIBE_MS = 3000;
     private static final long REPLACE_MS = 30_000;
+    /** Ratis rejects writes during a transfer, so a failing one must end soon. */
+    private static final long RESIGN_MS = 2000;
+
+    private static final long POLL_MS = 25;
 
     private final QuorumDivision division;
     private final Supplier<QuorumView> view;
@@ -122,10 +125,53 @@ final class QuorumMembership implements AutoCloseable {
         if (now.voters().size() == 1) {
             return refused("node " + nodeId + " is the only voter; add another first");
         }
+        if (nodeId == now.self().nodeId()) {
+            return resign(nodeId, timeoutMs);
+        }
         return change(
                 now.voters(),
                 now.voters().stream().filter(voter -> voter.nodeId() != nodeId).toList(),
                 timeoutMs);
+    }
+
+    /**
+     * Hands over to a replicating voter and responds with {@code NOT_CONTROLLER}, so that the successor removes this node.
+     * A Ratis leader that removes itself blocks all callers for an election timeout, and deadlocks if it is sending a
+     * snapshot.
+     */
+    private CompletionStage<CommandAnswer> resign(int selfId, long timeoutMs) {
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        return replication.run().thenCompose(states -> {
+            QuorumMember successor = states.stream()
+                    .filter(state -> state.getReplicating() && state.getNodeId() != selfId)
+                    .findFirst()
+                    .map(state -> view.get().voter(state.getNodeId()))
+                    .orElse(null);
+            if (successor == null) {
+                return CompletableFuture.completedFuture(failed(
+                        ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE,
+                        "node " + selfId
+                                + " leads the quorum and no other voter can take over; start the other voters first"));
+            }
+            return transfer(successor.nodeId(), Math.min(timeoutMs, RESIGN_MS))
+                    .thenCompose(answer -> answer.isOk()
+                            ? awaitController(successor, deadlineNanos)
+                            : CompletableFuture.completedFuture(answer));
+        });
+    }
+
+    /** A new leader becomes the active controller only after it has applied the log. */
+    private CompletionStage<CommandAnswer> awaitController(QuorumMember successor, long deadlineNanos) {
+        return peers.describe(successor.address().grpc(), DESCRIBE_MS)
+                .handle((state, failure) ->
+                        failure == null && state.getController().getNodeId() < 0)
+                .thenComposeAsync(
+                        pending -> pending && System.nanoTime() - deadlineNanos < 0
+                                ? awaitController(successor, deadlineNanos)
+                                : CompletableFuture.completedFuture(failed(
+                                        ErrorCode.ERROR_CODE_NOT_CONTROLLER,
+                                        "the leadership moved to node " + successor.nodeId() + "; retry there")),
+                        CompletableFuture.delayedExecutor(POLL_MS, TimeUnit.MILLISECONDS));
     }
 
     CompletionStage<CommandAnswer> transfer(int nodeId, long timeoutMs) {
@@ -141,17 +187,10 @@ final class QuorumMembership implements AutoCloseable {
     private CompletionStage<CommandAnswer> change(List<QuorumMember> from, List<QuorumMember> to, long timeoutMs) {
         String what = "changing the voters from " + from + " to " + to;
         LOG.info("{}", what);
-        long startNanos = System.nanoTime();
         return division.setVoters(from, to)
                 .orTimeout(timeoutMs, TimeUnit.MILLISECONDS)
                 .handle((reply, failure) -> failure != null ? failure : reply.isSuccess() ? null : reply.getException())
-                .thenCompose(failure -> {
-                    long leftMs = timeoutMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-                    // Ratis gives a joining voter only a few seconds; one that reopens its division may need more.
-                    return failure instanceof ReconfigurationTimeoutException && leftMs > 0
-                            ? change(from, to, leftMs)
-                            : CompletableFuture.completedFuture(answer(what, failure));
-                });
+                .thenApply(failure -> answer(what, failure));
     }
 
     private CommandAnswer answer(String what, @Nullable Throwable failure) {

@@ -31,7 +31,7 @@ public interface ControllerEndpoint {
     /** Adds the node that listens at this gRPC address to the voters; in place of another disk of the same node. */
     CompletionStage<CommandAnswer> addVoter(Endpoint grpc, long timeoutMs);
 
-    /** Takes a node out of the voters. */
+    /** Removes a voter. Asked to remove itself, the controller hands over and responds with {@code NOT_CONTROLLER}. */
     CompletionStage<CommandAnswer> removeVoter(int nodeId, long timeoutMs);
 
     /** Hands the leadership of the quorum to a voter. */

@@ -180,6 +180,10 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
     public void changeQuorum(ChangeQuorumRequest request, StreamObserver<ChangeQuorumResponse> responses) {
         String clusterId = request.getClusterId();
         int timeoutMs = request.getTimeoutMs() == 0 ? CHANGE_TIMEOUT_MS : request.getTimeoutMs();
+        // The controller hands over instead of removing itself, and its successor completes the request.
+        boolean resigns = request.hasRemove()
+                && request.getRemove() == endpoint.view().self().nodeId()
+                && isController();
         CompletionStage<CommandAnswer> done;
         if (!clusterId.isEmpty() && !clusterId.equals(endpoint.view().clusterId())) {
             done = CompletableFuture.completedFuture(
@@ -201,10 +205,18 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
                             refused(ErrorCode.ERROR_CODE_INVALID_REQUEST, "the request specifies no change"));
             };
         }
-        done.whenComplete((answer, failure) -> answer(
-                responses,
-                failure == null ? answer : refused(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE, failure.toString()),
-                endpoint.view()));
+        done.whenComplete((answer, failure) -> {
+            if (failure != null) {
+                answer(
+                        responses,
+                        refused(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE, failure.toString()),
+                        endpoint.view());
+            } else if (resigns && answer.error() == ErrorCode.ERROR_CODE_NOT_CONTROLLER) {
+                forwarder.changeQuorum(request.toBuilder().setDirect(false).build(), responses);
+            } else {
+                answer(responses, answer, endpoint.view());
+            }
+        });
     }
 
     private void answer(StreamObserver<ChangeQuorumResponse> responses, CommandAnswer answer, QuorumView view) {

@@ -274,7 +274,7 @@ class QuorumMembershipTest {
     }
 
     /** Retries the request against the current controller until it succeeds. */
-    static void change(TestQuorum quorum, Function<ControllerEndpoint, CompletionStage<CommandAnswer>> what) {
+    private static void change(TestQuorum quorum, Function<ControllerEndpoint, CompletionStage<CommandAnswer>> what) {
         Await.until("the change is made", () -> {
             int controller = quorum.activeController();
             return controller > 0

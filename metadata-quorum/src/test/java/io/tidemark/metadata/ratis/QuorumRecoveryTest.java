@@ -55,6 +55,28 @@ class QuorumRecoveryTest {
 
     @Test
     @Tag("full")
+    void theControllerIsRemovedAndAddedWhileAStoppedVoterNeedsASnapshot(@TempDir Path root) throws Exception {
+        TestQuorum small = new TestQuorum(root, 5).tuned(config -> config.withSnapshotEvery(20));
+        try (TestQuorum quorum = small) {
+            quorum.startAll();
+            RemoteMetadataClient client = quorum.client();
+            allocate(client, 5);
+            int away = quorum.anyFollower();
+            long missed = quorum.node(away).image().index() + 1;
+            quorum.kill(away);
+            purgePast(quorum, client, missed);
+            int controller = quorum.awaitController();
+
+            ControllerRemovalTest.assertRemoves(quorum, controller, controller);
+
+            quorum.add(controller);
+            quorum.awaitEqualImages(allocate(client, 1));
+            assertThat(quorum.fatal()).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("full")
     void aVoterThatWasAwayForLongIsSentASnapshot(@TempDir Path root) throws Exception {
         TestQuorum small = new TestQuorum(root).tuned(config -> config.withSnapshotEvery(20));
         try (TestQuorum quorum = small) {
@@ -65,18 +87,7 @@ class QuorumRecoveryTest {
             long awayIndex = quorum.node(away).image().index();
             quorum.kill(away);
 
-            // Only whole segments are purged, and a segment ends with its term: each round gives the log a new leader.
-            List<Integer> present = Stream.of(1, 2, 3).filter(id -> id != away).toList();
-            long last = 0;
-            for (int round = 0; round < 10 && !havePurged(quorum, present, awayIndex + 1); round++) {
-                last = allocate(client, 40);
-                int controller = quorum.awaitController();
-                quorum.stop(controller);
-                quorum.start(controller);
-                quorum.awaitController();
-            }
-            assertThat(present)
-                    .allSatisfy(id -> assertThat(firstLogIndex(quorum, id)).isGreaterThan(awayIndex + 1));
+            long last = purgePast(quorum, client, awayIndex + 1);
 
             quorum.start(away);
             quorum.awaitEqualImages(last);
@@ -192,6 +203,23 @@ class QuorumRecoveryTest {
     }
 
     /** Index of the last of so many commands. */
+    /** Writes until every running voter has purged the entry, and returns the last index written. */
+    private static long purgePast(TestQuorum quorum, RemoteMetadataClient client, long index) throws Exception {
+        // Only whole segments are purged, and a segment ends with its term: each round gives the log a new leader.
+        List<Integer> present = quorum.runningIds();
+        long last = 0;
+        for (int round = 0; round < 10 && !havePurged(quorum, present, index); round++) {
+            last = allocate(client, 40);
+            int controller = quorum.awaitController();
+            quorum.stop(controller);
+            quorum.start(controller);
+            quorum.awaitController();
+        }
+        assertThat(present)
+                .allSatisfy(id -> assertThat(firstLogIndex(quorum, id)).isGreaterThan(index));
+        return last;
+    }
+
     private static long allocate(RemoteMetadataClient client, int count) {
         long last = -1;
         for (int i = 0; i < count; i++) {

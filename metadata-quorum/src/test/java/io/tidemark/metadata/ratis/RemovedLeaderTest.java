@@ -4,7 +4,9 @@ package io.tidemark.metadata.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.command.ClusterCommand.AllocateProducerIds;
+import io.tidemark.metadata.remote.QuorumMember;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -14,10 +16,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader that removed itself stays open for one election timeout, and requests can still reach it. */
+/**
+ * A voter that is elected during its own removal commits that removal as the leader. It then stays open for one election
+ * timeout, and requests can still reach it.
+ */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class RemovedLeaderTest {
     @Test
+    @Tag("full")
     void reopensAfterALateWrite(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             int removed = removeLeader(quorum);
@@ -59,9 +65,14 @@ class RemovedLeaderTest {
         }
     }
 
+    /** Bypasses the controller, which would hand over first. */
     private static int removeLeader(TestQuorum quorum) {
         int leader = quorum.awaitController();
-        QuorumMembershipTest.change(quorum, controller -> controller.removeVoter(leader, 20_000));
+        QuorumDivision division = quorum.node(leader).division();
+        List<QuorumMember> voters = division.voters();
+        List<QuorumMember> others =
+                voters.stream().filter(voter -> voter.nodeId() != leader).toList();
+        assertThat(division.setVoters(voters, others).join().isSuccess()).isTrue();
         return leader;
     }
 
