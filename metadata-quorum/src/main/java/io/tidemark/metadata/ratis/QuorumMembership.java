@@ -10,6 +10,7 @@ import io.tidemark.metadata.remote.QuorumView;
 import io.tidemark.tls.NodeDialer;
 import io.tidemark.v1.DescribeQuorumResponse;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.VoterReplication;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -107,14 +108,13 @@ final class QuorumMembership implements AutoCloseable {
     private CompletionStage<CommandAnswer> confirmReplicating(QuorumMember voter) {
         return replication
                 .run()
-                .thenApply(states ->
-                        states.stream().anyMatch(state -> state.getNodeId() == voter.nodeId() && state.getReplicating())
-                                ? CommandAnswer.ok(view.get().appliedIndex())
-                                : failed(
-                                        ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE,
-                                        "node " + voter.nodeId() + " is a voter but does not replicate at "
-                                                + voter.address().raft()
-                                                + "; check its own entry in controller.quorum.voters"));
+                .thenApply(states -> isReplicating(voter, states)
+                        ? CommandAnswer.ok(view.get().appliedIndex())
+                        : failed(
+                                ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE,
+                                "node " + voter.nodeId() + " is a voter but does not replicate at "
+                                        + voter.address().raft()
+                                        + "; check its own entry in controller.quorum.voters"));
     }
 
     CompletionStage<CommandAnswer> remove(int nodeId, long timeoutMs) {
@@ -125,13 +125,38 @@ final class QuorumMembership implements AutoCloseable {
         if (now.voters().size() == 1) {
             return refused("node " + nodeId + " is the only voter; add another first");
         }
-        if (nodeId == now.self().nodeId()) {
-            return resign(nodeId, timeoutMs);
-        }
-        return change(
-                now.voters(),
-                now.voters().stream().filter(voter -> voter.nodeId() != nodeId).toList(),
-                timeoutMs);
+        List<QuorumMember> remaining =
+                now.voters().stream().filter(voter -> voter.nodeId() != nodeId).toList();
+        int majority = remaining.size() / 2 + 1;
+        // Ratis starts a removal unconditionally, and from then on no leader is elected without this majority.
+        return replication
+                .runUntil(states -> replicating(remaining, states).size() >= majority)
+                .thenCompose(states -> {
+                    if (states.isEmpty()) {
+                        return notController("this node lost the leadership; retry");
+                    }
+                    List<QuorumMember> live = replicating(remaining, states);
+                    if (live.size() < majority) {
+                        List<Integer> missing = remaining.stream()
+                                .filter(voter -> !live.contains(voter))
+                                .map(QuorumMember::nodeId)
+                                .toList();
+                        return refused("removing node " + nodeId
+                                + " would leave the quorum without a majority, because voters " + missing
+                                + " do not replicate; start or remove those first");
+                    }
+                    return nodeId == now.self().nodeId()
+                            ? resign(live.get(0), timeoutMs)
+                            : change(now.voters(), remaining, timeoutMs);
+                });
+    }
+
+    private static List<QuorumMember> replicating(List<QuorumMember> voters, List<VoterReplication> states) {
+        return voters.stream().filter(voter -> isReplicating(voter, states)).toList();
+    }
+
+    private static boolean isReplicating(QuorumMember voter, List<VoterReplication> states) {
+        return states.stream().anyMatch(state -> state.getNodeId() == voter.nodeId() && state.getReplicating());
     }
 
     /**
@@ -139,25 +164,12 @@ final class QuorumMembership implements AutoCloseable {
      * A Ratis leader that removes itself blocks all callers for an election timeout, and deadlocks if it is sending a
      * snapshot.
      */
-    private CompletionStage<CommandAnswer> resign(int selfId, long timeoutMs) {
+    private CompletionStage<CommandAnswer> resign(QuorumMember successor, long timeoutMs) {
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-        return replication.run().thenCompose(states -> {
-            QuorumMember successor = states.stream()
-                    .filter(state -> state.getReplicating() && state.getNodeId() != selfId)
-                    .findFirst()
-                    .map(state -> view.get().voter(state.getNodeId()))
-                    .orElse(null);
-            if (successor == null) {
-                return CompletableFuture.completedFuture(failed(
-                        ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE,
-                        "node " + selfId
-                                + " leads the quorum and no other voter can take over; start the other voters first"));
-            }
-            return transfer(successor.nodeId(), Math.min(timeoutMs, RESIGN_MS))
-                    .thenCompose(answer -> answer.isOk()
-                            ? awaitController(successor, deadlineNanos)
-                            : CompletableFuture.completedFuture(answer));
-        });
+        return transfer(successor.nodeId(), Math.min(timeoutMs, RESIGN_MS))
+                .thenCompose(answer -> answer.isOk()
+                        ? awaitController(successor, deadlineNanos)
+                        : CompletableFuture.completedFuture(answer));
     }
 
     /** A new leader becomes the active controller only after it has applied the log. */
@@ -168,9 +180,7 @@ final class QuorumMembership implements AutoCloseable {
                 .thenComposeAsync(
                         pending -> pending && System.nanoTime() - deadlineNanos < 0
                                 ? awaitController(successor, deadlineNanos)
-                                : CompletableFuture.completedFuture(failed(
-                                        ErrorCode.ERROR_CODE_NOT_CONTROLLER,
-                                        "the leadership moved to node " + successor.nodeId() + "; retry there")),
+                                : notController("the leadership moved to node " + successor.nodeId() + "; retry there"),
                         CompletableFuture.delayedExecutor(POLL_MS, TimeUnit.MILLISECONDS));
     }
 
@@ -204,6 +214,10 @@ final class QuorumMembership implements AutoCloseable {
 
     private static CompletionStage<CommandAnswer> refused(String message) {
         return CompletableFuture.completedFuture(failed(ErrorCode.ERROR_CODE_INVALID_REQUEST, message));
+    }
+
+    private static CompletionStage<CommandAnswer> notController(String message) {
+        return CompletableFuture.completedFuture(failed(ErrorCode.ERROR_CODE_NOT_CONTROLLER, message));
     }
 
     private static CommandAnswer failed(ErrorCode error, String message) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -46,28 +47,37 @@ final class ReplicationCheck {
     /** One entry per voter; empty if this node does not lead. */
     synchronized CompletableFuture<List<VoterReplication>> run() {
         if (current.isDone()) {
-            CompletableFuture<List<VoterReplication>> result = new CompletableFuture<>();
-            current = result;
-            if (!thread.offer(() -> start(result))) {
-                result.complete(List.of());
-            }
+            current = runUntil(states -> states.stream().allMatch(VoterReplication::getReplicating));
         }
         return current;
     }
 
-    private void start(CompletableFuture<List<VoterReplication>> result) {
+    /** Like {@link #run}, but not shared, and ends as soon as the condition holds. */
+    CompletableFuture<List<VoterReplication>> runUntil(Predicate<List<VoterReplication>> enough) {
+        CompletableFuture<List<VoterReplication>> result = new CompletableFuture<>();
+        if (!thread.offer(() -> start(enough, result))) {
+            result.complete(List.of());
+        }
+        return result;
+    }
+
+    private void start(Predicate<List<VoterReplication>> enough, CompletableFuture<List<VoterReplication>> result) {
         long targetIndex = lastIndex() + 1;
         long deadlineNanos = System.nanoTime() + WAIT_NANOS;
         appendNoOp.run();
-        thread.after(POLL_MS, () -> poll(targetIndex, deadlineNanos, result));
+        thread.after(POLL_MS, () -> poll(targetIndex, deadlineNanos, enough, result));
     }
 
-    private void poll(long targetIndex, long deadlineNanos, CompletableFuture<List<VoterReplication>> result) {
+    private void poll(
+            long targetIndex,
+            long deadlineNanos,
+            Predicate<List<VoterReplication>> enough,
+            CompletableFuture<List<VoterReplication>> result) {
         List<VoterReplication> states = division.isLeaderReady() ? states(targetIndex) : List.of();
-        if (states.stream().allMatch(VoterReplication::getReplicating) || System.nanoTime() - deadlineNanos >= 0) {
+        if (states.isEmpty() || enough.test(states) || System.nanoTime() - deadlineNanos >= 0) {
             result.complete(states);
         } else {
-            thread.after(POLL_MS, () -> poll(targetIndex, deadlineNanos, result));
+            thread.after(POLL_MS, () -> poll(targetIndex, deadlineNanos, enough, result));
         }
     }
 

@@ -31,6 +31,7 @@ import io.tidemark.v1.VoterReplication;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -180,6 +181,7 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
     public void changeQuorum(ChangeQuorumRequest request, StreamObserver<ChangeQuorumResponse> responses) {
         String clusterId = request.getClusterId();
         int timeoutMs = request.getTimeoutMs() == 0 ? CHANGE_TIMEOUT_MS : request.getTimeoutMs();
+        long startNanos = System.nanoTime();
         // The controller hands over instead of removing itself, and its successor completes the request.
         boolean resigns = request.hasRemove()
                 && request.getRemove() == endpoint.view().self().nodeId()
@@ -206,13 +208,19 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
             };
         }
         done.whenComplete((answer, failure) -> {
+            int leftMs = timeoutMs - (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
             if (failure != null) {
                 answer(
                         responses,
                         refused(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE, failure.toString()),
                         endpoint.view());
-            } else if (resigns && answer.error() == ErrorCode.ERROR_CODE_NOT_CONTROLLER) {
-                forwarder.changeQuorum(request.toBuilder().setDirect(false).build(), responses);
+            } else if (resigns && leftMs > 0 && answer.error() == ErrorCode.ERROR_CODE_NOT_CONTROLLER) {
+                forwarder.changeQuorum(
+                        request.toBuilder()
+                                .setDirect(false)
+                                .setTimeoutMs(leftMs)
+                                .build(),
+                        responses);
             } else {
                 answer(responses, answer, endpoint.view());
             }

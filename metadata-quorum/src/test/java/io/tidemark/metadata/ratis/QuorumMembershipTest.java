@@ -148,6 +148,29 @@ class QuorumMembershipTest {
 
     @Test
     @Tag("full")
+    void aRemovalThatWouldLeaveNoMajorityIsRefused(@TempDir Path root) throws Exception {
+        try (TestQuorum quorum = TestQuorum.started(root)) {
+            int down = quorum.anyFollower();
+            quorum.kill(down);
+
+            for (int live : quorum.runningIds()) {
+                CommandAnswer answer = quorum.node(quorum.awaitController())
+                        .endpoint()
+                        .removeVoter(live, 20_000)
+                        .toCompletableFuture()
+                        .join();
+                assertThat(answer.error()).isEqualTo(ErrorCode.ERROR_CODE_INVALID_REQUEST);
+                assertThat(answer.message()).contains("voters [" + down + "] do not replicate");
+            }
+
+            change(quorum, controller -> controller.removeVoter(down, 20_000));
+            assertThat(submit(quorum.client(), new AllocateProducerIds(1)).isOk())
+                    .isTrue();
+        }
+    }
+
+    @Test
+    @Tag("full")
     void aFollowerThatWasRemovedIsAddedAgainWithoutARestart(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             removeAndAddAgain(quorum, quorum.anyFollower());
