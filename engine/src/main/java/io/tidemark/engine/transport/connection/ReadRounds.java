@@ -26,8 +26,11 @@ final class ReadRounds {
 
     static final long SOLE_AFTER_NANOS = 1_000_000_000;
 
-    /** A user with at most so many busy connections does not start to wait: Netty's own turns are fair enough. */
+    /** A user with at most so many busy connections may exceed the quantum, up to {@link #FEW_ALLOWANCE_NANOS}. */
     static final int FEW_CONNECTIONS = 4;
+
+    /** Longer than a usual preemption, which counts as reading time, but shorter than a read of hundreds of pipelined calls. */
+    static final long FEW_ALLOWANCE_NANOS = 10_000_000;
 
     /** An overrun is forgiven after so many rounds, so that every waiting connection resumes. */
     static final int SKIPPED_ROUNDS_MAX = 8;
@@ -70,7 +73,8 @@ final class ReadRounds {
         if (account.busy.size() <= FEW_CONNECTIONS) {
             account.busy.add(connection);
         }
-        return account.busy.size() > FEW_CONNECTIONS && account.spentNanos > quantumNanos;
+        boolean hasAllowance = account.busy.size() <= FEW_CONNECTIONS && account.spentNanos <= FEW_ALLOWANCE_NANOS;
+        return !hasAllowance && account.spentNanos > quantumNanos;
     }
 
     /** Queues a connection. The time of its last read is the estimate for its next one. */

@@ -43,11 +43,12 @@ class ReadRoundsTest {
     }
 
     @Test
-    void aUserWithFewBusyConnectionsNeverWaits() {
-        for (int read = 0; read < 100; read++) {
+    void aUserWithFewBusyConnectionsWaitsOnlyBeyondItsAllowance() {
+        for (int read = 0; read < ReadRounds.FEW_ALLOWANCE_NANOS / QUANTUM_MIN_NANOS; read++) {
             assertThat(rounds.charge("a", read % ReadRounds.FEW_CONNECTIONS, QUANTUM_MIN_NANOS))
                     .isFalse();
         }
+        assertThat(rounds.charge("a", 0, 1)).isTrue();
     }
 
     @Test
