@@ -6,14 +6,16 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.EventExecutor;
 import io.tidemark.security.FairShare;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** Charges a connection's reads, including decryption, to its thread's {@link ReadRounds}, and fires the {@link ReadTurn} events. */
 final class ReadMeter extends ChannelInboundHandlerAdapter {
-    private static final ThreadLocal<ReadRounds> ROUNDS =
-            ThreadLocal.withInitial(() -> new ReadRounds(System.nanoTime()));
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+    private static final ThreadLocal<ReadRounds> ROUNDS = ThreadLocal.withInitial(() -> new ReadRounds(threadNanos()));
 
     private boolean suspended;
 
@@ -27,9 +29,9 @@ final class ReadMeter extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object bytes) {
-        long startNanos = System.nanoTime();
+        long startNanos = threadNanos();
         ctx.fireChannelRead(bytes);
-        long readNanos = System.nanoTime() - startNanos;
+        long readNanos = threadNanos() - startNanos;
         String user = ConnectionShares.userOf(ctx.channel());
         if (user.equals(FairShare.EXEMPT)) {
             return;
@@ -52,11 +54,17 @@ final class ReadMeter extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** CPU time where the JVM measures it, so that no user is charged for a preemption or a garbage collection. */
+    private static long threadNanos() {
+        long cpuNanos = THREADS.isCurrentThreadCpuTimeSupported() ? THREADS.getCurrentThreadCpuTime() : -1;
+        return cpuNanos < 0 ? System.nanoTime() : cpuNanos;
+    }
+
     /** Netty polls the sockets before it runs a task that another task has scheduled, but not before one passed to execute(). */
     private static void planNext(ReadRounds rounds, EventExecutor thread) {
         Future<?> unused = thread.schedule(
                 () -> {
-                    List<Runnable> resumed = rounds.next(System.nanoTime());
+                    List<Runnable> resumed = rounds.next(threadNanos());
                     if (!rounds.isIdle()) {
                         planNext(rounds, thread);
                     }

@@ -18,6 +18,7 @@ import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -89,6 +90,44 @@ class ConnectionSharesTest {
             connections.forEach(connection -> ((EmbeddedChannel) connection).runPendingTasks());
         }
         assertThat(events).hasSize(10).containsOnly(ReadTurn.RESUMED);
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aUserIsNotChargedWhileTheThreadIsOffTheProcessor() {
+        EmbeddedChannel connection = (EmbeddedChannel) connect("tenant", 1).get(0);
+        List<Object> events = turnsOf(connection);
+
+        for (int attempt = 0; attempt < 5; attempt++) {
+            events.clear();
+            connection.pipeline().fireChannelRead(2 * ReadRounds.SOLE_QUANTUM_NANOS);
+            if (events.isEmpty()) {
+                break;
+            }
+            // Class loading can use up the first turn.
+            while (!events.contains(ReadTurn.RESUMED)) {
+                connection.runPendingTasks();
+            }
+        }
+
+        assertThat(events).isEmpty();
+    }
+
+    /** Records a connection's events. Each message is the number of nanoseconds for which its read parks the thread. */
+    private static List<Object> turnsOf(Channel connection) {
+        List<Object> events = new ArrayList<>();
+        connection.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext ctx, Object nanos) {
+                LockSupport.parkNanos((Long) nanos);
+            }
+
+            @Override
+            public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+                events.add(event);
+            }
+        });
+        return events;
     }
 
     @Test
