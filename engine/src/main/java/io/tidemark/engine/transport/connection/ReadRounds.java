@@ -14,12 +14,13 @@ import java.util.Set;
  * Divides one network thread's reading time among users. A round is one poll of the sockets. Netty reads every ready connection in
  * each round, so a user with hundreds of them would delay all other users and the followers by seconds.
  *
- * <p>A connection waits after a read that leaves its user beyond the quantum. Each round resumes about a quantum's worth of a user's
- * waiting connections, oldest first, after deducting earlier overruns (deficit round robin). Rounds follow each other without a
- * pause while a connection waits, so a single user can still have the whole thread. Not thread-safe.
+ * <p>A connection waits after a read that leaves its user beyond the quantum and any allowance. Each round resumes about a quantum's
+ * worth of a user's waiting connections, oldest first, after deducting earlier overruns (deficit round robin). Rounds follow each other
+ * without a pause while a connection waits, so a single user can still have the whole thread. All times are the thread's CPU time.
+ * Not thread-safe.
  */
 final class ReadRounds {
-    static final long QUANTUM_MIN_NANOS = 500_000;
+    static final long QUANTUM_MIN_NANOS = 250_000;
 
     /** Applies once only one user has read for {@link #SOLE_AFTER_NANOS}. Longer rounds replicate in larger batches. */
     static final long SOLE_QUANTUM_NANOS = 20_000_000;
@@ -29,8 +30,8 @@ final class ReadRounds {
     /** A user with at most so many busy connections may exceed the quantum, up to {@link #FEW_ALLOWANCE_NANOS}. */
     static final int FEW_CONNECTIONS = 4;
 
-    /** Longer than a usual preemption, which counts as reading time, but shorter than a read of hundreds of pipelined calls. */
-    static final long FEW_ALLOWANCE_NANOS = 10_000_000;
+    /** Covers the requests that an ordinary client has in flight, but not hundreds of pipelined calls. */
+    static final long FEW_ALLOWANCE_NANOS = 5_000_000;
 
     /** An overrun is forgiven after so many rounds, so that every waiting connection resumes. */
     static final int SKIPPED_ROUNDS_MAX = 8;
@@ -38,10 +39,10 @@ final class ReadRounds {
     private static final long QUANTUM_MAX_NANOS = 100_000_000;
 
     /**
-     * The quantum grows to this fraction of a round's uncharged time, so that other work cannot crowd out users. A write causes about
-     * twice its reading time in such work, so a larger fraction would make each round longer than the last.
+     * The quantum grows to this fraction of a round's uncharged time, so that other work cannot crowd out users. Replicating a write
+     * over TLS takes several times its reading time, so a larger fraction would make each round longer than the last.
      */
-    private static final int UNCHARGED_DIVISOR = 4;
+    private static final int UNCHARGED_DIVISOR = 16;
 
     private final Map<String, Account> accounts = new HashMap<>();
     private long quantumNanos = QUANTUM_MIN_NANOS;
@@ -70,6 +71,7 @@ final class ReadRounds {
         }
         chargedNanos += readNanos;
         account.spentNanos += readNanos;
+        account.peakNanos = Math.max(account.peakNanos, readNanos);
         if (account.busy.size() <= FEW_CONNECTIONS) {
             account.busy.add(connection);
         }
@@ -77,7 +79,7 @@ final class ReadRounds {
         return !hasAllowance && account.spentNanos > quantumNanos;
     }
 
-    /** Queues a connection. The time of its last read is the estimate for its next one. */
+    /** Queues a connection. Its next read is estimated by its last one, or by its user's longest recent read if that is longer. */
     void await(String user, long readNanos, Runnable resume) {
         accountOf(user).waiting.add(new Waiter(readNanos, resume));
     }
@@ -106,6 +108,10 @@ final class ReadRounds {
 
         final Set<Object> busy = new HashSet<>();
         long spentNanos;
+
+        /** The longest recent read. The read that completes a request costs far more than those before it. */
+        long peakNanos;
+
         int skippedRounds;
 
         void grant(long quantumNanos, List<Runnable> resumed) {
@@ -114,8 +120,11 @@ final class ReadRounds {
             long plannedNanos = spentNanos;
             while (plannedNanos < quantumNanos && !waiting.isEmpty()) {
                 Waiter waiter = waiting.remove();
-                plannedNanos += waiter.readNanos();
+                plannedNanos += Math.max(waiter.readNanos(), peakNanos);
                 resumed.add(waiter.resume());
+            }
+            if (skippedRounds == 0) {
+                peakNanos = Math.min(peakNanos, quantumNanos) * 3 / 4;
             }
         }
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ReadRoundsTest {
@@ -54,7 +55,7 @@ class ReadRoundsTest {
     @Test
     void theQuantumGrowsWithOtherWorkButNotWithTheReadsOfUsers() {
         rounds.charge("b", 0, 60 * QUANTUM_MIN_NANOS);
-        rounds.next(100 * QUANTUM_MIN_NANOS);
+        rounds.next(220 * QUANTUM_MIN_NANOS);
         assertThat(waitsAmongMany("a", 10 * QUANTUM_MIN_NANOS)).isFalse();
         assertThat(waitsAmongMany("a", 1)).isTrue();
     }
@@ -75,6 +76,28 @@ class ReadRoundsTest {
         await("few", 3, QUANTUM_MIN_NANOS / 2);
         assertThat(next()).containsExactlyInAnyOrder("many0", "few0", "few1");
         assertThat(next()).containsExactlyInAnyOrder("many1", "few2");
+    }
+
+    @Test
+    void cheapReadsAfterAnExpensiveOneResumeOnlyGradually() {
+        rounds.charge("a", 0, QUANTUM_MIN_NANOS);
+        await("a", 500, QUANTUM_MIN_NANOS / 10);
+        assertThat(Stream.generate(() -> next().size()).limit(20).toList())
+                .startsWith(1, 2)
+                .isSorted()
+                .endsWith(10);
+    }
+
+    @Test
+    void theQuantumShrinksAlthoughReadsCauseTenTimesAsMuchOtherWork() {
+        await("a", 5_000, QUANTUM_MIN_NANOS);
+        long nowNanos = 0;
+        int reads = 50;
+        for (int round = 0; round < 20; round++) {
+            nowNanos += reads * 10L * QUANTUM_MIN_NANOS;
+            reads = rounds.next(nowNanos).size();
+        }
+        assertThat(reads).isBetween(1, 2);
     }
 
     @Test
