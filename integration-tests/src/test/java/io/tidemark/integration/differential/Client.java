@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 }) // An API has one response class, which the caller names.
 final class Client implements AutoCloseable {
     private static final long AWAIT_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final String MISSING_GROUP = "missing";
+    private static final String LONG_GROUP = "g".repeat(300);
 
     static final String AS_USER = "as-user";
 
@@ -222,7 +225,12 @@ final class Client implements AutoCloseable {
         } else if (!dice.isOdd()) {
             return names.of(usual);
         }
-        return dice.oneIn(10) ? tag("long-id", names.of("g".repeat(300))) : names.of("missing");
+        return dice.oneIn(10) ? tag("long-id", names.of(LONG_GROUP)) : names.of(MISSING_GROUP);
+    }
+
+    /** Every id that {@link #group} may return instead of the usual one. */
+    Stream<String> oddGroups() {
+        return Stream.of("", names.of(MISSING_GROUP), names.of(LONG_GROUP)).filter(this::ownsGroup);
     }
 
     @Override

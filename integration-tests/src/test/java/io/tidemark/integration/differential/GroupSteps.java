@@ -65,10 +65,8 @@ final class GroupSteps {
         // A refused commit creates a group that Kafka lists only after the next write to any group.
         client.ask(new DeleteGroupsRequestData()
                 .setGroupsNames(Stream.concat(
-                                Stream.of(""),
-                                Stream.of("classic", "consumer", "plain", "missing")
-                                        .map(client.names::of))
-                        .filter(client::ownsGroup)
+                                client.oddGroups(),
+                                Stream.of("classic", "consumer", "plain").map(client.names::of))
                         .filter(id -> listed.stream()
                                 .noneMatch(group -> group.groupId().equals(id)))
                         .toList()));

@@ -114,6 +114,20 @@ class LiveDifferentialTest {
         return difference + "\n  seed " + finding.seed() + ", steps " + shortest;
     }
 
+    /** Kafka creates the group although it refuses the commit, and lists it after the second step writes to another group. */
+    @Test
+    void aRefusedCommitWithALongGroupIdLeavesNoGroupForLaterSteps() {
+        Difference.Result result = pair.compare(Stream.of("COMMIT:351622", "TXN_OFFSETS:516436", "LIST_GROUPS:593258")
+                .map(Step::parse)
+                .toList());
+
+        Exchange commit = result.compared().get(0);
+        assertThat(commit.tags()).contains("long-id");
+        assertThat(commit.fields().values()).containsExactly("OFFSET_METADATA_TOO_LARGE");
+        assertThat(result.divergedAt()).isNull();
+        assertThat(result.unlisted()).isEmpty();
+    }
+
     @Test
     @EnabledIfSystemProperty(named = "differential.steps", matches = ".+")
     void theGivenStepsShowNoUnlistedDifference() {
