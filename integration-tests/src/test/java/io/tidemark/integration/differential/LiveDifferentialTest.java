@@ -124,7 +124,8 @@ class LiveDifferentialTest {
         Exchange commit = result.compared().get(0);
         assertThat(commit.tags()).contains("long-id");
         assertThat(commit.fields().values()).containsExactly("OFFSET_METADATA_TOO_LARGE");
-        assertThat(result.divergedAt()).isNull();
+        Exchange list = result.compared().get(result.compared().size() - 1);
+        assertThat(list.fields()).containsOnlyKeys("txn/groupState", "txn/groupType");
         assertThat(result.unlisted()).isEmpty();
     }
 

@@ -84,6 +84,7 @@ record Step(Kind kind, int seed) {
                             COMMIT,
                             DELETE_OFFSETS,
                             CLASSIC_JOIN,
+                            CLASSIC_LEAVE,
                             CLASSIC_REQUEST,
                             CONSUMER_REQUEST,
                             AS_USER)
