@@ -30,9 +30,12 @@ public interface Authorizer {
 
     /** The error for a missing permission. It does not depend on whether the resource exists. */
     static Refusal denial(RequestContext context, Permission permission, String resource) {
+        // The name may not have been validated yet. No valid one is longer than a transactional id.
+        int maxChars = ControlLimits.TRANSACTIONAL_ID_MAX_CHARS;
+        String name = resource.length() > maxChars ? resource.substring(0, maxChars) + "..." : resource;
         return new Refusal(
                 ErrorCode.ERROR_CODE_NOT_AUTHORIZED,
-                context.principal() + " lacks the permission " + permission + " on \"" + resource + "\"");
+                context.principal() + " lacks the permission " + permission + " on \"" + name + "\"");
     }
 
     /** Throws {@link RejectedRequestException} if the caller lacks the permission. */

@@ -3,6 +3,7 @@ package io.tidemark.integration.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.integration.kafka.InvalidIdRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -127,6 +128,16 @@ class LiveDifferentialTest {
         Exchange list = result.compared().get(result.compared().size() - 1);
         assertThat(list.fields()).containsOnlyKeys("txn/groupState", "txn/groupType");
         assertThat(result.unlisted()).isEmpty();
+    }
+
+    @Test
+    void aDenialPrecedesTheValidationOfIds() {
+        Difference.Result result = pair.compare(List.of(Step.parse("INVALID_IDS:2")));
+
+        assertThat(result.unlisted()).isEmpty();
+        assertThat(result.compared().stream().filter(exchange -> !exchange.api().startsWith("Sasl")))
+                .zipSatisfy(InvalidIdRequest.all(), (exchange, request) -> assertThat(exchange.fields())
+                        .containsValue(request.denial().name()));
     }
 
     @Test

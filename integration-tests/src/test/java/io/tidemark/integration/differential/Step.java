@@ -61,6 +61,7 @@ record Step(Kind kind, int seed) {
         TXN_FETCH_OFFSETS(8, run -> run.isolation::fetchOffsets),
         TXN_ADMIN(12, run -> run.isolation::administer),
         CLAIM_SHARED_NAMES(-1, run -> dice -> run.claimSharedNames()),
+        INVALID_IDS(-1, run -> run.users::sendInvalidIds),
         BEFORE_EXPIRY(-1, run -> run.aging::beforeExpiry),
         AFTER_EXPIRY(-1, run -> run.aging::afterExpiry),
         RESTART(0, run -> dice -> run.restart()),

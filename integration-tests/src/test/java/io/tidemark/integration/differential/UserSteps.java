@@ -3,6 +3,7 @@ package io.tidemark.integration.differential;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tidemark.integration.kafka.InvalidIdRequest;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
 import java.util.List;
@@ -151,6 +152,11 @@ final class UserSteps {
                 }
             });
         }
+    }
+
+    void sendInvalidIds(Dice dice) {
+        logIn(dice, () -> InvalidIdRequest.all()
+                .forEach(request -> client.call(request.body(), (short) request.version())));
     }
 
     private Errors acceptsPassword() {

@@ -14,7 +14,10 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopic;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 
 /** Which error a caller without any ACL gets when several apply. */
@@ -27,6 +30,27 @@ class KafkaDenialsTest {
             await().atMost(Duration.ofMinutes(2)).ignoreExceptions().untilAsserted(() -> assertThat(
                             errors(cluster.kafkaBootstrap()))
                     .containsExactly(Errors.GROUP_AUTHORIZATION_FAILED, Errors.GROUP_AUTHORIZATION_FAILED));
+        }
+    }
+
+    @Test
+    void aDenialPrecedesTheValidationOfIds() throws IOException {
+        try (EmbeddedCluster cluster = EmbeddedCluster.secure(
+                1, Map.of("ssl.allow.plaintext.clients", "true", "authentication.required", "false"))) {
+            await().atMost(Duration.ofMinutes(2)).ignoreExceptions().until(() -> errors(cluster.kafkaBootstrap())
+                    .contains(Errors.GROUP_AUTHORIZATION_FAILED));
+            SoftAssertions softly = new SoftAssertions();
+            try (KafkaSocket socket = new KafkaSocket(cluster.kafkaBootstrap())) {
+                for (InvalidIdRequest request : InvalidIdRequest.all()) {
+                    ApiMessage response =
+                            ApiKeys.forId(request.body().apiKey()).messageType.newResponse();
+                    softly.assertThat(socket.call(request.version(), request.body(), response)
+                                    .toString())
+                            .as("%.100s", request.body())
+                            .containsPattern("errorCode=" + request.denial().code() + "\\b");
+                }
+            }
+            softly.assertAll();
         }
     }
 

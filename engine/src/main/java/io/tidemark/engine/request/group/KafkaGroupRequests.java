@@ -66,8 +66,7 @@ public final class KafkaGroupRequests {
 
     /** The broker id of a group's coordinator, or -1 if it has none yet. */
     public int findCoordinator(RequestContext context, String groupId) {
-        GroupValidation.checkLength("group_id", groupId);
-        authorizer.require(context, Permission.GROUP_DESCRIBE, groupId);
+        admit(context, Permission.GROUP_DESCRIBE, groupId);
         PartitionKey key = host.partitionOf(groupId);
         PartitionImage partition = key == null ? null : image.get().partition(key);
         if (partition == null) {
@@ -78,6 +77,7 @@ public final class KafkaGroupRequests {
 
     /** Passes a request to the group's coordinator. The reply arrives on the group thread. */
     public CompletionStage<GroupReply> submit(RequestContext context, KafkaGroupRequest request) {
+        admit(context, Permission.GROUP_READ, request.groupId());
         GroupValidation.check(request);
         if (!(request instanceof KafkaGroupRequest.CommitOffsets)
                 || image.get().featureLevel() < FeatureLevel.EMPTY_GROUP_ID) {
@@ -90,31 +90,33 @@ public final class KafkaGroupRequests {
                     "Kafka groups need feature level " + FeatureLevel.KAFKA_PROTOCOL
                             + "; finish the cluster's upgrade"));
         }
-        return send(context, Permission.GROUP_READ, request);
+        return send(context, request);
     }
 
     /** Returns the committed state of a group. */
     public CompletionStage<GroupReply> describe(RequestContext context, String groupId) {
-        return send(context, Permission.GROUP_DESCRIBE, new GroupRequest.Describe(groupId));
+        admit(context, Permission.GROUP_DESCRIBE, groupId);
+        return send(context, new GroupRequest.Describe(groupId));
     }
 
     /** Deletes an empty group and its offsets. */
     public CompletionStage<GroupReply> delete(RequestContext context, String groupId) {
+        admit(context, Permission.GROUP_DELETE, groupId);
         return authorizer
                 .audit()
                 .recording(
                         context,
                         DeleteGroupRequest.newBuilder().setGroupId(groupId).build(),
-                        send(context, Permission.GROUP_DELETE, new GroupRequest.Delete(groupId)),
+                        send(context, new GroupRequest.Delete(groupId)),
                         GroupWire::errorOf);
     }
 
     /** Deletes the offsets of partitions that no member subscribes to. */
     public CompletionStage<GroupReply> deleteOffsets(RequestContext context, String groupId, List<PartitionKey> keys) {
+        admit(context, Permission.GROUP_DELETE, groupId);
         GroupValidation.checkId("group_id", groupId);
         ControlLimits.check(keys.size(), ControlLimits.ENTRIES_MAX, "partitions");
-        CompletionStage<GroupReply> deleted =
-                send(context, Permission.GROUP_DELETE, new GroupRequest.DeleteOffsets(groupId, keys));
+        CompletionStage<GroupReply> deleted = send(context, new GroupRequest.DeleteOffsets(groupId, keys));
         DeleteOffsetsRequest request = DeleteOffsetsRequest.newBuilder()
                 .setGroupId(groupId)
                 .addAllTopics(new GroupWire(image, Authorizer.ALLOW_ALL, context).partitions(new TreeSet<>(keys)))
@@ -139,9 +141,13 @@ public final class KafkaGroupRequests {
         });
     }
 
-    private CompletionStage<GroupReply> send(RequestContext context, Permission permission, GroupRequest request) {
-        GroupValidation.checkLength("group_id", request.groupId());
-        authorizer.require(context, permission, request.groupId());
+    /** As in Kafka, a denial precedes any validation error. */
+    private void admit(RequestContext context, Permission permission, String groupId) {
+        authorizer.require(context, permission, groupId);
+        GroupValidation.checkLength("group_id", groupId);
+    }
+
+    private CompletionStage<GroupReply> send(RequestContext context, GroupRequest request) {
         return new GroupCalls(host, authorizer).submit(context, request);
     }
 }

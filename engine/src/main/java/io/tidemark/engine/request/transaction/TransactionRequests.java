@@ -284,8 +284,8 @@ public final class TransactionRequests {
     }
 
     private void admit(RequestContext context, Permission permission, String transactionalId) {
-        checkId(transactionalId);
         authorizer.require(context, permission, transactionalId);
+        checkId(transactionalId);
     }
 
     private CompletionStage<TransactionResult> submit(RequestContext context, TransactionRequest request) {
