@@ -46,7 +46,9 @@ class KafkaDenialsTest {
                             ApiKeys.forId(request.body().apiKey()).messageType.newResponse();
                     softly.assertThat(socket.call(request.version(), request.body(), response)
                                     .toString())
-                            .as("%.100s", request.body())
+                            .as(
+                                    "%.100s (%d characters)",
+                                    request.body(), request.body().toString().length())
                             .containsPattern("errorCode=" + request.denial().code() + "\\b");
                 }
             }

@@ -193,6 +193,9 @@ final class TopicApis {
         if (byId == topic.topicId().equals(Uuid.ZERO_UUID)) {
             throw Errors.INVALID_REQUEST.exception("give either a topic name or a topic id");
         }
+        if (!byId) {
+            checkVisibility(call, topic.name());
+        }
         DeleteTopicRequest request = DeleteTopicRequest.newBuilder()
                 .setName(byId ? "" : topic.name())
                 .setTopicId(KafkaIds.toWire(topic.topicId()))
@@ -201,6 +204,17 @@ final class TopicApis {
             Result result = Result.of(done.getError(), done.getErrorMessage());
             return byId ? result.replacing(Errors.UNKNOWN_TOPIC_OR_PARTITION, Errors.UNKNOWN_TOPIC_ID) : result;
         });
+    }
+
+    /** As in Kafka, a deletion by name needs DESCRIBE too, and DESCRIBE is enough to learn that the topic is missing. */
+    private void checkVisibility(KafkaCall call, String name) {
+        Authorizer authorizer = calls.authorizer();
+        if (authorizer.allows(call.context(), Permission.TOPIC_DELETE, name)) {
+            authorizer.require(call.context(), Permission.TOPIC_DESCRIBE, name);
+        } else if (calls.image().topic(name) == null
+                && authorizer.allows(call.context(), Permission.TOPIC_DESCRIBE, name)) {
+            throw Errors.UNKNOWN_TOPIC_OR_PARTITION.exception();
+        }
     }
 
     CompletableFuture<CreatePartitionsResponseData> addPartitions(KafkaCall call, CreatePartitionsRequestData request) {

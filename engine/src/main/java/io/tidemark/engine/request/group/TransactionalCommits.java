@@ -104,10 +104,10 @@ public final class TransactionalCommits {
 
     void admit(RequestContext context, String transactionalId, String groupId) {
         Authorizer authorizer = groups.authorizer();
-        TransactionRequests.checkId(transactionalId);
         authorizer.require(context, Permission.TRANSACTIONAL_ID_WRITE, transactionalId);
-        GroupValidation.checkLength("group_id", groupId);
         authorizer.require(context, Permission.GROUP_READ, groupId);
+        TransactionRequests.checkId(transactionalId);
+        GroupValidation.checkLength("group_id", groupId);
     }
 
     /** The transaction coordinator's NOT_COORDINATOR must not reach the client, which would take it for the group's. */

@@ -143,11 +143,13 @@ public final class TransactionRequests {
         List<TransactionParticipant> participants = new ArrayList<>();
         AddToTransactionResponse.Builder response = resolve(context, request.getPartitionsList(), participants);
         if (request.hasGroupId()) {
-            ControlLimits.check(request.getGroupId().length(), ControlLimits.NAME_MAX_CHARS, "characters in group_id");
-            participants.add(Participants.ofGroup(request.getGroupId()));
             Refusal denied = authorizer.check(context, Permission.GROUP_READ, request.getGroupId());
             if (denied != null) {
                 response.clear().setError(denied.error()).setErrorMessage(denied.message());
+            } else {
+                ControlLimits.check(
+                        request.getGroupId().length(), ControlLimits.NAME_MAX_CHARS, "characters in group_id");
+                participants.add(Participants.ofGroup(request.getGroupId()));
             }
         }
         if (response.getError() != ERROR_CODE_UNSPECIFIED) {
