@@ -25,6 +25,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Calls everything that a node serves as each kind of caller, and compares the results with {@code access-rules.txt}. */
 @Timeout(120)
 class AccessRulesTest {
+    private static final String DISPOSABLE_TOPIC = "orders-old";
+
     private static AccessCluster cluster;
 
     @BeforeAll
@@ -95,12 +97,23 @@ class AccessRulesTest {
     }
 
     private static String expect(AccessRule rule, String user, boolean served) throws Exception {
+        if (rule.request().contains(DISPOSABLE_TOPIC)) {
+            ensureDisposableTopic();
+        }
         String response = cluster.call(user, rule, rule.request());
         assertThat(response).doesNotContain("UNKNOWN_SERVER_ERROR").doesNotStartWith("UNAVAILABLE");
         assertThat(rule.isServed(response))
                 .as("%s is served: %s", user, response)
                 .isEqualTo(served);
         return response;
+    }
+
+    /** Deleting a missing topic would not reach the check for Delete: Describe is enough to learn that it is missing. */
+    private static void ensureDisposableTopic() throws Exception {
+        String request =
+                "name=" + DISPOSABLE_TOPIC + " num_partitions=1 replication_factor=1 configs=[] assignments=[]";
+        assertThat(cluster.kafka(ADMIN).call("CreateTopics", request))
+                .containsAnyOf("error=NONE", "error=TOPIC_ALREADY_EXISTS");
     }
 
     @Test
