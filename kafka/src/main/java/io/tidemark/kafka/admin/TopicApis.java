@@ -213,6 +213,8 @@ final class TopicApis {
             authorizer.require(call.context(), Permission.TOPIC_DESCRIBE, name);
         } else if (calls.image().topic(name) == null
                 && authorizer.allows(call.context(), Permission.TOPIC_DESCRIBE, name)) {
+            // Records the denial in the audit log.
+            authorizer.check(call.context(), Permission.TOPIC_DELETE, name);
             throw Errors.UNKNOWN_TOPIC_OR_PARTITION.exception();
         }
     }

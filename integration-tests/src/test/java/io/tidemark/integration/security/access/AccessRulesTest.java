@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,6 +30,8 @@ class AccessRulesTest {
 
     private static AccessCluster cluster;
 
+    private boolean disposableTopicCreated;
+
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         cluster = new AccessCluster(directory, Map.of("transaction.state.log.num.partitions", "1"));
@@ -39,6 +42,15 @@ class AccessRulesTest {
     @AfterAll
     static void stop() throws IOException {
         cluster.close();
+    }
+
+    /** A listing that showed this topic would pass for one that shows "orders". */
+    @AfterEach
+    void deleteDisposableTopic() throws Exception {
+        if (disposableTopicCreated) {
+            assertThat(cluster.kafka(ADMIN).call("DeleteTopics", "name=" + DISPOSABLE_TOPIC + " timeout_ms=20000"))
+                    .contains("error=NONE");
+        }
     }
 
     static List<AccessRule> rules() throws IOException {
@@ -96,7 +108,7 @@ class AccessRulesTest {
         }
     }
 
-    private static String expect(AccessRule rule, String user, boolean served) throws Exception {
+    private String expect(AccessRule rule, String user, boolean served) throws Exception {
         if (rule.request().contains(DISPOSABLE_TOPIC)) {
             ensureDisposableTopic();
         }
@@ -109,11 +121,37 @@ class AccessRulesTest {
     }
 
     /** Deleting a missing topic would not reach the check for Delete: Describe is enough to learn that it is missing. */
-    private static void ensureDisposableTopic() throws Exception {
-        String request =
-                "name=" + DISPOSABLE_TOPIC + " num_partitions=1 replication_factor=1 configs=[] assignments=[]";
+    private void ensureDisposableTopic() throws Exception {
+        disposableTopicCreated = true;
+        String request = "name=" + DISPOSABLE_TOPIC
+                + " num_partitions=1 replication_factor=1 configs=[] assignments=[] timeout_ms=20000";
         assertThat(cluster.kafka(ADMIN).call("CreateTopics", request))
                 .containsAnyOf("error=NONE", "error=TOPIC_ALREADY_EXISTS");
+    }
+
+    @Test
+    void aForbiddenDeletionOfAMissingTopicIsAudited() throws Exception {
+        cluster.setAcls("viewer", List.of("TOPIC:DESCRIBE"));
+
+        assertThat(cluster.kafka("viewer").call("DeleteTopics", "name=orders-missing"))
+                .contains("UNKNOWN_TOPIC_OR_PARTITION");
+        cluster.awaitAudit("denials", "User:viewer", "TOPIC_DELETE", "orders-missing");
+    }
+
+    @Test
+    void aTransactionalCommitsGroupIsAuthorizedAndThenValidated() throws Exception {
+        cluster.setAcls("exact", List.of("TRANSACTIONAL_ID:WRITE", "GROUP:READ"));
+        String overlong = "x".repeat(2_000);
+
+        assertThat(commitInTransaction("other" + overlong)).startsWith("PERMISSION_DENIED");
+        assertThat(commitInTransaction("billing" + overlong)).startsWith("INVALID_ARGUMENT");
+    }
+
+    private static String commitInTransaction(String groupId) throws Exception {
+        return cluster.grpc("exact")
+                .call(
+                        "TransactionService/CommitTransactionOffsets",
+                        "transactional_id: 'payments' commit { group_id: '" + groupId + "' }");
     }
 
     @Test
