@@ -27,6 +27,7 @@ final class Batches {
     private static final int LAST_DELTA_AT = 23;
     private static final int MAX_TIMESTAMP_AT = 35;
     private static final int COUNT_AT = 57;
+    private static final int APPEND_TIME_FLAG = 0x08;
 
     private Batches() {}
 
@@ -89,7 +90,8 @@ final class Batches {
             case "last-delta" -> batch.putInt(LAST_DELTA_AT, dice.any(-1, 1_000));
             case "max-timestamp" -> batch.putLong(MAX_TIMESTAMP_AT, dice.any(-1L, client.names.time(500)));
             case "control" -> batch.putShort(ATTRIBUTES_AT, (short) (batch.getShort(ATTRIBUTES_AT) | 0x20));
-            case "append-time" -> batch.putShort(ATTRIBUTES_AT, (short) (batch.getShort(ATTRIBUTES_AT) | 0x08));
+            case "append-time" ->
+                batch.putShort(ATTRIBUTES_AT, (short) (batch.getShort(ATTRIBUTES_AT) | APPEND_TIME_FLAG));
             default -> {}
         }
         if (batch.limit() == size) {
@@ -99,6 +101,11 @@ final class Batches {
                             + (kind.equals("checksum") ? 1 : 0));
         }
         return MemoryRecords.readableRecords(batch);
+    }
+
+    /** Whether a batch, which may be truncated, claims to carry a log append time. */
+    static boolean hasAppendTime(MemoryRecords batch) {
+        return batch.sizeInBytes() >= LAST_DELTA_AT && (batch.buffer().getShort(ATTRIBUTES_AT) & APPEND_TIME_FLAG) != 0;
     }
 
     /** The offsets of the complete batches, and digests of their headers and records. */

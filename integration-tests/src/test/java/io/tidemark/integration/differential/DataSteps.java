@@ -107,6 +107,11 @@ final class DataSteps {
         if (acks == 0) {
             // The only sign of an error is that the connection closes, and the refusal is forgotten with it.
             batches.keySet().forEach(partition -> refused.remove(topic + "/" + partition + "/" + producer));
+            batches.forEach((partition, batch) -> {
+                if (Batches.hasAppendTime(batch)) {
+                    client.tag("append-time-in-" + partition, batch);
+                }
+            });
             sendWithoutResponse(request, topic, batches.keySet());
             return;
         }

@@ -130,6 +130,21 @@ class LiveDifferentialTest {
         assertThat(result.unlisted()).isEmpty();
     }
 
+    /** With acks=0, another partition's error closes both connections, so only the log end shows the listed refusal. */
+    @Test
+    void aRefusedAppendTimeIsRecognizedWithoutAResponse() {
+        List<Step> steps = Stream.of("PRODUCE:566596", "PRODUCE:707825", "PRODUCE:261850")
+                .map(Step::parse)
+                .toList();
+        Difference.Result result = pair.compare(steps);
+
+        Exchange last = result.compared().get(result.compared().size() - 1);
+        assertThat(last.tags()).contains("append-time-in-0").doesNotContain("append-time-in-1");
+        assertThat(last.fields()).containsOnlyKeys("end-of-0");
+        assertThat(result.divergedAt()).isEqualTo(steps.get(2));
+        assertThat(result.unlisted()).isEmpty();
+    }
+
     @Test
     void aDenialPrecedesTheValidationOfIds() {
         Difference.Result result = pair.compare(List.of(Step.parse("INVALID_IDS:2")));
