@@ -107,12 +107,7 @@ final class DataSteps {
         if (acks == 0) {
             // The only sign of an error is that the connection closes, and the refusal is forgotten with it.
             batches.keySet().forEach(partition -> refused.remove(topic + "/" + partition + "/" + producer));
-            batches.forEach((partition, batch) -> {
-                if (Batches.hasAppendTime(batch)) {
-                    client.tag("append-time-in-" + partition, batch);
-                }
-            });
-            sendWithoutResponse(request, topic, batches.keySet());
+            sendWithoutResponse(request, topic, batches);
             return;
         }
 
@@ -137,10 +132,15 @@ final class DataSteps {
     }
 
     /** One failed partition closes the connection and hides the outcome of the others, so their ends are compared too. */
-    private void sendWithoutResponse(ProduceRequestData request, String topic, Set<Integer> partitions) {
+    private void sendWithoutResponse(ProduceRequestData request, String topic, Map<Integer, MemoryRecords> batches) {
+        batches.forEach((partition, batch) -> {
+            if (Batches.hasAppendTime(batch)) {
+                client.tag("append-time-in-" + partition, batch);
+            }
+        });
         client.send(client.caller(), request, client.version(ApiKeys.PRODUCE));
         client.call(new ListPartitionReassignmentsRequestData().setTopics(List.of()));
-        for (int partition : partitions) {
+        for (int partition : batches.keySet()) {
             client.observe(
                     "end-of-" + partition, offset(client, topic, partition, ListOffsetsRequest.LATEST_TIMESTAMP));
         }
