@@ -54,6 +54,9 @@ final class DeleteRecordsApi {
                             .setTopic(name)
                             .setPartition(partition.partitionIndex())
                             .setBeforeOffset(partition.offset());
+                } else {
+                    // The engine does not see this partition, so audit mode must log a missing permission here.
+                    path.authorizer().check(call.context(), Permission.TOPIC_DELETE, name);
                 }
             }
         }

@@ -82,11 +82,14 @@ final class TopicApis {
     private CompletionStage<Result> create(KafkaCall call, CreatableTopic topic, boolean validateOnly) {
         // As in Kafka, these come before any other fault: applications ignore the first when they declare their topics.
         String name = Entries.boundedName(topic.name());
-        if (!calls.authorizer().allows(call.context(), Permission.CLUSTER_CREATE, Authorizer.CLUSTER)
-                && !calls.authorizer().allows(call.context(), Permission.TOPIC_CREATE, name)) {
+        boolean exists = calls.image().topic(name) != null;
+        boolean allowed = calls.authorizer().allows(call.context(), Permission.CLUSTER_CREATE, Authorizer.CLUSTER)
+                || calls.authorizer().allows(call.context(), Permission.TOPIC_CREATE, name);
+        // An existing topic never reaches the engine, so audit mode must log the missing permission here.
+        if (exists || !allowed) {
             calls.authorizer().require(call.context(), Permission.TOPIC_CREATE, name);
         }
-        if (calls.image().topic(name) != null) {
+        if (exists) {
             throw Errors.TOPIC_ALREADY_EXISTS.exception("topic " + name + " already exists");
         } else if (TopicName.problem(name) != null) {
             throw Errors.INVALID_TOPIC_EXCEPTION.exception(TopicName.problem(name));

@@ -110,6 +110,10 @@ final class MetadataApi {
                 if (topic != null && !topic.isDeleted() && isVisible(topic.name())) {
                     names.add(topic.name());
                 } else {
+                    if (topic != null && !topic.isDeleted()) {
+                        // Records the denial in the audit log.
+                        authorizer.check(call.context(), Permission.TOPIC_DESCRIBE, topic.name());
+                    }
                     response.topics()
                             .add(new MetadataResponseTopic()
                                     .setName(call.version() >= 12 ? null : "")

@@ -202,7 +202,9 @@ final class GroupAdminApis {
                 .map(PartitionKey::topicId)
                 .distinct()
                 .map(path.image().get().topics()::get)
-                .anyMatch(topic -> topic != null && !topic.isDeleted() && !isVisible(call, topic.name()));
+                .filter(topic -> topic != null && !topic.isDeleted())
+                .anyMatch(topic ->
+                        path.authorizer().check(call.context(), Permission.TOPIC_DESCRIBE, topic.name()) != null);
     }
 
     private ConsumerGroupDescribeResponseData.Member member(
