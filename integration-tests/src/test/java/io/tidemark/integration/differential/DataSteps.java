@@ -133,16 +133,20 @@ final class DataSteps {
 
     /** One failed partition closes the connection and hides the outcome of the others, so their ends are compared too. */
     private void sendWithoutResponse(ProduceRequestData request, String topic, Map<Integer, MemoryRecords> batches) {
+        Map<Integer, Long> markedEnds = new HashMap<>();
         batches.forEach((partition, batch) -> {
             if (Batches.hasAppendTime(batch)) {
-                client.tag("append-time-in-" + partition, batch);
+                markedEnds.put(partition, offset(client, topic, partition, ListOffsetsRequest.LATEST_TIMESTAMP));
             }
         });
         client.send(client.caller(), request, client.version(ApiKeys.PRODUCE));
         client.call(new ListPartitionReassignmentsRequestData().setTopics(List.of()));
         for (int partition : batches.keySet()) {
-            client.observe(
-                    "end-of-" + partition, offset(client, topic, partition, ListOffsetsRequest.LATEST_TIMESTAMP));
+            Long end = offset(client, topic, partition, ListOffsetsRequest.LATEST_TIMESTAMP);
+            if (end.equals(markedEnds.get(partition))) {
+                client.tag("append-time-in-" + partition, end); // Only an unchanged end shows a refusal.
+            }
+            client.observe("end-of-" + partition, end);
         }
     }
 

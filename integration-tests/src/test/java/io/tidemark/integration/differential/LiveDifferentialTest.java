@@ -139,7 +139,8 @@ class LiveDifferentialTest {
         Difference.Result result = pair.compare(steps);
 
         Exchange last = result.compared().get(result.compared().size() - 1);
-        assertThat(last.tags()).contains("append-time-in-0").doesNotContain("append-time-in-1");
+        // This is the exchange with Kafka, which stores the batch. The listed difference needs the tag from Tidemark.
+        assertThat(last.tags()).contains("append-time").doesNotContain("append-time-in-0", "append-time-in-1");
         assertThat(last.fields()).containsOnlyKeys("end-of-0");
         assertThat(result.divergedAt()).isEqualTo(steps.get(2));
         assertThat(result.unlisted()).isEmpty();
