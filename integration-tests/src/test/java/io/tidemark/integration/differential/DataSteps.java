@@ -57,6 +57,9 @@ final class DataSteps {
     /** The lowest sequence that each producer has sent to a partition since its last acknowledgement. */
     private final Map<String, Integer> refused = new HashMap<>();
 
+    /** The offset at which each topic partition acknowledged a batch. */
+    private final Map<List<Object>, Long> baseOffsets = new HashMap<>();
+
     private boolean hasRestarted;
 
     DataSteps(Client client) {
@@ -75,11 +78,7 @@ final class DataSteps {
         for (int partition : dice.few(client::partition)) {
             MemoryRecords batch = next(dice, producer, history(topic, partition, producer));
             if (producer != 0) {
-                Set<MemoryRecords> alike = sentLike(topic, partition, batch);
-                alike.add(batch);
-                if (alike.size() > 1) {
-                    client.tag("reused-sequences", batch);
-                }
+                tagReusedSequences(topic, partition, batch, history(topic, partition, producer));
             }
             if (producer != 0
                     && batch.firstBatch().baseSequence()
@@ -126,9 +125,27 @@ final class DataSteps {
                 // Kafka acknowledges a batch that it takes for a retry. Both runs must continue from the stored ones.
                 if (!history.contains(batch) && result.baseOffset() >= ends.getOrDefault(result.index(), 0L)) {
                     history.add(batch);
+                    baseOffsets.put(List.of(topic, result.index(), batch), result.baseOffset());
                 }
             }
         }));
+    }
+
+    /** Marks other records under earlier sequences and, after a restart, whether the whole original was deleted. */
+    private void tagReusedSequences(String topic, int partition, MemoryRecords batch, List<MemoryRecords> history) {
+        Set<MemoryRecords> alike = sentLike(topic, partition, batch);
+        alike.add(batch);
+        if (alike.size() == 1) {
+            return;
+        }
+        client.tag("reused-sequences", batch);
+        history.stream()
+                .filter(stored -> hasRestarted && sequences(stored).equals(sequences(batch)))
+                .reduce((earlier, later) -> later)
+                .map(original -> baseOffsets.get(List.of(topic, partition, original)))
+                .map(baseOffset -> baseOffset + batch.firstBatch().countOrNull())
+                .filter(end -> end <= offset(client, topic, partition, ListOffsetsRequest.EARLIEST_TIMESTAMP))
+                .ifPresent(end -> client.tag("original-deleted-in-" + partition, end));
     }
 
     /** One failed partition closes the connection and hides the outcome of the others, so their ends are compared too. */

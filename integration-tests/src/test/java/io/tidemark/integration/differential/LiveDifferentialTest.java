@@ -146,6 +146,30 @@ class LiveDifferentialTest {
         assertThat(result.unlisted()).isEmpty();
     }
 
+    /** Tidemark cannot compare a batch with a deleted original. Kafka never compares, but forgets the batch in a restart. */
+    @Test
+    void reusedSequencesOfADeletedBatchDifferOnlyAfterARestart() {
+        String deleted = "PRODUCE:683052 PRODUCE:281878 DELETE_RECORDS:279167 PRODUCE:939779";
+        String kept = "PRODUCE:683052 PRODUCE:281878 PRODUCE:939779";
+
+        assertThat(lastOfKafka(deleted + " PRODUCE:969205").fields()).doesNotContainKey("a/1/errorCode");
+        Exchange forgotten = lastOfKafka(deleted + " RESTART:355567 PRODUCE:969205");
+        assertThat(forgotten.tags()).contains("original-deleted-in-1");
+        assertThat(forgotten.fields()).containsEntry("a/1/errorCode", "OUT_OF_ORDER_SEQUENCE_NUMBER");
+        Exchange refusedByBoth = lastOfKafka(kept + " RESTART:355567 PRODUCE:969205");
+        assertThat(refusedByBoth.tags()).contains("reused-sequences").doesNotContain("original-deleted-in-1");
+        assertThat(refusedByBoth.fields()).containsEntry("a/1/errorCode", "OUT_OF_ORDER_SEQUENCE_NUMBER");
+    }
+
+    /** Requires that all steps run without an unlisted difference. */
+    private Exchange lastOfKafka(String steps) {
+        Difference.Result result =
+                pair.compare(Stream.of(steps.split(" ", -1)).map(Step::parse).toList());
+        assertThat(result.unlisted()).isEmpty();
+        assertThat(result.divergedAt()).isNull();
+        return result.compared().get(result.compared().size() - 1);
+    }
+
     @Test
     void aDenialPrecedesTheValidationOfIds() {
         Difference.Result result = pair.compare(List.of(Step.parse("INVALID_IDS:2")));
