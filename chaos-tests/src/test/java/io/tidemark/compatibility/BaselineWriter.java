@@ -37,26 +37,39 @@ public final class BaselineWriter {
         }
     }
 
-    /** The source's directory is archived after a graceful shutdown, and the target's after {@code kill -9}. */
+    /** The source's directory is archived after a graceful shutdown with a transaction open, and the target's after {@code kill -9}. */
     private static void writeData(Path home, Path directory) throws Exception {
         try (SampleSites sites = new SampleSites(home, directory)) {
             sites.create();
+            SampleTransactions.append(sites.source(), 1);
             sites.append(1);
             sites.source().stopGracefully();
             sites.target().stopGracefully();
         }
+        List<String> settings = List.of("cluster.id=source", SampleTransactions.SHORT_TIMEOUT);
+        try (SingleNode source =
+                new SingleNode(home, directory.resolve("source"), settings, SampleTransactions.SMALL_HEAP)) {
+            SampleTransactions.packIds(source);
+            source.stopGracefully();
+        }
         takeSnapshot(directory.resolve("source/data"));
         takeSnapshot(directory.resolve("target/data"));
         try (SampleSites sites = new SampleSites(home, directory)) {
+            SampleTransactions.append(sites.source(), 2);
             sites.append(2);
+            sites.awaitTransactions();
+            Files.write(Release.LAST.file("committed.txt"), SampleTransactions.committed(sites.source()));
             Files.write(Release.LAST.file("records.txt"), SampleData.contents(sites.source()));
             Files.write(Release.LAST.file("groups-and-access.txt"), sites.groupsAndAccess());
+            SampleTransactions.open(sites.source());
+            Files.write(
+                    Release.LAST.file("uncommitted.txt"),
+                    SampleTransactions.records(sites.source(), "read_uncommitted"));
             sites.source().stopGracefully();
         }
         archive(directory);
         try (SampleSites sites = new SampleSites(home, directory)) {
-            sites.append(3);
-            SiteOutputs.of(sites).save("outputs");
+            SiteOutputs.of(sites, Release.LAST).save("outputs");
         }
     }
 

@@ -10,9 +10,10 @@ import java.util.List;
 /** A released version and the files that record it. */
 enum Release {
     V0_1_0("0.1.0", "release-0.1.0"),
-    V0_2_0("0.2.0", "release");
+    V0_2_0("0.2.0", "release-0.2.0"),
+    V0_3_0("0.3.0", "release");
 
-    static final Release LAST = V0_2_0;
+    static final Release LAST = V0_3_0;
 
     private final Path baseline;
     private final Path checkout;
@@ -20,6 +21,10 @@ enum Release {
     Release(String version, String checkout) {
         this.baseline = Path.of("src/test/resources/compatibility", version);
         this.checkout = Path.of("../target", checkout).toAbsolutePath();
+    }
+
+    boolean hasTransactions() {
+        return compareTo(V0_3_0) >= 0;
     }
 
     Path file(String name) {

@@ -2,6 +2,7 @@
 package io.tidemark.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.EnumSource.Mode.EXCLUDE;
 
 import io.tidemark.chaos.process.Shell;
 import io.tidemark.cli.InProcess;
@@ -12,10 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Data directories written by the releases open intact, and a node on them produces the released outputs. */
@@ -45,35 +46,44 @@ class ReleasedDataTest {
         }
     }
 
-    @Test
-    void groupsAccessRulesAndMirrorTopicsOpen(@TempDir Path directory) throws IOException {
-        Release release = Release.V0_2_0;
+    @ParameterizedTest
+    @EnumSource(mode = EXCLUDE, names = "V0_1_0")
+    void groupsAccessRulesTransactionsAndMirrorTopicsOpen(Release release, @TempDir Path directory) throws IOException {
         release.unpack("sites", directory);
 
         try (SampleSites sites = new SampleSites(HOME, directory)) {
             assertThat(SampleData.contents(sites.source())).isEqualTo(release.lines("records"));
             assertThat(SampleData.contents(sites.target())).isEqualTo(release.lines("records"));
             assertThat(sites.groupsAndAccess()).containsSubsequence(release.lines("groups-and-access"));
+            if (release.hasTransactions()) {
+                assertThat(SampleTransactions.records(sites.source(), "read_uncommitted"))
+                        .isEqualTo(release.lines("uncommitted"));
+                SampleTransactions.fenceOpen(sites.source());
+                assertThat(SampleTransactions.committed(sites.source())).isEqualTo(release.lines("committed"));
+                assertThat(SampleTransactions.committed(sites.target())).isEqualTo(release.lines("committed"));
+                assertThat(sites.source().run("topic describe " + SampleSites.FAILED_OVER))
+                        .contains("read-only");
+            }
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource(mode = EXCLUDE, names = "V0_1_0")
     @Tag("full")
-    void backupsAndTheMirrorLinkContinueWithTheReleasedOutputs(@TempDir Path directory) throws IOException {
-        Release release = Release.V0_2_0;
+    void backupsAndTheMirrorLinkContinueWithTheReleasedOutputs(Release release, @TempDir Path directory)
+            throws IOException {
         release.unpack("sites", directory);
 
         try (SampleSites sites = new SampleSites(HOME, directory)) {
-            sites.append(3);
-
-            assertThat(release.surface("outputs").breaksIn(SiteOutputs.of(sites)))
+            assertThat(release.surface("outputs").breaksIn(SiteOutputs.of(sites, release)))
                     .isEmpty();
         }
     }
 
-    @Test
-    void repositoriesRestoreIntoANewCluster(@TempDir Path directory) throws IOException {
-        Release.V0_2_0.unpack("sites", directory);
+    @ParameterizedTest
+    @EnumSource(mode = EXCLUDE, names = "V0_1_0")
+    void repositoriesRestoreIntoANewCluster(Release release, @TempDir Path directory) throws IOException {
+        release.unpack("sites", directory);
         Path site = directory.resolve("source");
         Shell.run("rm", "-r", site.resolve("data").toString());
         Files.writeString(site.resolve("password"), SampleSites.PASSWORD);
@@ -82,15 +92,19 @@ class ReleasedDataTest {
             for (String repository : SampleSites.REPOSITORIES) {
                 node.run("backup restore --replace --yes " + repository);
 
-                assertThat(SampleData.contents(node)).isEqualTo(Release.V0_2_0.lines("records"));
+                assertThat(SampleData.contents(node)).isEqualTo(release.lines("records"));
+                if (release.hasTransactions()) {
+                    assertThat(SampleTransactions.committed(node)).isEqualTo(release.lines("committed"));
+                }
             }
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource(mode = EXCLUDE, names = "V0_1_0")
     @Tag("full")
-    void passwordsAndAclsApplyOnceTheNodeIsSecured(@TempDir Path directory) throws IOException {
-        Release.V0_2_0.unpack("sites", directory);
+    void passwordsAndAclsApplyOnceTheNodeIsSecured(Release release, @TempDir Path directory) throws IOException {
+        release.unpack("sites", directory);
         Path site = directory.resolve("source");
         Files.writeString(site.resolve("password"), SampleSites.PASSWORD);
         InProcess.run(List.of("cert", "init", "--dir", site.toString()));

@@ -48,10 +48,10 @@ class ReleasedSurfaceTest {
                 .isEmpty();
     }
 
-    @Test
-    void metricsRemain() throws IOException {
-        assertThat(Release.LAST.surface("metrics").breaksIn(Declarations.metrics()))
-                .isEmpty();
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "V0_1_0")
+    void metricsRemain(Release release) throws IOException {
+        assertThat(release.surface("metrics").breaksIn(Declarations.metrics())).isEmpty();
     }
 
     @Test

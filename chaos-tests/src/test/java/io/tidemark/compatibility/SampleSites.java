@@ -19,13 +19,15 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * Two one-node clusters. The source has the {@link SampleData}, Kafka groups, a user, ACLs, a quota and two backup
- * repositories. The target mirrors it, and has Kafka groups and access rules of its own.
+ * Two one-node clusters. The source has the {@link SampleData}, Kafka groups, a user, ACLs, quotas, two backup
+ * repositories and, from 0.3.0, the {@link SampleTransactions}. The target mirrors it, and has Kafka groups and access rules of its own.
  */
 final class SampleSites implements AutoCloseable {
     static final String PASSWORD = "a released password";
     static final List<String> REPOSITORIES =
             List.of("--repo DIR/repository", "--repo DIR/encrypted --passphrase-file DIR/password");
+
+    static final String FAILED_OVER = "failed-over";
 
     private static final List<String> GROUP_PROTOCOLS = List.of("classic", "consumer");
 
@@ -58,14 +60,31 @@ final class SampleSites implements AutoCloseable {
 
     void create() {
         SampleData.createTopics(source);
+        SampleTransactions.createTopics(source);
         for (SingleNode node : List.of(source, target)) {
             node.run("user create alice --password-file DIR/password");
             node.run("acl add --user alice --consumer --topic pla --group bill --prefixed");
             node.run("acl add --user mallory --operation all --topic plain --host 127.0.0.9 --deny");
             node.run("quota set --user alice --produce 10MB/s --consume 20MB/s");
+            node.run("quota set --user alice --client-id loader --produce 5MB/s --request-percentage 50");
+            node.run("balancer set --mode repair --lost-after 1h");
         }
-        target.run("mirror create dr --throttle 50MB/s --sync-interval 200ms --source " + source.address());
+        failOver();
+        target.run("mirror create dr --exclude-topic " + FAILED_OVER
+                + " --throttle 50MB/s --sync-interval 200ms --source " + source.address());
         target.run("mirror pause dr");
+    }
+
+    /** Leaves a promoted topic on the target, and its fenced original on the source. */
+    private void failOver() {
+        source.run("topic create " + FAILED_OVER + " --partitions 1 --replication-factor 1");
+        target.run("mirror create old --no-groups --topic " + FAILED_OVER + " --source " + source.address());
+        ProcessCluster.await("the topic is mirrored", SingleNode.LIMIT, () -> target.run("topic list")
+                .contains(FAILED_OVER));
+        target.run("mirror failover old --yes");
+        ProcessCluster.await("the source is fenced", SingleNode.LIMIT, () -> target.run("mirror describe old")
+                .matches("(?s).*Source fenced: +yes.*"));
+        target.run("mirror delete old --yes");
     }
 
     /**
@@ -157,6 +176,16 @@ final class SampleSites implements AutoCloseable {
             Outputs.values(JsonParser.parseString(node.run(command + " -o json")))
                     .forEach(value -> lines.add(site + " " + command + " " + value));
         }
+    }
+
+    /** Waits until the target serves the source's committed transactions. */
+    void awaitTransactions() {
+        resumeLink();
+        List<String> expected = SampleTransactions.committed(source);
+        ProcessCluster.await(
+                "the transactions are mirrored", SingleNode.LIMIT, () -> SampleTransactions.committed(target)
+                        .equals(expected));
+        target.run("mirror pause dr");
     }
 
     @Override

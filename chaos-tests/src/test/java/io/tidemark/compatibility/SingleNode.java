@@ -28,6 +28,7 @@ final class SingleNode implements AutoCloseable {
     private final HttpClient http = HttpClient.newHttpClient();
     private final Path home;
     private final Path directory;
+    private final String jvmOptions;
     private final Process process;
 
     /**
@@ -36,6 +37,11 @@ final class SingleNode implements AutoCloseable {
      * @param settings added to the configuration; they include {@code cluster.id}
      */
     SingleNode(Path home, Path directory, List<String> settings) throws IOException {
+        this(home, directory, settings, "");
+    }
+
+    SingleNode(Path home, Path directory, List<String> settings, String jvmOptions) throws IOException {
+        this.jvmOptions = jvmOptions;
         this.home = home;
         this.directory = directory;
         Path config = Files.write(
@@ -51,6 +57,7 @@ final class SingleNode implements AutoCloseable {
                         "group.initial.rebalance.delay.ms=0",
                         "controller.quorum.voters=1@" + address(2) + ":" + ports.get(0),
                         "offsets.topic.num.partitions=1",
+                        "transaction.state.log.num.partitions=1",
                         "offsets.retention.minutes=" + Integer.MAX_VALUE,
                         "log.retention.check.interval.ms=1000"));
         if (!Files.exists(directory.resolve("data"))) {
@@ -119,12 +126,14 @@ final class SingleNode implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(line);
         // A killed JVM does not delete the native libraries that it has unpacked.
         Path temporary = Files.createDirectories(directory.resolve("tmp"));
-        builder.environment().put("TIDEMARK_JVM_OPTIONS", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + temporary);
+        builder.environment()
+                .put("TIDEMARK_JVM_OPTIONS", jvmOptions + " -XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + temporary);
         return builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     }
 
     private List<String> words(String command) {
-        boolean offline = command.matches("(format|log|cert|config print|cluster new-id|backup (list|verify|prune)).*");
+        boolean offline =
+                command.matches("(format|log|cert|config print|cluster new-id|backup (list|verify|prune|repair)).*");
         return Stream.of((command + (offline ? "" : " --bootstrap-server " + address(0))).split(" "))
                 .map(word -> word.replace("DIR", directory.toString()))
                 .toList();

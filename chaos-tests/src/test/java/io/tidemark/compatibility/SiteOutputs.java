@@ -58,11 +58,30 @@ final class SiteOutputs {
             "mirror failback dr --dry-run",
             "mirror delete dr --yes");
 
+    /** These need feature level 9, or came with it. */
+    private static final List<String> TRANSACTION_COMMANDS = List.of(
+            "transaction list",
+            "transaction describe " + SampleTransactions.OPEN_ID,
+            "topic offsets debits",
+            "transaction abort " + SampleTransactions.OPEN_ID + " --yes",
+            "balancer status",
+            "balancer set --reset",
+            "backup repair --repo DIR/repository --dry-run");
+
     private SiteOutputs() {}
 
-    /** Changes both clusters, and stops the source. */
-    static Surface of(SampleSites sites) throws IOException {
+    /** Appends to both clusters, changes them, and stops the source. */
+    static Surface of(SampleSites sites, Release release) throws IOException {
         Surface surface = new Surface();
+        if (release.hasTransactions()) {
+            SampleTransactions.fenceOpen(sites.source());
+            SampleTransactions.open(sites.source());
+            Outputs.addMetrics(surface, sites.source().get("/metrics").orElseThrow());
+            Outputs.addCommands(surface, sites.source(), TRANSACTION_COMMANDS);
+            SampleTransactions.append(sites.source(), 3);
+            sites.awaitTransactions();
+        }
+        sites.append(3);
         sites.resumeLink();
         ProcessCluster.await(
                 "the mirror has a recovery point",
