@@ -14,10 +14,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The public and protected signatures of the libraries. Generated classes are covered by their proto definitions. */
+/**
+ * The public and protected signatures of the libraries, outside their {@code internal} packages. Generated classes are covered by
+ * their proto definitions.
+ */
 final class JavaApi {
     private static final List<String> MODULES = List.of(
             "proto",
@@ -34,6 +38,8 @@ final class JavaApi {
             "kafka",
             "testkit");
 
+    private static final Pattern UNLISTED = Pattern.compile("io\\.tidemark\\.v1|.*\\.internal(\\..*)?");
+
     private JavaApi() {}
 
     static Surface of(Path checkout) throws IOException, ClassNotFoundException {
@@ -41,7 +47,8 @@ final class JavaApi {
         try (URLClassLoader loader = withStores(checkout)) {
             for (String module : MODULES) {
                 for (Class<?> type : classes(checkout, module, loader)) {
-                    if (isExported(type) && !type.getPackageName().equals("io.tidemark.v1")) {
+                    if (isExported(type)
+                            && !UNLISTED.matcher(type.getPackageName()).matches()) {
                         describe(type, surface.of(type.getName()));
                     }
                 }
