@@ -15,6 +15,7 @@ import io.tidemark.client.metadata.ThreadInbox;
 import io.tidemark.client.metadata.TopicView;
 import io.tidemark.client.producer.PartitionLane.LaneContext;
 import io.tidemark.client.producer.PartitionQueue.Appended;
+import io.tidemark.client.producer.internal.FailureRelay;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordHeader;
@@ -122,8 +123,8 @@ final class GrpcProducer implements Producer {
         BatchLimits limits = limitsOf(topicMaxBytes);
         checkSize(recordBytes, limits);
         int partition = checkPartition(partitioner.partition(record, topic, recordBytes), topic);
-        memory.reserve(recordBytes, waitLeftMs);
         long timestampMs = record.timestampMs().orElseGet(System::currentTimeMillis);
+        memory.reserve(recordBytes, waitLeftMs);
         try {
             return append(
                     new TopicPartition(record.topic(), partition),
@@ -212,8 +213,10 @@ final class GrpcProducer implements Producer {
 
     @Override
     public void flush() {
-        rejectInCallback("flush");
-        flushUntil(MonotonicClock.deadlineMs(ChronoUnit.FOREVER.getDuration()));
+        if (FailureRelay.receive() == null) {
+            rejectInCallback("flush");
+            flushUntil(MonotonicClock.deadlineMs(ChronoUnit.FOREVER.getDuration()));
+        }
     }
 
     ClusterMetadata metadata() {

@@ -9,13 +9,17 @@ import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.client.producer.internal.EncodingProducer;
+import io.tidemark.client.producer.internal.FailureRelay;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ProducerEpoch;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Phaser;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * The states of a transaction, over a {@link GrpcProducer} that batches and retries its records. Every transaction has its
  * own producer epoch (KIP-890), so a delayed request cannot join the next one.
  */
-final class GrpcTransactionalProducer implements TransactionalProducer {
+final class GrpcTransactionalProducer
+        implements TransactionalProducer, EncodingProducer<ProducerRecord, RecordMetadata> {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcTransactionalProducer.class);
 
     /** Closing waits no longer for an abort, because the transaction's timeout aborts it too. */
@@ -51,6 +56,7 @@ final class GrpcTransactionalProducer implements TransactionalProducer {
 
     private volatile State state = State.READY;
     private volatile boolean hasRecords;
+    private volatile TransactionSends sends = new TransactionSends();
     private ProducerEpoch epoch;
     /** The outcome of the last transaction, once the producer is fenced. */
     private volatile Outcome lastOutcome = Outcome.NOT_WRITTEN;
@@ -83,35 +89,68 @@ final class GrpcTransactionalProducer implements TransactionalProducer {
         require(State.READY, "begin");
         offsets.clear();
         hasRecords = false;
+        sends = new TransactionSends();
         records.startTransaction(epoch);
         state = State.OPEN;
     }
 
     @Override
     public CompletableFuture<RecordMetadata> send(ProducerRecord record) {
-        synchronized (this) {
-            require(State.OPEN, "send");
-            senders.register();
-        }
+        return sendEncoded(() -> record);
+    }
+
+    @Override
+    public CompletableFuture<RecordMetadata> sendEncoded(Supplier<ProducerRecord> encoder) {
+        TransactionSends own = sends;
+        boolean isAdmitted = false;
+        own.onStarted();
         try {
+            ProducerRecord record = encoder.get();
+            admit(own);
+            isAdmitted = true;
             hasRecords = true;
             return records.send(record);
+        } catch (Throwable e) {
+            own.onFailure(e);
+            throw e;
         } finally {
-            senders.arriveAndDeregister();
+            own.onEnded();
+            if (isAdmitted) {
+                senders.arriveAndDeregister();
+            }
         }
+    }
+
+    private synchronized void admit(TransactionSends own) {
+        require(State.OPEN, "send");
+        if (!own.equals(sends)) {
+            throw new IllegalStateException("cannot send: another thread has ended the record's transaction");
+        }
+        senders.register();
     }
 
     @Override
     public void sendOffsets(Map<TopicPartition, OffsetAndMetadata> more, ConsumerGroupMetadata member) {
-        require(State.OPEN, "sendOffsets");
-        if (!more.isEmpty()) {
-            offsets.computeIfAbsent(member, unused -> new LinkedHashMap<>()).putAll(more);
+        try {
+            require(State.OPEN, "sendOffsets");
+            if (!more.isEmpty()) {
+                offsets.computeIfAbsent(Objects.requireNonNull(member, "member"), unused -> new LinkedHashMap<>())
+                        .putAll(more);
+            }
+        } catch (Throwable e) {
+            sends.onFailure(e);
+            throw e;
         }
     }
 
     @Override
     public void flush() {
-        records.flush();
+        Throwable failure = FailureRelay.receive();
+        if (failure == null) {
+            records.flush();
+        } else {
+            sends.onFailure(failure);
+        }
     }
 
     @Override
@@ -120,15 +159,19 @@ final class GrpcTransactionalProducer implements TransactionalProducer {
         long deadlineMs = deadlineMs();
         if (state != State.IN_DOUBT) {
             require(State.OPEN, "commit");
-            if (!stopSending()) {
-                return;
-            }
+            boolean hasContent = stopSending();
             try {
+                sends.requireComplete();
+                if (!hasContent) {
+                    return;
+                }
                 records.flushTransaction(
                         deadlineMs,
                         () -> offsets.forEach((member, each) -> calls.commitOffsets(epoch, member, each, deadlineMs)));
-            } catch (TidemarkException e) {
-                throw abortAfter(e, deadlineMs);
+                // A callback may have tried to send another record, and its future hides the refusal.
+                sends.requireComplete();
+            } catch (RuntimeException e) {
+                throw abortAfter(TransactionSends.asException(e), deadlineMs);
             }
         }
         decide(deadlineMs);
@@ -176,8 +219,10 @@ final class GrpcTransactionalProducer implements TransactionalProducer {
             state = State.FENCED;
             return fenced("commit");
         }
-        return new TidemarkException(
+        TidemarkException aborted = new TidemarkException(
                 cause.code(), "the transaction is aborted: " + cause.getMessage(), Outcome.NOT_WRITTEN);
+        aborted.initCause(cause);
+        return aborted;
     }
 
     @Override

@@ -35,8 +35,9 @@ public interface TransactionalProducer extends Producer {
     void begin();
 
     /**
-     * Adds a record to the transaction. A completed future does not mean that the record is committed. If a record fails, so
-     * does the commit, so there is no need to check the future.
+     * Adds a record to the transaction. A completed future does not mean that the record is committed. If this method throws or
+     * the record fails, the commit fails too, so there is no need to check the future. That includes a record that is sent while
+     * the commit waits for the others. Cancelling the future does not withdraw the record.
      *
      * @throws IllegalStateException if no transaction is open
      */
@@ -44,7 +45,7 @@ public interface TransactionalProducer extends Producer {
     CompletableFuture<RecordMetadata> send(ProducerRecord record);
 
     /**
-     * Adds a group's offsets to the transaction. The commit sends them, and aborts if they are refused.
+     * Adds a group's offsets to the transaction. The commit sends them, and aborts if they are refused or this method has thrown.
      *
      * @param offsets for each partition, the offset of the next record to read
      * @param member the consumer's current {@link io.tidemark.client.consumer.GroupConsumer#groupMetadata}; it is refused
