@@ -14,6 +14,7 @@ import io.tidemark.client.metadata.LeaderView;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.client.metadata.Pause;
+import io.tidemark.client.metadata.TopicView;
 import io.tidemark.client.metadata.UnaryCall;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchServiceGrpc;
@@ -150,9 +151,12 @@ final class OffsetLookup {
                 .setSpec(which.spec())
                 .setIsolation(isolation)
                 .setTimestampMs(which.timestampMs());
-        LeaderView leader = metadata.view().leader(partition);
-        if (leader != null) {
-            question.setCurrentLeaderEpoch(leader.leaderEpoch());
+        ClusterView view = metadata.view();
+        TopicView topic = view.topic(partition.topic());
+        LeaderView leader = view.leader(partition);
+        if (topic != null && leader != null) {
+            // By name alone, a node that lags could return an offset of the deleted topic.
+            question.setTopicId(topic.topicId()).setCurrentLeaderEpoch(leader.leaderEpoch());
         }
         return question.build();
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.metadata;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
@@ -42,6 +43,7 @@ public final class ClusterMetadata implements AutoCloseable {
 
     private final Set<String> watched = new TreeSet<>();
     private final Set<String> demanded = new LinkedHashSet<>();
+    private final TopicIdentities identities = new TopicIdentities();
     private final TopicAbsences absences = new TopicAbsences();
     private final MetadataAccess access = new MetadataAccess();
     private final RefreshBackoff backoff = new RefreshBackoff(MonotonicClock.nowMs());
@@ -285,25 +287,31 @@ public final class ClusterMetadata implements AutoCloseable {
             topicAnswers++;
             access.onResponse();
             for (TopicDescription topic : answer.getTopicsList()) {
-                onTopic(topic, round);
+                onTopic(topic, answer.getMetadataIndex(), round);
             }
         });
     }
 
-    private void onTopic(TopicDescription topic, long round) {
-        access.onTopic(topic.getName(), topic.getError(), MonotonicClock.nowMs());
+    private void onTopic(TopicDescription topic, long index, long round) {
+        long nowMs = MonotonicClock.nowMs();
+        access.onTopic(topic.getName(), topic.getError(), nowMs);
         if (topic.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED) {
             TopicView known = view.topic(topic.getName());
             boolean isLate = round <= describedInRound.getOrDefault(topic.getName(), 0L);
             if (isLate && known != null && !known.topicId().equals(topic.getTopicId())) {
                 return; // It may be the deleted topic, which would fail the writes to its successor.
             }
+            if (!identities.accepts(topic.getName(), topic.getTopicId(), index, nowMs)) {
+                return;
+            }
             describedInRound.merge(topic.getName(), round, Math::max);
             absences.forget(topic.getName());
             view = view.with(topic);
         } else if (topic.getError() == ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION
                 || topic.getError() == ErrorCode.ERROR_CODE_INVALID_TOPIC_NAME) {
-            long nowMs = MonotonicClock.nowMs();
+            if (!identities.accepts(topic.getName(), ByteString.EMPTY, index, nowMs)) {
+                return;
+            }
             absences.onAbsent(topic.getName(), nowMs);
             if (absences.isGone(topic.getName(), nowMs)) {
                 view = view.without(topic.getName());
@@ -322,6 +330,7 @@ public final class ClusterMetadata implements AutoCloseable {
                             choice.clusterId(),
                             node);
                     view = ClusterView.empty();
+                    identities.clear();
                     demanded.addAll(watched);
                 }
                 clusterId = choice.clusterId();

@@ -91,14 +91,16 @@ public final class ClusterView {
         return withTopic(topic);
     }
 
-    /** Applies a leader hint from a response; unchanged if the hint is not newer. */
+    /** Applies a leader hint from a response; unchanged if the hint is not newer, or is for another topic of that name. */
     ClusterView with(TopicPartition partition, LeaderHint hint) {
         TopicView topic = topics.get(partition.topic());
         if (topic == null || partition.partition() >= topic.partitionCount()) {
             return this;
         }
         PartitionLeader known = topic.partitions().get(partition.partition());
-        if (hint.getLeaderEpoch() <= known.leaderEpoch()) {
+        boolean isOtherTopic =
+                !hint.getTopicId().isEmpty() && !hint.getTopicId().equals(topic.topicId());
+        if (isOtherTopic || hint.getLeaderEpoch() <= known.leaderEpoch()) {
             return this;
         }
         List<PartitionLeader> leaders = new ArrayList<>(topic.partitions());

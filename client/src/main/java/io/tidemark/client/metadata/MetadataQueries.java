@@ -103,23 +103,32 @@ final class MetadataQueries {
         }
         DescribeTopicsRequest request =
                 DescribeTopicsRequest.newBuilder().addAllNames(topics).build();
-        CompletableFuture<Boolean> cluster = UnaryCall.start(
-                        channel,
-                        AdminServiceGrpc.getDescribeClusterMethod(),
-                        DescribeClusterRequest.getDefaultInstance(),
-                        QUERY_TIMEOUT_MS)
-                .thenApply(response -> onCluster.test(node, response));
+        CompletableFuture<DescribeClusterResponse> brokers = UnaryCall.start(
+                channel,
+                AdminServiceGrpc.getDescribeClusterMethod(),
+                DescribeClusterRequest.getDefaultInstance(),
+                QUERY_TIMEOUT_MS);
+        CompletableFuture<Boolean> cluster = brokers.thenApply(response -> onCluster.test(node, response));
         CompletableFuture<Void> described = UnaryCall.start(
                         channel, AdminServiceGrpc.getDescribeTopicsMethod(), request, QUERY_TIMEOUT_MS)
                 .thenAcceptBoth(cluster, (response, isOwnCluster) -> {
                     if (isOwnCluster) {
-                        onTopics.accept(response, round);
+                        onTopics.accept(withIndex(response, brokers.join()), round);
                     } else {
                         lastFault = node + " belongs to another cluster";
                     }
                 });
         return CompletableFuture.allOf(cluster, described)
                 .whenComplete((done, failure) -> onDone(node, channel, failure));
+    }
+
+    /** A node up to 0.3.0 reports its metadata index only with the brokers, which were requested at the same time. */
+    private static DescribeTopicsResponse withIndex(DescribeTopicsResponse topics, DescribeClusterResponse cluster) {
+        return topics.getMetadataIndex() != 0
+                ? topics
+                : topics.toBuilder()
+                        .setMetadataIndex(cluster.getMetadataIndex())
+                        .build();
     }
 
     private void onDone(NodeAddress node, ManagedChannel channel, @Nullable Throwable failure) {

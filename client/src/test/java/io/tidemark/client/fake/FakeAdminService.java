@@ -42,8 +42,10 @@ final class FakeAdminService extends AdminServiceGrpc.AdminServiceImplBase {
 
     @Override
     public void describeCluster(DescribeClusterRequest request, StreamObserver<DescribeClusterResponse> out) {
-        DescribeClusterResponse.Builder response =
-                DescribeClusterResponse.newBuilder().setClusterId("fake").setControllerId(brokerId);
+        DescribeClusterResponse.Builder response = DescribeClusterResponse.newBuilder()
+                .setClusterId("fake")
+                .setControllerId(brokerId)
+                .setMetadataIndex(FakeCluster.METADATA_INDEX);
         synchronized (cluster) {
             cluster.livePorts()
                     .forEach((id, port) -> response.addBrokers(BrokerDescription.newBuilder()

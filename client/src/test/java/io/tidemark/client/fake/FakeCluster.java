@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Brokers on loopback that share one in-memory state under this object's lock. */
 public final class FakeCluster implements AutoCloseable {
+    /** Reported only with the brokers, as by a node up to 0.3.0. */
+    public static final long METADATA_INDEX = 42;
+
     private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(2);
     final AtomicInteger nextProducerId = new AtomicInteger(1000);
     final AtomicInteger produceRequests = new AtomicInteger();

@@ -138,7 +138,9 @@ public final class TopicAccess {
         PartitionImage partition = current.partition(key);
         return partition == null
                 ? LeaderHint.newBuilder().setLeaderId(PartitionImage.NO_LEADER).build()
-                : hint(current, partition.leader(), partition.leaderEpoch());
+                : hint(current, partition.leader(), partition.leaderEpoch()).toBuilder()
+                        .setTopicId(WireIds.toWire(key.topicId()))
+                        .build();
     }
 
     /** The address of one replica of the partition. */

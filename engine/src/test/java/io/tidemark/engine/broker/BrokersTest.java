@@ -144,6 +144,7 @@ class BrokersTest {
         assertThat(refused.getError()).isEqualTo(ErrorCode.ERROR_CODE_OFFSET_OUT_OF_RANGE);
         assertThat(elsewhere.getError()).isEqualTo(ErrorCode.ERROR_CODE_NOT_LEADER_OR_FOLLOWER);
         assertThat(elsewhere.getCurrentLeader().getLeaderId()).isEqualTo(leader);
+        assertThat(elsewhere.getCurrentLeader().getTopicId()).hasSize(16);
         assertThat(deleted.getError()).isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
         assertThat(deleted.getLogStartOffset()).isEqualTo(1);
 

@@ -115,6 +115,9 @@ class AdminServiceTest {
         service(imageIndex, List.of()).describeTopics(request, new StreamObserver<>() {
             @Override
             public void onNext(DescribeTopicsResponse response) {
+                if (request.getNamesCount() > 0) {
+                    assertThat(response.getMetadataIndex()).isEqualTo(imageIndex);
+                }
                 errors.add(response.getTopics(0).getError());
             }
 

@@ -250,7 +250,8 @@ public final class TopicRequests {
                         .filter(name -> isVisible(context, name))
                         .toList();
         List<PartitionKey> rackBroken = RackSpread.broken(image);
-        DescribeTopicsResponse.Builder response = DescribeTopicsResponse.newBuilder();
+        DescribeTopicsResponse.Builder response =
+                DescribeTopicsResponse.newBuilder().setMetadataIndex(image.index());
         ConfigNotes.BrokerLimits limits = new ConfigNotes.BrokerLimits(
                 backend.identity().brokerId(),
                 backend.maxMessageBytes(),
