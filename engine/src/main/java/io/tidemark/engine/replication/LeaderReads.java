@@ -11,9 +11,11 @@ final class LeaderReads {
     private final Leadership leadership;
     private final ReplicaLog log;
     private final Completeness completeness;
+    private final HeldRefusals refusals;
     private final PendingFetches pending = new PendingFetches();
 
-    LeaderReads(Leadership leadership, Completeness completeness) {
+    LeaderReads(Leadership leadership, Completeness completeness, HeldRefusals refusals) {
+        this.refusals = refusals;
         this.completeness = completeness;
         this.leadership = leadership;
         this.log = leadership.log;
@@ -115,7 +117,7 @@ final class LeaderReads {
     }
 
     void serveOrPark(FetchInput.Follower fetch, long nowMs, Effects out) {
-        if (hasNews(fetch) || nowMs >= fetch.deadlineMs()) {
+        if (hasNews(fetch) || isAwaited(fetch) || nowMs >= fetch.deadlineMs()) {
             serve(fetch, log.logEndOffset(), out);
         } else {
             pending.park(fetch);
@@ -143,7 +145,7 @@ final class LeaderReads {
     void onTick(long nowMs, Effects out) {
         proposeFloor(nowMs, out);
         pending.takeFollowers(
-                fetch -> fetch.deadlineMs() <= nowMs || knowsLessCommitted(fetch),
+                fetch -> fetch.deadlineMs() <= nowMs || knowsLessCommitted(fetch) || isAwaited(fetch),
                 fetch -> serve(fetch, log.logEndOffset(), out));
         pending.takeConsumers(fetch -> fetch.deadlineMs() <= nowMs, fetch -> serve(fetch, out));
     }
@@ -306,6 +308,11 @@ final class LeaderReads {
                 || fetch.arrivalFloorMs() < log.arrivals().floorMs()
                 || (fetch.hasReaders() && knowsLessCommitted(fetch))
                 || Math.min(log.logStartOffset(), usableHighWatermark(fetch)) > fetch.logStartOffset();
+    }
+
+    private boolean isAwaited(FetchInput.Follower fetch) {
+        ReplicaProgress progress = leadership.followers.of(fetch.replica().brokerId());
+        return progress != null && refusals.awaits(progress);
     }
 
     private boolean knowsLessCommitted(FetchInput.Follower fetch) {

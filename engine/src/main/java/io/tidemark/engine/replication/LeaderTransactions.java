@@ -25,6 +25,7 @@ final class LeaderTransactions {
     private final Leadership leadership;
     private final ReplicaLog log;
     private final RequestIds numbering;
+    private final HeldRefusals refusals;
     private final LeaderWrites writes;
     private final Map<Long, Claim> grants = new HashMap<>();
     private final Map<Long, Parked> parked = new LinkedHashMap<>();
@@ -47,11 +48,12 @@ final class LeaderTransactions {
     /** One producer's batches, of which the one with the reply token {@code askedFor} asked for a grant. The produce budget bounds them. */
     private record Parked(long requestId, long askedFor, Claim claim, List<ProduceInput> inputs) {}
 
-    LeaderTransactions(Leadership leadership, RequestIds numbering) {
+    LeaderTransactions(Leadership leadership, RequestIds numbering, HeldRefusals refusals) {
         this.leadership = leadership;
         this.log = leadership.log;
         this.numbering = numbering;
-        this.writes = new LeaderWrites(leadership, this::mayAppend);
+        this.refusals = refusals;
+        this.writes = new LeaderWrites(leadership, refusals, this::mayAppend);
     }
 
     LeaderWrites writes() {
@@ -100,7 +102,7 @@ final class LeaderTransactions {
                     || (log.producers().hasOpenTransactions()
                             && log.producers().transactionOf(producerId).isOpen());
             if (isInTransaction) {
-                leadership.reject(input.replyToken(), ReplicaError.INVALID_TRANSACTION_STATE, false, out);
+                refusals.refuse(input, ReplicaError.INVALID_TRANSACTION_STATE, out);
             }
             return !isInTransaction;
         }
@@ -278,14 +280,11 @@ final class LeaderTransactions {
     private void refuseOvertaken(TransactionMarker marker, long nowMs, Effects out) {
         Parked waiting = parked.get(marker.producerId());
         if (waiting != null && waiting.claim.isEndedBy(marker)) {
-            // A deposed leader can get the previous transaction's marker after this one's batches, which must be
-            // retried.
-            ReplicaError sameEpoch = leadership.isLeaseValid()
-                    ? ReplicaError.INVALID_TRANSACTION_STATE
-                    : ReplicaError.NOT_ENOUGH_REPLICAS;
+            // A deposed leader, even with a lease, can get the previous transaction's marker after this one's batches.
+            // Only the coordinator can tell the two apart, and it decides the retry.
             ReplicaError error = waiting.claim.producerEpoch < marker.producerEpoch()
                     ? ReplicaError.INVALID_PRODUCER_EPOCH
-                    : sameEpoch;
+                    : ReplicaError.NOT_ENOUGH_REPLICAS;
             refuse(marker.producerId(), input -> Claim.of(input).isEndedBy(marker), error, nowMs, out);
         }
     }

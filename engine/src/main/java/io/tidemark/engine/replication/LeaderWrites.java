@@ -12,13 +12,15 @@ import org.jspecify.annotations.Nullable;
 final class LeaderWrites {
     private final Leadership leadership;
     private final ReplicaLog log;
+    private final HeldRefusals refusals;
     private final PendingProduces awaitingAppend = new PendingProduces();
     private final PendingProduces awaitingReplicas = new PendingProduces();
 
     /** The last check before an append. If it fails, it has taken the request over. */
     private final BiPredicate<ProduceInput, Effects> mayAppend;
 
-    LeaderWrites(Leadership leadership, BiPredicate<ProduceInput, Effects> mayAppend) {
+    LeaderWrites(Leadership leadership, HeldRefusals refusals, BiPredicate<ProduceInput, Effects> mayAppend) {
+        this.refusals = refusals;
         this.mayAppend = mayAppend;
         this.leadership = leadership;
         this.log = leadership.log;
@@ -46,7 +48,7 @@ final class LeaderWrites {
             boolean asksCoordinator =
                     input.transaction() != null && sequence.error() != ReplicaError.INVALID_PRODUCER_EPOCH;
             if (!asksCoordinator || mayAppend.test(input, out)) {
-                leadership.reject(input.replyToken(), sequence.error(), false, out);
+                refuseSequence(input, sequence.error(), out);
             }
         } else if (sequence.isDuplicate()) {
             await(input, sequence.baseOffset(), endOfOriginal(sequence), true, out);
@@ -54,6 +56,17 @@ final class LeaderWrites {
             leadership.reject(input.replyToken(), ReplicaError.NOT_ENOUGH_REPLICAS, false, out);
         } else if (mayAppend.test(input, out)) {
             append(input, nowMs, out);
+        }
+    }
+
+    /** A successor cannot lower a producer's epoch, and an unknown producer may resume unless each transaction starts at 0. */
+    private void refuseSequence(ProduceInput input, ReplicaError error, Effects out) {
+        ProduceInput.Transaction transaction = input.transaction();
+        if (error == ReplicaError.OUT_OF_ORDER_SEQUENCE
+                || (error == ReplicaError.UNKNOWN_PRODUCER_ID && transaction != null && transaction.addsPartition())) {
+            refusals.refuse(input, error, out);
+        } else {
+            leadership.reject(input.replyToken(), error, false, out);
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.List;
 final class PartitionLeader {
     private final Leadership leadership;
     private final ReplicaLog log;
+    private final HeldRefusals refusals;
     private final LeaderTransactions transactions;
     private final LeaderWrites writes;
     private final LeaderReads reads;
@@ -22,11 +23,12 @@ final class PartitionLeader {
     PartitionLeader(Leadership leadership, RequestIds numbering) {
         this.leadership = leadership;
         this.log = leadership.log;
-        this.transactions = new LeaderTransactions(leadership, numbering);
+        this.refusals = new HeldRefusals(leadership);
+        this.transactions = new LeaderTransactions(leadership, numbering, refusals);
         this.writes = transactions.writes();
         this.completeness = new Completeness(leadership);
         this.imports = new LeaderImports(leadership, completeness);
-        this.reads = new LeaderReads(leadership, completeness);
+        this.reads = new LeaderReads(leadership, completeness, refusals);
         this.trims = new LeaderTrims(leadership);
         this.isrChanges = new IsrChanges(leadership, numbering);
     }
@@ -40,7 +42,7 @@ final class PartitionLeader {
     }
 
     int pendingProduces() {
-        return writes.pending() + transactions.pending() + trims.pending() + imports.pending();
+        return writes.pending() + transactions.pending() + refusals.size() + trims.pending() + imports.pending();
     }
 
     int pendingFetches() {
@@ -104,6 +106,7 @@ final class PartitionLeader {
 
     void onCancelled(long replyToken) {
         writes.onCancelled(replyToken);
+        refusals.onCancelled(replyToken);
         trims.onCancelled(replyToken);
         reads.onCancelled(replyToken);
     }
@@ -167,6 +170,7 @@ final class PartitionLeader {
         giveUpIfFlushHangs(nowMs, out);
         transactions.onTick(nowMs, out);
         writes.onTick(nowMs, out);
+        refusals.onTick(nowMs, out);
         if (trims.onTick(nowMs, out)) {
             reads.onTrimmed(out);
         }
@@ -179,6 +183,7 @@ final class PartitionLeader {
     void resign(ReplicaError error, Effects out) {
         writes.resign(error, out);
         transactions.resign(error, out);
+        refusals.resign(error, out);
         trims.resign(error, out);
         imports.resign(error, out);
         reads.resign(error, out);
@@ -191,6 +196,7 @@ final class PartitionLeader {
         }
         reads.replaceParked(progress.replica, out);
         progress.onFetch(fetch, log, nowMs);
+        progress.onFetchInRound(refusals.round());
         trims.complete(out);
         isrChanges.onFollowerFetch(progress, nowMs, out);
         advance(nowMs, out);
@@ -244,6 +250,7 @@ final class PartitionLeader {
     /** Completes what waits for the state of the followers besides the high watermark. */
     private void confirm(Effects out) {
         completeness.confirm();
+        refusals.release(out);
         if (imports.complete(out)) {
             reads.onTrimmed(out);
         }

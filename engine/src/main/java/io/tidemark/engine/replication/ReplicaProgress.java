@@ -22,6 +22,8 @@ final class ReplicaProgress {
     private long lastCaughtUpMs = NEVER;
     private long joinedMs = NEVER;
     private long arrivalFloorMs;
+    private long fetchedRound;
+    private long confirmedRound;
     private boolean alarmed;
 
     ReplicaProgress(int replica) {
@@ -45,6 +47,17 @@ final class ReplicaProgress {
         sampledMs = NEVER;
         lastCaughtUpMs = NEVER;
         joinedMs = NEVER;
+    }
+
+    /** A fetch may have been on its way since before the round began, but the next one follows its response. */
+    void onFetchInRound(long round) {
+        confirmedRound = fetchedRound;
+        fetchedRound = round;
+    }
+
+    /** The latest round of {@link HeldRefusals} during which the follower has sent a fetch. */
+    long confirmedRound() {
+        return confirmedRound;
     }
 
     void onJoinProposed(long nowMs) {

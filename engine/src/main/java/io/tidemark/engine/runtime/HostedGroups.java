@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,6 +28,12 @@ final class HostedGroups extends HostedCoordinator<GroupRecord, Groups> {
     static final CoordinatorFormat<GroupRecord, Groups> FORMAT = new Format();
 
     private static final Logger LOG = LoggerFactory.getLogger(HostedGroups.class);
+    private static final Set<GroupError> MEMBER_ERRORS = Set.of(
+            GroupError.UNKNOWN_MEMBER,
+            GroupError.ILLEGAL_GENERATION,
+            GroupError.FENCED_INSTANCE,
+            GroupError.PARTITION_NOT_OWNED);
+    private static final GroupReply UNCONFIRMED = new GroupReply.Failed(GroupError.COORDINATOR_NOT_AVAILABLE, "");
 
     private final GroupCoordinator coordinator;
     private final Map<Long, Consumer<GroupReply>> replies = new HashMap<>();
@@ -94,8 +101,21 @@ final class HostedGroups extends HostedCoordinator<GroupRecord, Groups> {
 
     void onRequest(GroupRequest request, Consumer<GroupReply> reply) {
         long token = nextToken++;
-        replies.put(token, reply);
+        replies.put(token, request instanceof GroupRequest.CommitInTransaction ? provingRefusals(reply) : reply);
         guarded(() -> coordinator.onRequest(token, request, now(), effects::add));
+    }
+
+    /** The member may have joined a successor. Its producer takes a refusal for final, so a lease is not enough. */
+    private Consumer<GroupReply> provingRefusals(Consumer<GroupReply> reply) {
+        return result -> {
+            if (result instanceof GroupReply.Failed failed && MEMBER_ERRORS.contains(failed.error())) {
+                long token = nextToken++;
+                replies.put(token, reply);
+                log().prove(isLeader -> answer(new GroupEffect.Answer(token, isLeader ? result : UNCONFIRMED)));
+            } else {
+                reply.accept(result);
+            }
+        };
     }
 
     void allowMigration() {

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_CONFIG;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_PRODUCER_EPOCH;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_TOPIC_NAME;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNKNOWN_MEMBER;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -252,11 +254,17 @@ class TransactionBrokersTest {
                             .build());
 
             assertThat(stale.getOffsetsList()).isEmpty();
+            assertThat(producer.commitOffsetAsMember(old, "replaced", "replaced"))
+                    .as("the member may have joined at the successor")
+                    .isEqualTo(ERROR_CODE_COORDINATOR_NOT_AVAILABLE);
         } finally {
             release.complete(true);
             reassign(offsets, ALL);
             awaitInSync();
         }
+        assertThat(producer.commitOffsetAsMember(group.coordinator(), "replaced", "replaced"))
+                .isEqualTo(ERROR_CODE_UNKNOWN_MEMBER);
+        assertThat(producer.end(false)).isEqualTo(ERROR_CODE_UNSPECIFIED);
         assertThat(group.committed("replaced", 0)).isEqualTo(2);
     }
 

@@ -181,6 +181,20 @@ final class TransactionClient {
         assertThat(response.getError()).as(response.getErrorMessage()).isEqualTo(ERROR_CODE_UNSPECIFIED);
     }
 
+    /** Sends an offset to one node in the name of a member that has not joined there. */
+    ErrorCode commitOffsetAsMember(int node, String groupId, String topic) {
+        var request = CommitTransactionOffsetsRequest.newBuilder()
+                .setTransactionalId(id)
+                .setProducer(producer)
+                .setCommit(CommitOffsetsRequest.newBuilder()
+                        .setGroupId(groupId)
+                        .setMemberId("newcomer")
+                        .setMemberEpoch(1)
+                        .addOffsets(OffsetToCommit.newBuilder().setTopic(topic)))
+                .build();
+        return stub(node).commitTransactionOffsets(request).getError();
+    }
+
     ErrorCode end(boolean commit) {
         var request = EndTransactionRequest.newBuilder()
                 .setTransactionalId(id)

@@ -65,6 +65,12 @@ class LeaderTransactionsTest {
         return leader.fetch(leader.fetchOf(3, end).epochs(epoch, epoch));
     }
 
+    private void assertRefusesOnceConfirmed(List<Effect> effects, ReplicaError error) {
+        assertThat(effects).isEmpty();
+        replicate();
+        assertThat(errors(replicate())).containsExactly(error);
+    }
+
     private void open(int sequence, long number) {
         append(leader.grant(asked(send(0, sequence, VERSION_1)), number));
         replicate();
@@ -144,10 +150,10 @@ class LeaderTransactionsTest {
     void aMarkerThatOvertakesAGrantRefusesTheBatch() {
         Effect.RequestGrant request = asked(send(0, 0, VERSION_1));
 
-        assertThat(errors(leader.marker(90, marker(0, 0, false))))
-                .containsExactly(ReplicaError.INVALID_TRANSACTION_STATE);
+        assertThat(errors(leader.marker(90, marker(0, 0, false)))).containsExactly(ReplicaError.NOT_ENOUGH_REPLICAS);
 
         assertThat(leader.grant(request, 1)).isEmpty();
+        assertOnlyRefuses(leader.grant(asked(send(0, 0, VERSION_1)), -1), ReplicaError.INVALID_TRANSACTION_STATE);
         assertThat(leader.replica.transactions().open()).isEmpty();
     }
 
@@ -277,16 +283,16 @@ class LeaderTransactionsTest {
                 .matches(Effect.CompleteProduce::duplicate);
         end(marker(0, 0, false));
 
-        assertOnlyRefuses(leader.grant(asked(send(0, 0, VERSION_1)), 1), ReplicaError.OUT_OF_ORDER_SEQUENCE);
+        assertRefusesOnceConfirmed(leader.grant(asked(send(0, 0, VERSION_1)), 1), ReplicaError.OUT_OF_ORDER_SEQUENCE);
     }
 
     @Test
     void theCoordinatorsRefusalTakesPrecedenceOverASequenceError() {
         assertOnlyRefuses(leader.grant(asked(send(0, 3, VERSION_2)), -1), ReplicaError.INVALID_TRANSACTION_STATE);
-        assertOnlyRefuses(leader.grant(asked(send(0, 3, VERSION_2)), 0), ReplicaError.UNKNOWN_PRODUCER_ID);
+        assertRefusesOnceConfirmed(leader.grant(asked(send(0, 3, VERSION_2)), 0), ReplicaError.UNKNOWN_PRODUCER_ID);
         open(0, 0);
 
-        assertOnlyRefuses(send(0, 3, VERSION_1), ReplicaError.OUT_OF_ORDER_SEQUENCE);
+        assertRefusesOnceConfirmed(send(0, 3, VERSION_1), ReplicaError.OUT_OF_ORDER_SEQUENCE);
         assertOnlyRefuses(leader.grant(asked(send(1, 3, VERSION_1)), -1), ReplicaError.INVALID_TRANSACTION_STATE);
         assertThat(leader.replica.transactions().open()).hasSize(1);
     }
@@ -296,7 +302,7 @@ class LeaderTransactionsTest {
         open(0, 0);
         leader.tick(ReplicaFixture.PRODUCER_EXPIRY_MS);
 
-        assertOnlyRefuses(
+        assertRefusesOnceConfirmed(
                 leader.produce(5, Batches.ofProducer(1, PRODUCER, 0, 1), -1), ReplicaError.INVALID_TRANSACTION_STATE);
         assertThat(stableOffset()).isZero();
     }

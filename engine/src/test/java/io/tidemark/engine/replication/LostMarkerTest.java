@@ -8,6 +8,7 @@ import io.tidemark.record.ClosedTransaction;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.TransactionMarker;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
@@ -208,7 +209,9 @@ class LostMarkerTest {
     void aDuplicateIsNotAcknowledgedIfItsOriginalIsBelowTheFloor() {
         ReplicaFixture leader = leader(3);
 
-        List<Effect> effects = leader.grant(send(leader, 0), NUMBER, 1);
+        List<Effect> effects = new ArrayList<>(leader.grant(send(leader, 0), NUMBER, 1));
+        List.of(2, 3, 2, 3)
+                .forEach(id -> effects.addAll(leader.fetch(leader.fetchOf(id, 1).current(3))));
 
         assertThat(appended(effects)).containsExactly("abort from 0");
         assertThat(effects).hasAtLeastOneElementOfType(Effect.RejectRequest.class);
