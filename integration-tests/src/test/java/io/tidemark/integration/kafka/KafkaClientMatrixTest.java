@@ -40,10 +40,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("full")
 @Timeout(180)
 class KafkaClientMatrixTest {
-    private static final Path CLIENTS = Path.of(System.getenv()
+    static final Path CLIENTS = Path.of(System.getenv()
             .getOrDefault(
                     "TEST_KAFKA_CLIENTS_DIR", System.getProperty("user.home") + "/.cache/tidemark/kafka-clients"));
-    private static final String SCRIPTS = "src/test/resources/kafka-clients/";
+    static final String SCRIPTS = "src/test/resources/kafka-clients/";
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
     private static EmbeddedCluster cluster;
 
@@ -86,16 +86,16 @@ class KafkaClientMatrixTest {
     @ParameterizedTest
     @ValueSource(strings = {"2.8.2", "3.9.1"})
     void olderJavaClient(String version) throws Exception {
-        check("java-" + version, CODECS, javaCommand(version));
+        check("java-" + version, CODECS, javaCommand(version, MatrixJavaClient.class));
     }
 
     @Test
     void theTestkitServesAnApplicationThatHasAnotherVersionOfKafkaClients() throws Exception {
-        assertThat(run(javaCommand("3.9.1"), MatrixJavaClient.EMBEDDED, "t", List.of("lz4")))
+        assertThat(run(javaCommand("3.9.1", MatrixJavaClient.class), MatrixJavaClient.EMBEDDED, "t", List.of("lz4")))
                 .containsExactly("0 lz4");
     }
 
-    private static List<String> javaCommand(String version) {
+    static List<String> javaCommand(String version, Class<?> main) {
         String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .map(entry -> entry.matches(".*kafka-clients-[\\d.]+jar")
                         ? CLIENTS.resolve("java/kafka-clients-" + version + ".jar")
@@ -106,7 +106,7 @@ class KafkaClientMatrixTest {
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1"));
         command.addAll(List.of(EmbeddedCluster.JVM_OPTIONS.split(" ", -1)));
-        command.addAll(List.of("-cp", classPath, MatrixJavaClient.class.getName()));
+        command.addAll(List.of("-cp", classPath, main.getName()));
         return command;
     }
 
@@ -162,18 +162,22 @@ class KafkaClientMatrixTest {
         return batches;
     }
 
+    static Process start(List<String> command, Path output) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment()
+                .put("NODE_PATH", CLIENTS.resolve("node/node_modules").toString());
+        return builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+    }
+
     /** Returns the lines that name a record. */
     private List<String> run(List<String> command, String bootstrap, String topic, List<String> codecs)
             throws Exception {
         Path output = directory.resolve("output");
-        ProcessBuilder builder = new ProcessBuilder(Stream.of(command, List.of(bootstrap, topic), codecs)
-                .flatMap(List::stream)
-                .toList());
-        builder.environment()
-                .put("NODE_PATH", CLIENTS.resolve("node/node_modules").toString());
-        Process client = builder.redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
+        Process client = start(
+                Stream.of(command, List.of(bootstrap, topic), codecs)
+                        .flatMap(List::stream)
+                        .toList(),
+                output);
         try {
             boolean succeeded = client.waitFor(60, TimeUnit.SECONDS) && client.exitValue() == 0;
             assertThat(succeeded).as("%s", Files.readString(output)).isTrue();

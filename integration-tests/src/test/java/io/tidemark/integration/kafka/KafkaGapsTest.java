@@ -34,6 +34,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
@@ -50,7 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Kafka clients on logs that hold batches without records. A layout has one letter for each batch: {@code r} has one record,
  * {@code p} is a placeholder for three offsets, {@code x} is one for an expired tombstone, {@code e} is an emptied batch of
- * a producer, and {@code h} has kept the second of its two records.
+ * a producer, {@code h} has kept the second of its two records, and {@code g} is a gap of 2^32 offsets and a placeholder.
  */
 @Timeout(90)
 class KafkaGapsTest {
@@ -68,6 +69,7 @@ class KafkaGapsTest {
     private KafkaSocket broker;
     private Uuid topicId;
     private long endOffset;
+    private byte isolation;
 
     @BeforeAll
     static void startCluster() {
@@ -105,6 +107,22 @@ class KafkaGapsTest {
                     assertThat(readToEnd(version, from, maxBytes))
                             .as("version %d from %d with %d bytes", version, from, maxBytes)
                             .isEqualTo(stored.stream().filter(at -> at >= first).toList());
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rp", "p", "rgp", "grg"})
+    void aReaderOfCommittedRecordsReachesTheEndOfACopyOfAnySpan(String layout) throws Exception {
+        restore(layout, false);
+        isolation = 1;
+        for (int version = 4; version <= 18; version++) {
+            for (int maxBytes : List.of(1, 1 << 20)) {
+                for (long from : List.of(0L, 1L, endOffset / 2, endOffset - 1)) {
+                    assertThat(readToEnd(version, from, maxBytes))
+                            .as("version %d from %d with %d bytes", version, from, maxBytes)
+                            .isEqualTo(stored.stream().filter(at -> at >= from).toList());
                 }
             }
         }
@@ -167,6 +185,7 @@ class KafkaGapsTest {
     private List<Long> readToEnd(int version, long from, int maxBytes) throws IOException {
         List<Long> read = new ArrayList<>();
         long position = from;
+        boolean deliversMarkers = version == KAFKA_GO || (version == KAFKA_PYTHON && isolation == 0);
         while (position < endOffset) {
             long fetched = position;
             List<MutableRecordBatch> batches = batches(broker.fetch(version, request(fetched, maxBytes)));
@@ -181,21 +200,34 @@ class KafkaGapsTest {
                 assertThat(version == KAFKA_GO && fetched > 0)
                         .as("kafka-go returns to offset 1 after a response without any record")
                         .isFalse();
-                assertThat(version < 12 || batches.get(0).isControlBatch())
-                        .as("librdkafka takes a response without messages or a control batch as too small")
+                assertThat(deliversMarkers)
+                        .as("librdkafka takes a response without a record as too small")
                         .isTrue();
+            }
+            if (batches.size() > 1) {
+                assertThat(batches.stream()
+                                .mapToInt(MutableRecordBatch::sizeInBytes)
+                                .sum())
+                        .isLessThanOrEqualTo(maxBytes);
             }
             for (MutableRecordBatch batch : batches) {
                 batch.ensureValid();
+                if (batch.isControlBatch()) {
+                    assertThat(batch.hasProducerId() || batch.isTransactional())
+                            .as("an invented marker belongs to no transaction")
+                            .isFalse();
+                    assertThat(ControlRecordType.parse(batch.iterator().next().key()))
+                            .isEqualTo(ControlRecordType.COMMIT);
+                }
                 for (Record record : batch) {
-                    // kafka-go and kafka-python 2.0 deliver control records, and KafkaJS advances only by records.
-                    if (record.offset() >= fetched
-                            && (!batch.isControlBatch() || version == KAFKA_GO || version == KAFKA_PYTHON)) {
+                    // kafka-go and kafka-python 2.0 deliver control records as messages.
+                    if (record.offset() >= fetched && (!batch.isControlBatch() || deliversMarkers)) {
                         read.add(record.offset());
                     }
                     position = Math.max(position, record.offset() + 1);
                 }
-                position = version == KAFKA_JS ? position : batch.nextOffset();
+                // librdkafka and KafkaJS advance only by records.
+                position = deliversMarkers ? batch.nextOffset() : position;
             }
             assertThat(position).isBetween(fetched + 1, endOffset);
         }
@@ -205,7 +237,7 @@ class KafkaGapsTest {
     private FetchRequestData request(long offset, int maxBytes) {
         FetchRequestData request = KafkaSocket.fetchRequest(topic, topicId, offset);
         request.topics().get(0).partitions().get(0).setPartitionMaxBytes(maxBytes);
-        return request;
+        return request.setIsolationLevel(isolation);
     }
 
     private static List<MutableRecordBatch> batches(FetchResponseData.PartitionData partition) {
@@ -250,7 +282,9 @@ class KafkaGapsTest {
     }
 
     private ByteBuffer batch(char kind, boolean logAppendTime) {
-        if (kind == 'p' || kind == 'x') {
+        if (kind == 'g') {
+            return BatchSubset.placeholder(endOffset + (1L << 32), endOffset + (1L << 32) + 1, 0);
+        } else if (kind == 'p' || kind == 'x') {
             return CompactedBatches.placeholder(endOffset, endOffset + (kind == 'p' ? 3 : 1), 0, kind == 'x');
         }
         BatchBuilder builder = new BatchBuilder(Compression.NONE);

@@ -19,18 +19,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Translates the batches without records that compaction and imports leave where Kafka has gaps or transaction markers.
  *
- * <p>Those that precede a record are left out, because kafka-go panics on two in a row. Those at the end become one batch, so
- * that the client's position reaches the end of the log. If there is nothing else, its form depends on the Fetch version:
+ * <p>Those that precede a record are left out, because kafka-go panics on two in a row. Those at the end become a commit marker
+ * at their last offset, because librdkafka and KafkaJS advance their positions only by records. The marker has no producer id
+ * and is no abort, so it changes nothing in a client's list of aborted transactions.
  *
- * <ul>
- *   <li>From 12, an empty control batch. librdkafka takes any other batch without messages as a sign that its fetch size is
- *       too small, doubles it and finally reports an error.
- *   <li>In 11, a commit marker at the last offset, because KafkaJS advances only by records.
- *   <li>In 10, a commit marker just below the fetch offset, in a batch that spans the rest. kafka-go returns to offset 1 after a
- *       response without any record, and delivers a marker as a message unless it precedes the position.
- *   <li>In 4, the same, even at offset 0. kafka-python 2.0 throws on a response without any record.
- *   <li>Otherwise a plain empty batch, because some of these clients do not know control batches.
- * </ul>
+ * <p>Two clients deliver markers as messages: kafka-go, which uses Fetch version 10, and kafka-python 2.0, which uses version 4
+ * and reads uncommitted. They get an empty batch instead. If the response has nothing else, they get a marker just below the
+ * fetch offset, which they skip, in a batch that spans the rest: after a response without any record, kafka-go returns to offset
+ * 1 and kafka-python throws.
  */
 final class EmptyBatches {
     private static final int LENGTH_AT = 8;
@@ -38,6 +34,15 @@ final class EmptyBatches {
     private static final byte[] COMMIT_KEY = {0, 0, 0, 1};
     private static final byte[] COMMIT_VALUE = new byte[6];
     private static final int MARKER_MAX_BYTES = 128;
+    private static final short KAFKA_PYTHON_VERSION = 4;
+    private static final short KAFKA_GO_VERSION = 10;
+
+    /** What a fetch has requested for one partition. */
+    record Reader(short version, boolean readsCommitted, long fetchOffset, int maxBytes) {
+        boolean mayDeliverMarkers() {
+            return version == KAFKA_GO_VERSION || (version == KAFKA_PYTHON_VERSION && !readsCommitted);
+        }
+    }
 
     private EmptyBatches() {}
 
@@ -53,8 +58,8 @@ final class EmptyBatches {
         return last < 0 ? null : ByteString.copyFrom(header(stored, last));
     }
 
-    /** The batches to send for those that were read from {@code fetchOffset}. Batches with records are not changed. */
-    static ByteString toKafka(ByteString stored, long fetchOffset, short version) {
+    /** The batches to send for those that were read. Batches with records are not changed. */
+    static ByteString toKafka(ByteString stored, Reader reader) {
         List<ByteString> parts = new ArrayList<>();
         int runStart = 0;
         int lastEmpty = -1;
@@ -73,21 +78,23 @@ final class EmptyBatches {
         if (runStart < stored.size()) {
             parts.add(stored.substring(runStart));
         } else {
-            ByteBuffer last = header(stored, lastEmpty);
-            parts.add(UnsafeByteOperations.unsafeWrap(
-                    parts.isEmpty() ? alone(last, fetchOffset, version) : plain(last, fetchOffset)));
+            ByteBuffer tail = tail(header(stored, lastEmpty), parts.isEmpty(), reader);
+            // A marker is larger than a placeholder. If it does not fit, the next fetch gets it.
+            if (parts.isEmpty()
+                    || parts.stream().mapToInt(ByteString::size).sum() + tail.remaining() <= reader.maxBytes()) {
+                parts.add(UnsafeByteOperations.unsafeWrap(tail));
+            }
         }
         return ByteString.copyFrom(parts);
     }
 
-    private static ByteBuffer alone(ByteBuffer last, long fetchOffset, short version) {
+    private static ByteBuffer tail(ByteBuffer last, boolean isAlone, Reader reader) {
         long endOffset = RecordBatch.endOffset(last);
         int leaderEpoch = RecordBatch.leaderEpoch(last);
-        if (version >= 12) {
-            return emptyControlBatch(endOffset - 1, leaderEpoch);
-        } else if (version == 11) {
+        long fetchOffset = reader.fetchOffset();
+        if (!reader.mayDeliverMarkers()) {
             return marker(endOffset - 1, endOffset, leaderEpoch);
-        } else if (version == 4 || (version == 10 && fetchOffset > 0)) {
+        } else if (isAlone && (reader.version() == KAFKA_PYTHON_VERSION || fetchOffset > 0)) {
             long spanned = Math.min(endOffset - fetchOffset, Integer.MAX_VALUE - 1);
             return marker(fetchOffset - 1, fetchOffset + spanned, leaderEpoch);
         }
@@ -100,24 +107,6 @@ final class EmptyBatches {
                 Math.max(fetchOffset, RecordBatch.baseOffset(last)),
                 RecordBatch.endOffset(last),
                 RecordBatch.leaderEpoch(last));
-    }
-
-    private static ByteBuffer emptyControlBatch(long offset, int leaderEpoch) {
-        ByteBuffer batch = ByteBuffer.allocate(RecordBatch.HEADER_BYTES);
-        DefaultRecordBatch.writeEmptyHeader(
-                batch,
-                RecordBatch.MAGIC,
-                RecordBatch.NO_PRODUCER_ID,
-                DefaultRecordBatch.NO_PRODUCER_EPOCH,
-                DefaultRecordBatch.NO_SEQUENCE,
-                offset,
-                offset,
-                leaderEpoch,
-                TimestampType.CREATE_TIME,
-                DefaultRecordBatch.NO_TIMESTAMP,
-                /* isTransactional= */ false,
-                /* isControlRecord= */ true);
-        return batch.flip();
     }
 
     private static ByteBuffer marker(long offset, long endOffset, int leaderEpoch) {

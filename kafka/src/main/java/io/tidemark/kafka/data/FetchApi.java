@@ -265,6 +265,7 @@ final class FetchApi {
 
     private FetchResponseData toKafka(KafkaCall call, FetchRequestData request, Fetched fetched) {
         short version = call.version();
+        boolean readsCommitted = Calls.readsCommitted(request.isolationLevel());
         FetchResponseData response =
                 new FetchResponseData().setThrottleTimeMs(fetched.message().getThrottleTimeMs());
         int position = 0;
@@ -283,16 +284,16 @@ final class FetchApi {
                 if (epochError && wanted.currentLeaderEpoch() < 0) {
                     error = Errors.NOT_LEADER_OR_FOLLOWER;
                 }
+                var reader = new EmptyBatches.Reader(
+                        version, readsCommitted, wanted.fetchOffset(), wanted.partitionMaxBytes());
                 PartitionData partition = partition(result, error)
                         .setPartitionIndex(wanted.partition())
                         .setRecords(
                                 lent != null
                                         ? lent
-                                        : new StoredBatches(EmptyBatches.toKafka(
-                                                result.getBatches(), wanted.fetchOffset(), version)));
+                                        : new StoredBatches(EmptyBatches.toKafka(result.getBatches(), reader)));
                 if (error == Errors.NONE) {
-                    partition.setAbortedTransactions(
-                            Calls.readsCommitted(request.isolationLevel()) ? aborted(result) : null);
+                    partition.setAbortedTransactions(readsCommitted ? aborted(result) : null);
                 }
                 if (version >= 16
                         && result.hasCurrentLeader()
