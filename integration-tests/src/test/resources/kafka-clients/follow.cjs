@@ -9,7 +9,9 @@ async function main() {
   const consumer = kafka.consumer({ groupId, maxWaitTimeInMs: 100, readUncommitted: isolation === "read_uncommitted" });
   await consumer.connect();
   await consumer.subscribe({ topics, fromBeginning: true });
-  await consumer.run({ eachMessage: async ({ topic, message }) => console.log(`${message.offset} ${topic}`) });
+  const eachMessage = async ({ topic, message }) => console.log(`${message.offset} ${topic}`);
+  // Without a threshold, KafkaJS commits its position behind a marker only with the next message.
+  await consumer.run({ autoCommitThreshold: 1, eachMessage });
 }
 
 main();
