@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.capture;
 
+import io.tidemark.backup.catalog.internal.MergedGaps;
+import java.util.HashMap;
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Catalog;
@@ -27,11 +29,16 @@ import org.jspecify.annotations.Nullable;
 
 /** What a backup has learned since its last commit, on top of the committed catalog. Not thread-safe. */
 public final class Capture {
-    /** Limit on timelines, gaps and topic versions together, which keeps the catalog within a 256 MiB heap. */
+    /** Limit on timelines and topic versions together, which keeps the catalog within a 256 MiB heap. */
     public static final int ROWS_MAX = 50_000;
 
     /** Limit on index objects, for the same reason. */
     public static final int INDEXES_MAX = 500_000;
+
+    /** The gaps that a timeline keeps in the catalog. With many timelines it is fewer, so that all keep about {@link #ROWS_MAX}. */
+    private static final int GAPS_MAX = 16;
+
+    private static final int GAPS_MIN = 2;
 
     private final Predicate<String> filter;
     private final Output output;
@@ -79,6 +86,11 @@ public final class Capture {
     /** When a change of a topic, a log start or a timeline was last seen. Only later points in time reflect it. */
     public long lastEventMs() {
         return pending.lastEventMs();
+    }
+
+    /** How many changes of a log start the next commit will hold. */
+    public int uncommittedLogStarts() {
+        return pending.logStarts.size();
     }
 
     /** Takes a listing that the cluster made at some time in {@code during}. At most one may precede each commit. */
@@ -130,16 +142,38 @@ public final class Capture {
                 .min()
                 .ifPresent(timeMs -> pending.sharedUntilMs = Math.max(pending.sharedUntilMs, timeMs));
         partitions.forEach(PartitionCapture::beforeCommit);
+        mergeGaps(state, partitions);
         return Change.of(new Change.Append(
                 listedMs,
                 List.copyOf(pending.topics.values()),
                 List.copyOf(pending.timelines.values()),
-                new Index(packs, pending.logStarts)));
+                new Index(packs, pending.logStarts, pending.interludes)));
     }
 
     public void onCommitted(RepositoryState state) {
         catalog = state.toCatalog();
         pending.clear();
+    }
+
+    /** The last restorable points stay in the catalog, so that those which the backup reports never move back. */
+    private void mergeGaps(RepositoryState state, List<PartitionCapture> partitions) {
+        int gapsMax = Math.max(
+                GAPS_MIN, Math.min(GAPS_MAX, ROWS_MAX / Math.max(1, state.timelines().size())));
+        long lastPointMs = catalog.lastRestorableMs().orElse(-1);
+        Map<UUID, Long> topicPointsMs = new HashMap<>();
+        for (Timeline timeline : List.copyOf(pending.timelines.values())) {
+            if (timeline.gaps().size() > gapsMax) {
+                long topicPointMs = topicPointsMs.computeIfAbsent(timeline.topicId(), id -> catalog.topic(id)
+                        .map(topic -> catalog.lastRestorableMs(topic).orElse(-1))
+                        .orElse(-1L));
+                pending.put(MergedGaps.merge(
+                        timeline,
+                        gapsMax,
+                        List.of(lastPointMs, topicPointMs),
+                        interlude -> pending.interludes.add(interlude.toEntry())));
+            }
+        }
+        partitions.forEach(PartitionCapture::adoptPending);
     }
 
     private TopicHistory updated(TopicHistory known, @Nullable TopicSettings listed, long seenMs) {
@@ -152,7 +186,9 @@ public final class Capture {
                             settings.truncatedMs(), latest.settings().truncatedMs())
                     ? null
                     : truncatedUnread(settings, catalog.lastRestorableMs(known).orElse(-1));
-            versions.add(new TopicHistory.Version(Math.max(seenMs, latest.seenMs()), deleted, settings, unread));
+            // The previous listing's time may have been reported as restorable, and a clock can be set back.
+            long fromMs = Math.max(Math.max(seenMs, listedMs + 1), latest.seenMs());
+            versions.add(new TopicHistory.Version(fromMs, deleted, settings, unread));
         }
         return new TopicHistory(
                 known.id(),
@@ -193,7 +229,7 @@ public final class Capture {
                         partitions.size(),
                         number -> pending.open(
                                 topic.id(), number, 0, listedMs + 1, 0, Timeline.Resume.opened(seenMs, 0)));
-                partitions.add(new PartitionCapture(topic, timeline, pending, output));
+                partitions.add(new PartitionCapture(topic, timeline, pending, output, seenMs));
             }
         }
         if (!topic.isActive()) {
@@ -202,9 +238,7 @@ public final class Capture {
     }
 
     private static void requireRoom(RepositoryState state) {
-        long rows = state.timelines().stream()
-                        .mapToLong(timeline -> 1L + timeline.gaps().size())
-                        .sum()
+        long rows = state.timelines().size()
                 + state.topics().stream()
                         .mapToLong(topic -> topic.versions().size())
                         .sum();

@@ -8,9 +8,6 @@ import java.util.List;
 
 /** The gaps of one timeline, oldest first. A compaction gap stays open until the copy has passed its end. */
 final class GapList {
-    /** Beyond this, the two oldest gaps merge, which gives up the window between them. */
-    static final int GAPS_MAX = 16;
-
     private static final long OPEN = Long.MAX_VALUE;
 
     private final List<Gap> gaps;
@@ -30,12 +27,12 @@ final class GapList {
     }
 
     void addDeleted(long startOffset, long endOffset, Window affected) {
-        add(new Gap(Gap.Cause.DELETED, startOffset, endOffset, affected));
+        gaps.add(new Gap(Gap.Cause.DELETED, startOffset, endOffset, affected));
     }
 
     void openCompacted(long startOffset, long endOffset, long fromMs) {
         if (openEndOffset < 0) {
-            add(new Gap(Gap.Cause.COMPACTED, startOffset, endOffset, new Window(fromMs, OPEN)));
+            gaps.add(new Gap(Gap.Cause.COMPACTED, startOffset, endOffset, new Window(fromMs, OPEN)));
         } else if (endOffset > openEndOffset) {
             gaps.replaceAll(
                     gap -> isOpen(gap) ? new Gap(gap.cause(), gap.startOffset(), endOffset, gap.affected()) : gap);
@@ -54,25 +51,6 @@ final class GapList {
                             new Window(gap.affected().firstMs(), arrivalMs - 1))
                     : gap);
             openEndOffset = -1;
-        }
-    }
-
-    private void add(Gap gap) {
-        gaps.add(gap);
-        if (gaps.size() > GAPS_MAX) {
-            Gap first = gaps.remove(0);
-            Gap second = gaps.get(0);
-            gaps.set(
-                    0,
-                    new Gap(
-                            first.cause() == second.cause() ? first.cause() : Gap.Cause.DELETED,
-                            first.startOffset(),
-                            Math.max(first.endOffset(), second.endOffset()),
-                            new Window(
-                                    first.affected().firstMs(),
-                                    Math.max(
-                                            first.affected().lastMs(),
-                                            second.affected().lastMs()))));
         }
     }
 

@@ -24,6 +24,7 @@ public final class PartitionCapture {
     private final PendingChanges pending;
     private final Capture.Output output;
     private final HistoryCheck history = new HistoryCheck();
+    private final LeaderCheck leader;
     private TopicHistory topic;
     private Timeline timeline;
     private long highWatermark;
@@ -40,7 +41,8 @@ public final class PartitionCapture {
     /** {@link PendingChanges#failedReads} when the source last confirmed this timeline; -1 if it has not yet. */
     private long confirmedAtFailures = -1;
 
-    PartitionCapture(TopicHistory topic, Timeline timeline, PendingChanges pending, Capture.Output output) {
+    PartitionCapture(TopicHistory topic, Timeline timeline, PendingChanges pending, Capture.Output output, long nowMs) {
+        this.leader = new LeaderCheck(nowMs);
         this.topic = topic;
         this.timeline = timeline;
         this.pending = pending;
@@ -49,6 +51,9 @@ public final class PartitionCapture {
     }
 
     public BackupSource.Position position() {
+        if (leader.isRunning()) {
+            return new BackupSource.Position(topic.id(), topic.name(), timeline.partition(), leader.offset(), -1);
+        }
         return new BackupSource.Position(
                 topic.id(),
                 topic.name(),
@@ -78,22 +83,32 @@ public final class PartitionCapture {
             problem = unavailable.reason();
             pending.failedReads++;
             history.onFailure();
+            leader.reset();
+        } else if (leader.isRunning()) {
+            leader.accept(read);
         } else if (!(read instanceof BackupSource.Records records)) {
             if (history.isProbing()) {
                 history.onBeyondEnd();
-            } else {
+            } else if (isFromLeader()) {
                 onDiverged(nowMs);
             }
         } else if (hasDeletedRecordsAgain(records)) {
-            startNewHistory(
+            if (isFromLeader()) {
+                startNewHistory(
                     " begins at offset " + records.logStartOffset() + " again instead of " + logStartOffset()
                             + ", as after a start from older data.",
                     nowMs);
+            }
         } else if (history.isProbing()) {
             onProbe(records, nowMs);
         } else if (records.logStartOffset() > offset() || history.admits(records.session())) {
             onRecords(records, nowMs);
         }
+    }
+
+    private boolean isFromLeader() {
+        problem = "a broker's log differs from the copy, and it has not confirmed that it is the leader";
+        return leader.believes();
     }
 
     /** A new leader that kept running has only missed the latest retention, and applies it soon. */
@@ -177,8 +192,9 @@ public final class PartitionCapture {
     private void startNewHistory(String cause, long nowMs) {
         output.warn(name() + cause + " Copying it again; earlier points in time remain restorable.");
         BatchMark last = history.last();
-        long lastSeenMs =
-                last == null || last.arrivalMs() < 0 ? -1 : Math.max(last.arrivalMs(), timeline.completeUntilMs());
+        // A timeline that has not caught up yet is complete only until a time that its predecessor serves.
+        long servedMs = Math.max(timeline.completeUntilMs(), timeline.fromMs() - 1);
+        long lastSeenMs = last == null || last.arrivalMs() < 0 ? -1 : Math.max(last.arrivalMs(), servedMs);
         updateTransactions(TimelineDraft::noteFork);
         startTimeline(nowMs, 0, nowMs, 0);
         lostAfterMs = lastSeenMs;
@@ -216,6 +232,11 @@ public final class PartitionCapture {
         }
     }
 
+    /** Continues from the timeline as the next commit will hold it. */
+    void adoptPending() {
+        timeline = pending.timelines.getOrDefault(timeline.id(), timeline);
+    }
+
     void setTopic(TopicHistory latest) {
         topic = latest;
     }
@@ -235,6 +256,10 @@ public final class PartitionCapture {
     private void extend(BackupSource.Records records, long nowMs) {
         TimelineDraft draft = new TimelineDraft(timeline);
         long logStart = records.logStartOffset();
+        leader.reset();
+        if (logStart > logStartOffset() || !records.batches().isEmpty()) {
+            leader.onLearned(nowMs);
+        }
         if (logStart > logStartOffset()) {
             long seenMs = Math.max(nowMs, timeline.completeUntilMs() + 1);
             draft.raiseLogStart(logStart, seenMs);

@@ -15,6 +15,7 @@ final class PendingChanges {
     final SortedMap<UUID, TopicHistory> topics = new TreeMap<>();
     final SortedMap<Integer, Timeline> timelines = new TreeMap<>();
     final List<Index.LogStart> logStarts = new ArrayList<>();
+    final List<List<Long>> interludes = new ArrayList<>();
 
     /** Whether the filter left out a topic of the last listing, or the group offsets are hidden. */
     boolean leavesOutTopics;
@@ -66,5 +67,6 @@ final class PendingChanges {
         topics.clear();
         timelines.clear();
         logStarts.clear();
+        interludes.clear();
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.format;
 
+import io.tidemark.backup.catalog.internal.MergedGaps;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import com.google.gson.Gson;
@@ -58,10 +59,16 @@ public final class DocumentCodec {
 
     private static int versionOf(Object document) {
         List<Timeline> timelines = List.of();
+        Index index = document instanceof Index own ? own : Index.EMPTY;
         if (document instanceof RepositoryState state) {
             timelines = state.timelines();
+            index = state.tail();
         } else if (document instanceof Commit commit && commit.change().append() != null) {
             timelines = commit.change().append().timelines();
+            index = commit.change().append().index();
+        }
+        if (index.interludes() != null || timelines.stream().anyMatch(MergedGaps::existIn)) {
+            return Frame.INTERLUDES_VERSION;
         }
         return timelines.stream().anyMatch(Timeline::hasTransactions)
                 ? Frame.TRANSACTIONS_VERSION
@@ -70,7 +77,7 @@ public final class DocumentCodec {
 
     /** Throws an {@link IOException} with the reason if the object is corrupt. */
     public <T> T decode(String key, byte[] object, Class<T> type) throws IOException {
-        byte[] payload = Frame.unwrap(encryption.qualify(key), Frame.TRANSACTIONS_VERSION, object);
+        byte[] payload = Frame.unwrap(encryption.qualify(key), Frame.INTERLUDES_VERSION, object);
         InputStream packed = new ByteArrayInputStream(encryption.decrypt(key, payload, 0, payload.length));
         try (Reader json = new InputStreamReader(new ZstdInputStreamNoFinalizer(packed), StandardCharsets.UTF_8)) {
             return GSON.fromJson(json, type);

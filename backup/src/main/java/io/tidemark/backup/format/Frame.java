@@ -15,6 +15,9 @@ final class Frame {
     /** Adds what timelines record about transactions. An older release would drop that, and then tear them. */
     static final int TRANSACTIONS_VERSION = 2;
 
+    /** Adds merged gaps and their interludes. An older release would drop those, and with them restorable times. */
+    static final int INTERLUDES_VERSION = 3;
+
     private static final int MAGIC = 0x544d424b; // "TMBK"
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
 

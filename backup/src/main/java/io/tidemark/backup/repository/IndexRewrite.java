@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.repository;
 
+import io.tidemark.backup.catalog.internal.Interlude;
 import io.tidemark.backup.catalog.Chunk;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.format.Index;
@@ -23,6 +24,7 @@ final class IndexRewrite {
     private final List<String> replaced = new ArrayList<>();
     private final List<Pack> packs = new ArrayList<>();
     private final List<Index.LogStart> logStarts = new ArrayList<>();
+    private final List<List<Long>> interludes = new ArrayList<>();
 
     /** Adjacent packs whose chunks go into the next new pack. */
     private final List<Pack> run = new ArrayList<>();
@@ -51,7 +53,11 @@ final class IndexRewrite {
             Index index = snapshot.index(key);
             List<Index.LogStart> neededStarts =
                     index.logStarts().stream().filter(retention::needs).toList();
+            List<List<Long>> neededInterludes = index.interludeEntries().stream()
+                    .filter(entry -> retention.needs(Interlude.of(entry)))
+                    .toList();
             boolean unchanged = neededStarts.size() == index.logStarts().size()
+                    && neededInterludes.size() == index.interludeEntries().size()
                     && index.packs().stream().allMatch(pack -> retention.freeableBytes(pack) == 0)
                     && !hasAdjacentSmallPacks(index);
             // Small indexes are merged, which keeps their list short.
@@ -68,6 +74,9 @@ final class IndexRewrite {
                 logStarts.addAll(neededStarts);
                 entries += neededStarts.size();
                 index.packs().forEach(this::add);
+                // They must not precede their chunks.
+                interludes.addAll(neededInterludes);
+                entries += neededInterludes.size();
                 closeIndexIfFull();
             }
         }
@@ -151,9 +160,10 @@ final class IndexRewrite {
     private void closeIndex() {
         closeRun();
         if (entries > 0) {
-            indexes.add(writer.writeIndex(new Index(packs, logStarts)));
+            indexes.add(writer.writeIndex(new Index(packs, logStarts, interludes)));
             packs.clear();
             logStarts.clear();
+            interludes.clear();
             entries = 0;
         }
     }

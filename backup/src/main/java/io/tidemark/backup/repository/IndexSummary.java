@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.repository;
 
+import io.tidemark.backup.catalog.internal.Interlude;
+import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.format.Index;
 import io.tidemark.backup.format.Layout;
@@ -23,13 +25,15 @@ import org.jspecify.annotations.Nullable;
  * @param periods each timeline of the index, in the period of its earliest entry
  * @param packs three numbers per pack: its epoch, its sequence and its size
  * @param sparse all entries of the timelines that have very few, so that their restore need not read the index; null if none
+ * @param interludes the times that the index's interludes span; null if it has none
  */
 record IndexSummary(
         String index,
         int entries,
         List<Period> periods,
         List<Long> packs,
-        @Nullable Index sparse) {
+        @Nullable Index sparse,
+ @Nullable Window interludes) {
     private static final int SPARSE_ENTRIES_MAX = 8;
 
     /** Every restore reads all summaries, so they repeat at most one in this many entries. */
@@ -72,7 +76,15 @@ record IndexSummary(
         });
         List<Period> periods = new ArrayList<>();
         fromMs.forEach((period, timeMs) -> periods.add(new Period(timeMs, Objects.requireNonNull(ranges.get(period)))));
-        return new IndexSummary(key, index.entries(), periods, packs, sparseOf(index));
+        return new IndexSummary(key, index.entries(), periods, packs, sparseOf(index), interludesOf(index));
+    }
+
+    private static @Nullable Window interludesOf(Index index) {
+        return index.interludeEntries().stream()
+                .map(entry -> Interlude.of(entry).times())
+                .reduce((one, other) -> new Window(
+                        Math.min(one.firstMs(), other.firstMs()), Math.max(one.lastMs(), other.lastMs())))
+                .orElse(null);
     }
 
     private static @Nullable Index sparseOf(Index index) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.repository;
 
+import io.tidemark.backup.catalog.internal.MergedGaps;
+import java.util.NavigableMap;
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Chunk;
 import io.tidemark.backup.catalog.Gap;
@@ -25,61 +27,84 @@ final class LostRecords implements Coverage.Losses {
     /** Ends a gap that lasts as long as its timeline. {@code Long.MAX_VALUE} would mark it as still open. */
     private static final long FOREVER_MS = Long.MAX_VALUE - 1;
 
-    /** All losses of a timeline make one gap. */
-    private final SortedMap<Integer, Gap> gaps = new TreeMap<>();
+    /** Further losses of a timeline extend its last gap. */
+    private static final int GAPS_MAX = 1_024;
+
+    /** By timeline id. The times between two losses stay restorable if the cluster had deleted the first by then. */
+    private final SortedMap<Integer, List<Gap>> gaps = new TreeMap<>();
 
     private final Map<Integer, Index.LogStart> lastStarts = new HashMap<>();
-    private final Map<Integer, Chunk> firstLostChunks = new HashMap<>();
+
+    /** The first chunk of each run of lost chunks, by timeline id and start offset. */
+    private final Map<Integer, NavigableMap<Long, Chunk>> firstLostChunks = new HashMap<>();
+
     private final Map<Integer, Long> lostChunkEnds = new HashMap<>();
     private boolean indexIsLost;
 
     @Override
-    public void add(Timeline timeline, long startOffset, long endOffset, long notBeforeMs) {
-        Gap first = gaps.get(timeline.id());
-        gaps.put(
-                timeline.id(),
-                new Gap(
-                        Gap.Cause.DELETED,
-                        first == null ? startOffset : first.startOffset(),
-                        endOffset,
-                        new Window(
-                                first == null
-                                        ? firstEffectMs(timeline, startOffset, notBeforeMs)
-                                        : first.affected().firstMs(),
-                                FOREVER_MS),
-                        true));
+    public void add(Timeline timeline, long startOffset, long endOffset, Window bounds) {
+        List<Gap> known = gaps.computeIfAbsent(timeline.id(), id -> new ArrayList<>());
+        Gap gap = lost(
+                startOffset,
+                endOffset,
+                firstEffectMs(timeline, startOffset, bounds.firstMs()),
+                Math.min(FOREVER_MS, bounds.lastMs()));
+        known.add(known.size() < GAPS_MAX ? gap : union(known.remove(known.size() - 1), gap));
         Optional.ofNullable(lastStarts.get(timeline.id())).ifPresent(this::add);
     }
 
     /** Once the cluster's log starts after a gap, a restore no longer needs its records. */
     void add(Index.LogStart start) {
         lastStarts.put(start.timelineId(), start);
-        Gap gap = gaps.get(start.timelineId());
-        if (gap != null && gap.affected().lastMs() == FOREVER_MS && start.offset() >= gap.endOffset()) {
-            gaps.put(
-                    start.timelineId(),
-                    new Gap(
-                            gap.cause(),
-                            gap.startOffset(),
-                            gap.endOffset(),
-                            new Window(gap.affected().firstMs(), start.seenMs() - 1),
-                            true));
-        }
+        Optional.ofNullable(gaps.get(start.timelineId()))
+                .ifPresent(known -> known.replaceAll(
+                        gap -> gap.affected().lastMs() >= start.seenMs() && start.offset() >= gap.endOffset()
+                                ? lost(gap.startOffset(), gap.endOffset(), gap.affected().firstMs(), start.seenMs() - 1)
+                                : gap));
     }
 
     /** The entry of a lost chunk gives the exact time from which restores lack records. */
     void onLostChunk(Chunk chunk) {
-        firstLostChunks.putIfAbsent(chunk.timelineId(), chunk);
+        NavigableMap<Long, Chunk> firsts = firstLostChunks.computeIfAbsent(chunk.timelineId(), id -> new TreeMap<>());
+        if (chunk.startOffset() > lostChunkEnds.getOrDefault(chunk.timelineId(), -1L) && firsts.size() < GAPS_MAX) {
+            firsts.put(chunk.startOffset(), chunk);
+        }
         lostChunkEnds.put(chunk.timelineId(), chunk.endOffset());
     }
 
     /** A transaction's record takes effect at its commit time, which can precede its arrival. */
     private long firstEffectMs(Timeline timeline, long offset, long notBeforeMs) {
-        Chunk chunk = firstLostChunks.get(timeline.id());
-        long arrivalMs = chunk != null && chunk.startOffset() <= offset
-                ? Math.max(notBeforeMs, chunk.arrival().firstMs())
-                : notBeforeMs;
+        long arrivalMs = Optional.ofNullable(firstLostChunks.get(timeline.id()))
+                .map(firsts -> firsts.floorEntry(offset))
+                .map(first -> Math.max(notBeforeMs, first.getValue().arrival().firstMs()))
+                .orElse(notBeforeMs);
         return Math.max(0, arrivalMs - timeline.latenessMs());
+    }
+
+    /** A timeline's new gaps in offset order. Those whose times overlap are joined. */
+    private List<Gap> gapsOf(Timeline timeline) {
+        List<Gap> sorted = new ArrayList<>(gaps.getOrDefault(timeline.id(), List.of()));
+        sorted.sort(Comparator.comparingLong(Gap::startOffset));
+        List<Gap> joined = new ArrayList<>();
+        for (Gap gap : sorted) {
+            int last = joined.size() - 1;
+            boolean overlaps = last >= 0
+                    && gap.affected().firstMs() <= joined.get(last).affected().lastMs();
+            joined.add(overlaps ? union(joined.remove(last), gap) : gap);
+        }
+        return joined;
+    }
+
+    private static Gap union(Gap one, Gap other) {
+        return lost(
+                Math.min(one.startOffset(), other.startOffset()),
+                Math.max(one.endOffset(), other.endOffset()),
+                Math.min(one.affected().firstMs(), other.affected().firstMs()),
+                Math.max(one.affected().lastMs(), other.affected().lastMs()));
+    }
+
+    private static Gap lost(long startOffset, long endOffset, long firstMs, long lastMs) {
+        return new Gap(Gap.Cause.DELETED, startOffset, endOffset, new Window(firstMs, lastMs), true);
     }
 
     void onLostIndex() {
@@ -94,13 +119,13 @@ final class LostRecords implements Coverage.Losses {
     List<Verification.Loss> describe(Catalog catalog) {
         List<Verification.Loss> losses = new ArrayList<>();
         for (Timeline timeline : catalog.timelines()) {
-            Gap gap = gaps.get(timeline.id());
-            Chunk first = firstLostChunks.get(timeline.id());
+            Gap gap = gapsOf(timeline).stream().reduce(LostRecords::union).orElse(null);
+            NavigableMap<Long, Chunk> firsts = firstLostChunks.get(timeline.id());
             long startOffset = Math.max(
                     timeline.startOffset(),
                     Math.min(
                             gap == null ? Long.MAX_VALUE : gap.startOffset(),
-                            first == null ? Long.MAX_VALUE : first.startOffset()));
+                            firsts == null ? Long.MAX_VALUE : firsts.firstKey()));
             long endOffset = Math.max(gap == null ? 0 : gap.endOffset(), lostChunkEnds.getOrDefault(timeline.id(), 0L));
             if (startOffset < endOffset) {
                 String topic = catalog.topic(timeline.topicId()).orElseThrow().name();
@@ -120,12 +145,12 @@ final class LostRecords implements Coverage.Losses {
             for (int i = 0; i < timelines.size(); i++) {
                 Timeline timeline = timelines.get(i);
                 lostStart(timeline, state.listedMs()).ifPresent(starts::add);
-                Gap gap = gaps.get(timeline.id());
-                if (gap != null) {
-                    changed.add(withGap(timeline, gap));
+                List<Gap> added = gapsOf(timeline);
+                if (!added.isEmpty()) {
+                    changed.add(withGaps(timeline, added));
                     boolean isNewest =
                             i + 1 == timelines.size() || timelines.get(i + 1).partition() != timeline.partition();
-                    if (isNewest && gap.affected().lastMs() == FOREVER_MS) {
+                    if (isNewest && added.get(added.size() - 1).affected().lastMs() == FOREVER_MS) {
                         changed.add(successor(timeline, nextId++, state.listedMs()));
                     }
                 }
@@ -148,21 +173,12 @@ final class LostRecords implements Coverage.Losses {
                 : Optional.empty();
     }
 
-    private static Timeline withGap(Timeline timeline, Gap gap) {
-        return new Timeline(
-                timeline.id(),
-                timeline.topicId(),
-                timeline.partition(),
-                timeline.fromMs(),
-                timeline.firstArrivalMs(),
-                timeline.startOffset(),
-                timeline.endOffset(),
-                timeline.approximateEndOffset(),
-                timeline.completeUntilMs(),
-                Stream.concat(timeline.gaps().stream(), Stream.of(gap))
+    private static Timeline withGaps(Timeline timeline, List<Gap> added) {
+        return MergedGaps.withGaps(
+                timeline,
+                Stream.concat(timeline.gaps().stream(), added.stream())
                         .sorted(Comparator.comparingLong(Gap::startOffset))
-                        .toList(),
-                timeline.resume());
+                        .toList());
     }
 
     private static Timeline successor(Timeline timeline, int id, long listedMs) {

@@ -260,8 +260,9 @@ final class Repairer {
             }
             reads.finish();
         }
+        coverage.addInterludes(index);
         index.logStarts().forEach(lost::add);
-        return new Index(packs, index.logStarts());
+        return new Index(packs, index.logStarts(), index.interludes());
     }
 
     /** The gaps come first, so that no state lists a time as restorable and lacks its chunks. Returns the remaining problems. */

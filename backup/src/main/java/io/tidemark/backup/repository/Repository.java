@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.repository;
 
+import io.tidemark.backup.catalog.Gap;
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Catalog;
@@ -33,9 +34,16 @@ import org.jspecify.annotations.Nullable;
  * the grace period after a prune. The caller closes the store.
  */
 public final class Repository {
+    private static final int INTERLUDES_MAX = 100_000;
+    private static final int INTERLUDES_AROUND = 64;
+
     private final Storage storage;
     private final RepositoryState state;
+
+    /** As it is stored, with merged gaps. */
     private final Catalog catalog;
+
+    private @Nullable Catalog detailed;
 
     Repository(Storage storage, RepositoryState state) {
         this.storage = storage;
@@ -131,7 +139,24 @@ public final class Repository {
         return storage.config().key() != null;
     }
 
-    public Catalog catalog() {
+    /**
+     * The topics and timelines, with up to the newest 100,000 gaps. Older ones are {@link Gap#merged merged}, so that the
+     * windows between them are missing. The first call may read index objects.
+     */
+    public synchronized Catalog catalog() {
+        if (detailed == null) {
+            detailed = InterludeSearch.split(storage, state, catalog, Math.max(0, state.listedMs()), INTERLUDES_MAX);
+        }
+        return detailed;
+    }
+
+    /** A catalog that is exact at a time, however many gaps there are. Its gaps far from that time may be merged. */
+    public Catalog catalogAround(long timeMs) {
+        return InterludeSearch.split(storage, state, catalog, timeMs, INTERLUDES_AROUND);
+    }
+
+    /** Has the last restorable point of the repository and of each topic, but not all earlier ones. */
+    Catalog storedCatalog() {
         return catalog;
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.repository;
 
+import io.tidemark.backup.catalog.internal.Interlude;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Chunk;
@@ -22,6 +23,7 @@ import java.util.stream.Collectors;
 
 /** Decides what a restore to a cutoff, or to any later time, no longer needs. */
 final class Retention {
+    private final Catalog catalog;
     private final long cutoffMs;
     private final List<TopicHistory> removedTopics = new ArrayList<>();
     private final Set<Integer> removedTimelines = new TreeSet<>();
@@ -30,7 +32,7 @@ final class Retention {
 
     /** The cutoff is lowered as needed to keep the last restorable point of the repository and of each remaining topic. */
     Retention(Repository repository, long beforeMs) {
-        Catalog catalog = repository.catalog();
+        catalog = repository.storedCatalog();
         cutoffMs = Math.max(0, Math.min(beforeMs, catalog.lastRestorableMs().orElse(0)));
         for (TopicHistory topic : catalog.topics()) {
             List<Timeline> timelines = catalog.timelines(topic);
@@ -67,6 +69,14 @@ final class Retention {
 
     boolean needs(Index.LogStart start) {
         return start.offset() > startOffsets.getOrDefault(start.timelineId(), Long.MAX_VALUE);
+    }
+
+    boolean needs(Interlude interlude) {
+        return startOffsets.containsKey(interlude.timelineId())
+                && catalog.timeline(interlude.timelineId())
+                        .filter(timeline ->
+                                interlude.times().lastMs() >= topicCutoffsMs.getOrDefault(timeline.topicId(), 0L))
+                        .isPresent();
     }
 
     /** The bytes that rewriting a pack would free; 0 if that is under a quarter and not worth the copying. */

@@ -65,11 +65,11 @@ public final class Selection {
         this.untilMs = untilMs;
         for (int id : timelines) {
             wanted.set(id);
-            starts.put(id, repository.catalog().timeline(id).orElseThrow().startOffset());
+            starts.put(id, repository.storedCatalog().timeline(id).orElseThrow().startOffset());
         }
         for (GroupSnapshot.Part part : groups.parts()) {
             repository
-                    .catalog()
+                    .storedCatalog()
                     .timeline(part.timelineId())
                     .filter(timeline -> wanted.get(timeline.id()) && part.beginsWith(timeline))
                     .ifPresent(timeline -> {

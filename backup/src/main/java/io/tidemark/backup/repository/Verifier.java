@@ -55,7 +55,7 @@ final class Verifier {
         this.storage = storage;
         this.replay = replay;
         this.catalog = replay.state().toCatalog();
-        this.coverage = new Coverage(catalog, (timeline, start, end, notBeforeMs) -> addLoss(timeline, start, end));
+        this.coverage = new Coverage(catalog, (timeline, start, end, bounds) -> addLoss(timeline, start, end));
         this.groups = new GroupSnapshotCheck(storage, catalog);
         this.share = share;
         this.progress = progress;
@@ -166,6 +166,9 @@ final class Verifier {
                 groups.add(read);
                 cover(read.intact());
             });
+        }
+        if (index.interludes() != null) {
+            reads.add((long) Prefetch.ENTRY_BYTES * index.entries(), () -> index, coverage::addInterludes);
         }
     }
 

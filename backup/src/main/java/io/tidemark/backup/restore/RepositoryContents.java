@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.restore;
 
+import java.util.OptionalLong;
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Chunk;
@@ -32,18 +33,21 @@ final class RepositoryContents implements BackupContents {
     private static final int AHEAD_REQUESTS = 2 * THREADS;
 
     private final Repository repository;
+    private final Catalog catalog;
     private final Predicate<Pack> present;
     private final @Nullable Selection selection;
     private BackupContents lastSelected = this;
 
     private record Request(List<Chunk> chunks, long plainBytes, Future<List<List<ArrivedBatch>>> batches) {}
 
-    RepositoryContents(Repository repository) {
-        this(repository, repository.listPresentPacksOnDemand(), null);
+    /** {@code timeMs} is the time to restore, unless it is the last restorable point. */
+    RepositoryContents(Repository repository, OptionalLong timeMs) {
+        this(repository, timeMs.isPresent() ? repository.catalogAround(timeMs.getAsLong()) : repository.catalog(), repository.listPresentPacksOnDemand(), null);
     }
 
-    private RepositoryContents(Repository repository, Predicate<Pack> present, @Nullable Selection selection) {
+    private RepositoryContents(Repository repository, Catalog catalog, Predicate<Pack> present, @Nullable Selection selection) {
         this.repository = repository;
+        this.catalog = catalog;
         this.present = present;
         this.selection = selection;
     }
@@ -56,7 +60,7 @@ final class RepositoryContents implements BackupContents {
     @Override
     public BackupContents select(Set<Integer> timelineIds, long startMs, long untilMs, GroupSnapshot groups) {
         Selection selected = repository.select(timelineIds, startMs, untilMs, groups);
-        lastSelected = new RepositoryContents(repository, selected.listPresentPacks(), selected);
+        lastSelected = new RepositoryContents(repository, catalog, selected.listPresentPacks(), selected);
         return lastSelected;
     }
 
@@ -77,7 +81,7 @@ final class RepositoryContents implements BackupContents {
 
     @Override
     public Catalog catalog() {
-        return repository.catalog();
+        return catalog;
     }
 
     @Override

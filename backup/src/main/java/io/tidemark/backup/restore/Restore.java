@@ -64,7 +64,7 @@ public final class Restore {
 
     private Restore(Repository repository, RestoreTarget target, RestoreOptions options) {
         this.sourceClusterId = repository.clusterId();
-        RepositoryContents contents = new RepositoryContents(repository);
+        RepositoryContents contents = new RepositoryContents(repository, options.timeMs());
         this.target = target;
         this.options = options;
         this.plan = RestorePlanner.plan(contents, target.describe(!options.has(Flag.SKIP_GROUPS)), options);

@@ -168,7 +168,7 @@ public final class Backup implements AutoCloseable {
         if (isNew) {
             options.listener.onCreated(store.location());
         }
-        report.compare(repository.catalog(), isNew);
+        report.compare(repository.state().toCatalog(), isNew);
         return repository;
     }
 

@@ -24,7 +24,10 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The cycles of one run: read the partitions up to a point in time, list the topics, commit. */
+/**
+ * The cycles of one run: read the partitions up to a point in time, list the topics, commit. A continuous backup keeps reading
+ * between its cycles.
+ */
 final class BackupLoop implements AutoCloseable {
     /** A single run extends its target to include the changes it saw, but a busy cluster must not keep it running. */
     private static final int EXTENSIONS_MAX = 3;
@@ -67,6 +70,9 @@ final class BackupLoop implements AutoCloseable {
     }
 
     void runOnce() {
+        if (source.setReadAhead(true)) {
+            readContinuously();
+        }
         listAndCommit();
         boolean complete = reach(source.nowMs());
         for (int i = 0; complete && i < EXTENSIONS_MAX; i++) {
@@ -82,6 +88,8 @@ final class BackupLoop implements AutoCloseable {
     }
 
     void follow() {
+        source.setReadAhead(true);
+        readContinuously();
         listAndCommit();
         long checkedMs = source.nowMs();
         long deadlineMs;
@@ -94,12 +102,47 @@ final class BackupLoop implements AutoCloseable {
                         .ifPresent(problem -> recorder.warn("The backup is behind. " + problem + "."));
                 checkedMs = source.nowMs();
             }
-        } while (stop.pauseUntil(queue.isEmpty() ? deadlineMs : MonotonicClock.nowMs()));
+        } while (!queue.isComplete() ? !stop.isRaised() : readUntil(deadlineMs));
         finish();
+    }
+
+    private void readContinuously() {
+        queue.readContinuously();
+        recorder.joinReads();
+    }
+
+    /** Reads until the next cycle is due. If the run is stopped first, it commits what it has read and returns false. */
+    private boolean readUntil(long deadlineMs) {
+        queue.fill(capture.partitions(), 0);
+        boolean hasRead = false;
+        while (MonotonicClock.nowMs() < deadlineMs && !queue.isEmpty() && readBefore(deadlineMs)) {
+            hasRead = true;
+        }
+        if (stop.pauseUntil(recorder.isFull(capture) ? MonotonicClock.nowMs() : deadlineMs)) {
+            return true;
+        }
+        if (hasRead) {
+            listAndCommit();
+        }
+        return false;
+    }
+
+    /** Reads once, unless a commit is needed first, the deadline comes first or the run is stopped. */
+    private boolean readBefore(long deadlineMs) {
+        long readMs = queue.nextReadMs();
+        if (recorder.isFull(capture) || !stop.pauseUntil(Math.min(readMs, deadlineMs)) || readMs > deadlineMs) {
+            return false;
+        }
+        if (queue.read()) {
+            // Waiting for the rate limit is no lack of progress.
+            progressedMs = Math.max(MonotonicClock.nowMs(), queue.throttledUntilMs());
+        }
+        return true;
     }
 
     @Override
     public void close() {
+        source.setReadAhead(false);
         recorder.close();
     }
 
@@ -136,15 +179,7 @@ final class BackupLoop implements AutoCloseable {
     private void cycle(long targetMs, long deadlineMs) {
         List<PartitionCapture> partitions = capture.partitions();
         queue.fill(partitions, targetMs);
-        while (!queue.isEmpty() && !recorder.isFull()) {
-            long readMs = queue.nextReadMs();
-            if (!stop.pauseUntil(Math.min(readMs, deadlineMs)) || readMs > deadlineMs) {
-                break;
-            }
-            if (queue.read()) {
-                // Waiting for the rate limit is no lack of progress.
-                progressedMs = Math.max(MonotonicClock.nowMs(), queue.throttledUntilMs());
-            }
+        while (!queue.isComplete() && readBefore(deadlineMs)) {
             progress.accept(recorder.progress(partitions));
             if (MonotonicClock.nowMs() >= deadlineMs) {
                 break;

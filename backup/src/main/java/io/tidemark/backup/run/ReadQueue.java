@@ -25,19 +25,25 @@ final class ReadQueue {
     private final Map<PartitionCapture, Backoff> waiting = new LinkedHashMap<>();
     private long targetMs;
     private boolean wasDenied;
+    private boolean continuous;
 
     ReadQueue(BackupSource source, ReadThrottle throttle) {
         this.throttle = throttle;
         this.source = source;
     }
 
-    /** Queues the partitions that are not complete up to a time. Those already waiting keep their turn. */
+    /** From now on, complete partitions are read too, since their next records may be deleted at any moment. */
+    void readContinuously() {
+        continuous = true;
+    }
+
+    /** Queues the partitions to read, and sets the time up to which they should become complete. Those already waiting keep their turn. */
     void fill(List<PartitionCapture> partitions, long timeMs) {
         targetMs = timeMs;
         wasDenied = false;
         waiting.keySet().retainAll(new HashSet<>(partitions));
         partitions.stream()
-                .filter(partition -> !partition.isCompleteUntil(timeMs))
+                .filter(partition -> continuous || !partition.isCompleteUntil(timeMs))
                 .forEach(partition ->
                         waiting.computeIfAbsent(partition, unused -> new Backoff(PAUSE_FIRST_MS, PAUSE_MAX_MS)));
     }
@@ -46,9 +52,14 @@ final class ReadQueue {
         return waiting.isEmpty();
     }
 
+    /** Whether every partition that the backup may read is complete up to the time. */
+    boolean isComplete() {
+        return waiting.keySet().stream().allMatch(partition -> partition.isCompleteUntil(targetMs));
+    }
+
     /** Whether all that remains are partitions that the backup may not read. They are tried once per {@link #fill}. */
     boolean isDenied() {
-        return wasDenied && waiting.isEmpty();
+        return wasDenied && isComplete();
     }
 
     /** When the first partition may be read, on the monotonic clock. */
@@ -62,7 +73,7 @@ final class ReadQueue {
         return throttle.nextReadMs();
     }
 
-    /** Reads once. Returns whether a partition moved or became complete. */
+    /** Reads once. Returns whether an incomplete partition moved or became complete. */
     boolean read() {
         long nowMs = MonotonicClock.nowMs();
         Map<BackupSource.Position, PartitionCapture> due = new LinkedHashMap<>();
@@ -82,11 +93,12 @@ final class ReadQueue {
             if (read != null) {
                 PartitionCapture partition = entry.getValue();
                 long before = partition.offset();
+                boolean wasComplete = partition.isCompleteUntil(targetMs);
                 partition.accept(read, clusterMs);
                 boolean moved = partition.offset() != before;
                 boolean behind = partition.lag() > 0 && (moved || (bytes > 0 && read instanceof BackupSource.Records));
-                progressed |= moved || partition.isCompleteUntil(targetMs);
-                requeue(partition, moved, behind, nowMs);
+                progressed |= !wasComplete && (moved || partition.isCompleteUntil(targetMs));
+                requeue(partition, read, moved, behind, nowMs);
                 if (read instanceof BackupSource.Unavailable failure && failure.isDenied()) {
                     waiting.remove(partition);
                     wasDenied = true;
@@ -97,23 +109,22 @@ final class ReadQueue {
     }
 
     private static long sizeBytes(BackupSource.Read read) {
-        return read instanceof BackupSource.Records records
-                ? records.batches().stream()
-                        .mapToLong(each -> each.batch().remaining())
-                        .sum()
+        return read instanceof BackupSource.Records records ? OpenChunks.sizeBytes(records.batches())
                 : 0;
     }
 
-    private void requeue(PartitionCapture partition, boolean moved, boolean behind, long nowMs) {
+    private void requeue(PartitionCapture partition, BackupSource.Read read, boolean moved, boolean behind, long nowMs) {
         Backoff backoff = Objects.requireNonNull(moved ? waiting.remove(partition) : waiting.get(partition));
-        if (partition.isCompleteUntil(targetMs)) {
+        if (!continuous && partition.isCompleteUntil(targetMs)) {
             waiting.remove(partition);
             return;
         }
-        // At the log end, polling faster would only make smaller chunks.
-        if (behind) {
+        // Unless reads are joined, polling faster at the log end would only make smaller chunks.
+        boolean keepsPace = continuous && read instanceof BackupSource.Records;
+        if (behind || keepsPace) {
             backoff.reset();
-        } else {
+        }
+        if (!behind && !(keepsPace && moved)) {
             backoff.onFailure(nowMs);
         }
         waiting.put(partition, backoff);

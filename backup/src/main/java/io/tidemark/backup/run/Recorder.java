@@ -21,6 +21,8 @@ final class Recorder implements Capture.Output, AutoCloseable {
     private final GroupSnapshotWriter groups;
     private final BackupListener listener;
     private final Outages outages;
+    private final OpenChunks chunks = new OpenChunks(this::addChunk);
+    private boolean joinsReads;
     private int uncommittedChunks;
     private long records;
     private long readBytes;
@@ -40,15 +42,26 @@ final class Recorder implements Capture.Output, AutoCloseable {
 
     @Override
     public void store(int timelineId, List<ArrivedBatch> batches) {
-        long sizeBytes = 0;
-        for (ArrivedBatch each : batches) {
-            sizeBytes += each.batch().remaining();
-            records += RecordBatch.count(each.batch());
-        }
-        readBytes += sizeBytes;
-        uncommittedChunks++;
+        records += batches.stream()
+                .mapToLong(each -> RecordBatch.count(each.batch()))
+                .sum();
+        readBytes += OpenChunks.sizeBytes(batches);
         groups.add(timelineId, batches);
-        pipeline.add(timelineId, batches, sizeBytes);
+        if (joinsReads) {
+            chunks.add(timelineId, batches);
+        } else {
+            addChunk(timelineId, batches);
+        }
+    }
+
+    /** From now on, partitions are read whenever they have a record. */
+    void joinReads() {
+        joinsReads = true;
+    }
+
+    private void addChunk(int timelineId, List<ArrivedBatch> batches) {
+        uncommittedChunks++;
+        pipeline.add(timelineId, batches, OpenChunks.sizeBytes(batches));
     }
 
     @Override
@@ -63,12 +76,13 @@ final class Recorder implements Capture.Output, AutoCloseable {
     }
 
     /** Whether a commit is needed to bound the index entries in memory. */
-    boolean isFull() {
-        return uncommittedChunks >= Index.ENTRIES_TARGET / 2;
+    boolean isFull(Capture capture) {
+        return uncommittedChunks + capture.uncommittedLogStarts() >= Index.ENTRIES_TARGET / 2;
     }
 
     /** The commit holds the read positions and follows the packs, so a position is never ahead of its data. */
     void commit(Capture capture) {
+        chunks.closeAll();
         List<Pack> packs = pipeline.flush();
         writer.commit(state -> capture.toChange(state, packs));
         outages.deliver();

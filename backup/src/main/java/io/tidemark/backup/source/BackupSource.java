@@ -107,6 +107,14 @@ public interface BackupSource extends AutoCloseable {
      */
     Map<Position, Read> read(List<Position> positions, int maxBytes);
 
+    /**
+     * Turns on or off the reading ahead of the positions last passed to {@link #read}, which then returns what has been read
+     * in the meantime. Returns false if the source does not support it.
+     */
+    default boolean setReadAhead(boolean enabled) {
+        return false;
+    }
+
     /** Whether ACLs keep a name out of {@link #topics}, so that the topic may exist although it is not listed. */
     default boolean isHidden(String topic) {
         return false;

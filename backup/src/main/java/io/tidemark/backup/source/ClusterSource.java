@@ -106,6 +106,7 @@ public final class ClusterSource implements BackupSource {
         }
         listed = topics;
         listedMs = beforeMs;
+        reads.onListing(topics);
         lost.removeIf(partition -> !isUnlisted(partition));
         return topics;
     }
@@ -159,6 +160,12 @@ public final class ClusterSource implements BackupSource {
         }
         reads.read(present, maxBytes, brokerCount).forEach(results::putIfAbsent);
         return results;
+    }
+
+    @Override
+    public boolean setReadAhead(boolean enabled) {
+        reads.setReadAhead(enabled);
+        return true;
     }
 
     /** A backup holds only decided transactions, and needs no coordinator's state. Before they existed, the name was a user's. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.source;
 
+import java.util.UUID;
+import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.source.BackupSource.Position;
@@ -25,62 +27,36 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Fetches from all leaders at once. A slow fetch stays in flight across calls, so it delays only its own partitions. */
+/** Reads the backup's positions from the partition leaders, and says what each response means. */
 final class LeaderReads implements AutoCloseable {
-    private static final int CHUNK_BYTES = 1 << 20;
-    private static final int FETCHES_PER_BROKER = 3;
-    private static final long WAIT_MS = 100;
-
-    private final TransferClient client;
-    private final List<LeaderFetch> fetches = new ArrayList<>();
-    private final Set<Position> inFlight = new HashSet<>();
-    private final Semaphore completions = new Semaphore(0);
+    private final ReadAhead fetches;
 
     LeaderReads(TransferClient client) {
-        this.client = client;
+        this.fetches = new ReadAhead(client);
     }
 
     Map<Position, Read> read(List<Position> positions, int maxBytes, int brokerCount) {
-        if (fetches.size() < FETCHES_PER_BROKER * brokerCount) {
-            List<Position> idle = positions.stream()
-                    .filter(position -> !inFlight.contains(position))
-                    .toList();
-            inFlight.addAll(idle);
-            ReadLimits limits = new ReadLimits(0, Math.max(1, maxBytes / brokerCount), CHUNK_BYTES);
-            for (LeaderFetch fetch :
-                    client.fetch(idle.stream().map(LeaderReads::toClient).toList(), limits)) {
-                fetches.add(fetch);
-                UnaryCall.whenDone(fetch.results(), (results, failure) -> completions.release());
-            }
-        }
         Map<Position, Read> reads = new LinkedHashMap<>();
-        if (awaitCompletion()) {
-            for (Iterator<LeaderFetch> all = fetches.iterator(); all.hasNext(); ) {
-                CompletableFuture<List<ReadResult>> results = all.next().results();
-                if (results.isDone()) {
-                    all.remove();
-                    results.join().forEach(result -> reads.put(fromClient(result.from()), toRead(result)));
-                }
-            }
-        }
-        inFlight.removeAll(reads.keySet());
+        fetches.read(positions.stream().map(LeaderReads::toClient).toList(), maxBytes, brokerCount)
+                .forEach(result -> reads.put(fromClient(result.from()), toRead(result)));
         return reads;
+    }
+
+    void setReadAhead(boolean enabled) {
+        fetches.setEnabled(enabled);
+    }
+
+    /** Stops reading ahead in the topics that were deleted or renamed. */
+    void onListing(Map<UUID, TopicSettings> topics) {
+        fetches.retain(partition -> {
+            TopicSettings topic = topics.get(TopicIds.of(partition.topicId()));
+            return topic != null && topic.name().equals(partition.topic());
+        });
     }
 
     @Override
     public void close() {
-        client.close();
-    }
-
-    private boolean awaitCompletion() {
-        completions.drainPermits();
-        try {
-            return fetches.stream().anyMatch(fetch -> fetch.results().isDone())
-                    || completions.tryAcquire(WAIT_MS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new BackupException(BackupException.Kind.INTERRUPTED, "The backup was interrupted.", e);
-        }
+        fetches.close();
     }
 
     private static Read toRead(ReadResult result) {

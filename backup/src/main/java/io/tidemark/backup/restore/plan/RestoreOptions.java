@@ -141,7 +141,8 @@ public final class RestoreOptions {
                                 .anyMatch(pattern -> pattern.matcher(name).matches()));
     }
 
-    OptionalLong timeMs() {
+    /** The time to restore; empty for the last restorable point. */
+    public OptionalLong timeMs() {
         return timeMs;
     }
 

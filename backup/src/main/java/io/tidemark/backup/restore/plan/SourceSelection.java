@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.restore.plan;
 
+import java.util.stream.IntStream;
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Gap;
 import io.tidemark.backup.catalog.Timeline;
@@ -66,10 +67,11 @@ final class SourceSelection {
         }
         List<Window> withGroups =
                 catalog.windows(wanted, name -> options.selects(name) || name.equals(TopicSettings.GROUP_OFFSETS));
-        return records.stream()
+        return IntStream.rangeClosed(1, records.size())
+                .mapToObj(fromEnd -> records.get(records.size() - fromEnd))
                 .flatMapToLong(
                         window -> lastUpTo(withGroups, window.lastMs()).stream().filter(window::contains))
-                .max()
+                .findFirst()
                 .orElse(lastUpTo(records, Long.MAX_VALUE).orElse(lastSeenMs));
     }
 
