@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.capture;
 
-import io.tidemark.backup.catalog.internal.MergedGaps;
-import java.util.HashMap;
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Catalog;
@@ -11,11 +9,13 @@ import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
+import io.tidemark.backup.catalog.internal.MergedGaps;
 import io.tidemark.backup.format.Change;
 import io.tidemark.backup.format.Index;
 import io.tidemark.backup.format.RepositoryState;
 import io.tidemark.client.admin.DrillTopics;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -158,7 +158,8 @@ public final class Capture {
     /** The last restorable points stay in the catalog, so that those which the backup reports never move back. */
     private void mergeGaps(RepositoryState state, List<PartitionCapture> partitions) {
         int gapsMax = Math.max(
-                GAPS_MIN, Math.min(GAPS_MAX, ROWS_MAX / Math.max(1, state.timelines().size())));
+                GAPS_MIN,
+                Math.min(GAPS_MAX, ROWS_MAX / Math.max(1, state.timelines().size())));
         long lastPointMs = catalog.lastRestorableMs().orElse(-1);
         Map<UUID, Long> topicPointsMs = new HashMap<>();
         for (Timeline timeline : List.copyOf(pending.timelines.values())) {

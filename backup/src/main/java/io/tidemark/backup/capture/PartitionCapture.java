@@ -95,9 +95,9 @@ public final class PartitionCapture {
         } else if (hasDeletedRecordsAgain(records)) {
             if (isFromLeader()) {
                 startNewHistory(
-                    " begins at offset " + records.logStartOffset() + " again instead of " + logStartOffset()
-                            + ", as after a start from older data.",
-                    nowMs);
+                        " begins at offset " + records.logStartOffset() + " again instead of " + logStartOffset()
+                                + ", as after a start from older data.",
+                        nowMs);
             }
         } else if (history.isProbing()) {
             onProbe(records, nowMs);

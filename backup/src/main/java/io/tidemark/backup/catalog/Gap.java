@@ -32,7 +32,8 @@ public record Gap(
     public String fate() {
         return lost != null
                 ? "lost from the repository"
-                : (merged == null ? "" : "partly ") + cause.name().toLowerCase(Locale.ROOT) + " before the backup read them";
+                : (merged == null ? "" : "partly ") + cause.name().toLowerCase(Locale.ROOT)
+                        + " before the backup read them";
     }
 
     /** What removed the records. */

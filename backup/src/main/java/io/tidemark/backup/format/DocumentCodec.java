@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.format;
 
-import io.tidemark.backup.catalog.internal.MergedGaps;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import com.google.gson.Gson;
@@ -13,6 +12,7 @@ import com.google.gson.stream.JsonWriter;
 import io.tidemark.backup.catalog.Chunk;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.Window;
+import io.tidemark.backup.catalog.internal.MergedGaps;
 import java.io.BufferedWriter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.format;
 
-import org.jspecify.annotations.Nullable;
 import io.tidemark.backup.catalog.Pack;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A stretch of the repository's history: packs and log start changes, each in the order in which they were read.
@@ -14,7 +14,10 @@ import java.util.stream.Stream;
  * @param interludes what lies between the gaps that the catalog has merged, in the form that the format reference gives;
  *     null if there are none
  */
-public record Index(List<Pack> packs, List<LogStart> logStarts, @Nullable List<List<Long>> interludes) {
+public record Index(
+        List<Pack> packs,
+        List<LogStart> logStarts,
+        @Nullable List<List<Long>> interludes) {
     public static final Index EMPTY = new Index(List.of(), List.of());
 
     /** The number of entries at which an index becomes an object of its own. */
@@ -40,7 +43,8 @@ public record Index(List<Pack> packs, List<LogStart> logStarts, @Nullable List<L
     }
 
     public int entries() {
-        return logStarts.size() + interludeEntries().size()
+        return logStarts.size()
+                + interludeEntries().size()
                 + packs.stream().mapToInt(pack -> pack.chunks().size()).sum();
     }
 
@@ -70,6 +74,7 @@ public record Index(List<Pack> packs, List<LogStart> logStarts, @Nullable List<L
         return new Index(
                 Stream.concat(packs.stream(), later.packs.stream()).toList(),
                 Stream.concat(logStarts.stream(), later.logStarts.stream()).toList(),
- Stream.concat(interludeEntries().stream(), later.interludeEntries().stream()).toList());
+                Stream.concat(interludeEntries().stream(), later.interludeEntries().stream())
+                        .toList());
     }
 }

@@ -75,10 +75,12 @@ final class Coverage {
         doneOffsets += Math.max(0, endOffset - covered);
         long notBeforeMs = lastArrivalsMs.getOrDefault(timeline.id(), 0L);
         for (Gap gap : timeline.gaps()) {
-            Hole inside = new Hole(
-                    Math.max(covered, gap.startOffset()), Math.min(startOffset, gap.endOffset()), notBeforeMs);
+            Hole inside =
+                    new Hole(Math.max(covered, gap.startOffset()), Math.min(startOffset, gap.endOffset()), notBeforeMs);
             if (gap.cause() == Gap.Cause.DELETED && gap.merged() != null && inside.startOffset < inside.endOffset) {
-                undecided.computeIfAbsent(timeline.id(), id -> new ArrayDeque<>()).add(inside);
+                undecided
+                        .computeIfAbsent(timeline.id(), id -> new ArrayDeque<>())
+                        .add(inside);
             }
         }
         report(timeline, covered, startOffset, new Window(notBeforeMs, Long.MAX_VALUE), true);

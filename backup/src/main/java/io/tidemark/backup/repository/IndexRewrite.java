@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.repository;
 
-import io.tidemark.backup.catalog.internal.Interlude;
 import io.tidemark.backup.catalog.Chunk;
 import io.tidemark.backup.catalog.Pack;
+import io.tidemark.backup.catalog.internal.Interlude;
 import io.tidemark.backup.format.Index;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.repository;
 
-import io.tidemark.backup.catalog.internal.Interlude;
-import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.catalog.Pack;
+import io.tidemark.backup.catalog.Window;
+import io.tidemark.backup.catalog.internal.Interlude;
 import io.tidemark.backup.format.Index;
 import io.tidemark.backup.format.Layout;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ record IndexSummary(
         List<Period> periods,
         List<Long> packs,
         @Nullable Index sparse,
- @Nullable Window interludes) {
+        @Nullable Window interludes) {
     private static final int SPARSE_ENTRIES_MAX = 8;
 
     /** Every restore reads all summaries, so they repeat at most one in this many entries. */
@@ -82,8 +82,8 @@ record IndexSummary(
     private static @Nullable Window interludesOf(Index index) {
         return index.interludeEntries().stream()
                 .map(entry -> Interlude.of(entry).times())
-                .reduce((one, other) -> new Window(
-                        Math.min(one.firstMs(), other.firstMs()), Math.max(one.lastMs(), other.lastMs())))
+                .reduce((one, other) ->
+                        new Window(Math.min(one.firstMs(), other.firstMs()), Math.max(one.lastMs(), other.lastMs())))
                 .orElse(null);
     }
 

@@ -29,9 +29,8 @@ final class InterludeSearch {
     private InterludeSearch(long timeMs, int limit) {
         this.timeMs = timeMs;
         this.limit = limit;
-        this.nearest = new PriorityQueue<>(
-                Comparator.<Interlude>comparingLong(each -> distanceMs(each.times()))
-                        .reversed());
+        this.nearest = new PriorityQueue<>(Comparator.<Interlude>comparingLong(each -> distanceMs(each.times()))
+                .reversed());
     }
 
     /** {@code stored} is the state's catalog. The times that only a lost index recorded are not restorable. */

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.repository;
 
-import io.tidemark.backup.catalog.internal.MergedGaps;
-import java.util.NavigableMap;
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Chunk;
 import io.tidemark.backup.catalog.Gap;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.Window;
+import io.tidemark.backup.catalog.internal.MergedGaps;
 import io.tidemark.backup.format.Change;
 import io.tidemark.backup.format.Index;
 import io.tidemark.backup.format.RepositoryState;
@@ -17,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -59,7 +59,11 @@ final class LostRecords implements Coverage.Losses {
         Optional.ofNullable(gaps.get(start.timelineId()))
                 .ifPresent(known -> known.replaceAll(
                         gap -> gap.affected().lastMs() >= start.seenMs() && start.offset() >= gap.endOffset()
-                                ? lost(gap.startOffset(), gap.endOffset(), gap.affected().firstMs(), start.seenMs() - 1)
+                                ? lost(
+                                        gap.startOffset(),
+                                        gap.endOffset(),
+                                        gap.affected().firstMs(),
+                                        start.seenMs() - 1)
                                 : gap));
     }
 

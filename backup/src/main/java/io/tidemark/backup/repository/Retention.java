@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.repository;
 
-import io.tidemark.backup.catalog.internal.Interlude;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Chunk;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.catalog.internal.Interlude;
 import io.tidemark.backup.format.Change;
 import io.tidemark.backup.format.Index;
 import io.tidemark.backup.format.RepositoryState;

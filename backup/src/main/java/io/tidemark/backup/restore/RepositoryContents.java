@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.restore;
 
-import java.util.OptionalLong;
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Chunk;
@@ -16,6 +15,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
@@ -42,10 +42,15 @@ final class RepositoryContents implements BackupContents {
 
     /** {@code timeMs} is the time to restore, unless it is the last restorable point. */
     RepositoryContents(Repository repository, OptionalLong timeMs) {
-        this(repository, timeMs.isPresent() ? repository.catalogAround(timeMs.getAsLong()) : repository.catalog(), repository.listPresentPacksOnDemand(), null);
+        this(
+                repository,
+                timeMs.isPresent() ? repository.catalogAround(timeMs.getAsLong()) : repository.catalog(),
+                repository.listPresentPacksOnDemand(),
+                null);
     }
 
-    private RepositoryContents(Repository repository, Catalog catalog, Predicate<Pack> present, @Nullable Selection selection) {
+    private RepositoryContents(
+            Repository repository, Catalog catalog, Predicate<Pack> present, @Nullable Selection selection) {
         this.repository = repository;
         this.catalog = catalog;
         this.present = present;

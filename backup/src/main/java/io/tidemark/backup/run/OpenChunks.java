@@ -49,7 +49,8 @@ final class OpenChunks {
         if (earlier != null
                 && (isLarge
                         || earlier.bytes + bytes > CHUNK_BYTES
-                        || earlier.endOffset != RecordBatch.baseOffset(batches.get(0).batch()))) {
+                        || earlier.endOffset
+                                != RecordBatch.baseOffset(batches.get(0).batch()))) {
             close(timelineId);
         }
         if (isLarge) {
@@ -60,7 +61,8 @@ final class OpenChunks {
         for (ArrivedBatch each : batches) {
             // The original would keep its whole response in memory.
             ByteBuffer copy = ByteBuffer.allocate(each.batch().remaining());
-            chunk.batches.add(new ArrivedBatch(copy.put(each.batch().duplicate()).flip(), each.arrivalMs()));
+            chunk.batches.add(
+                    new ArrivedBatch(copy.put(each.batch().duplicate()).flip(), each.arrivalMs()));
             chunk.endOffset = RecordBatch.endOffset(each.batch());
         }
         chunk.bytes += bytes;

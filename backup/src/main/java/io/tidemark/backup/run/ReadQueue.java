@@ -109,11 +109,11 @@ final class ReadQueue {
     }
 
     private static long sizeBytes(BackupSource.Read read) {
-        return read instanceof BackupSource.Records records ? OpenChunks.sizeBytes(records.batches())
-                : 0;
+        return read instanceof BackupSource.Records records ? OpenChunks.sizeBytes(records.batches()) : 0;
     }
 
-    private void requeue(PartitionCapture partition, BackupSource.Read read, boolean moved, boolean behind, long nowMs) {
+    private void requeue(
+            PartitionCapture partition, BackupSource.Read read, boolean moved, boolean behind, long nowMs) {
         Backoff backoff = Objects.requireNonNull(moved ? waiting.remove(partition) : waiting.get(partition));
         if (!continuous && partition.isCompleteUntil(targetMs)) {
             waiting.remove(partition);

@@ -1,31 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.source;
 
-import java.util.UUID;
-import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.ArrivedBatch;
-import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.source.BackupSource.Position;
 import io.tidemark.backup.source.BackupSource.Read;
 import io.tidemark.client.metadata.CallFault;
-import io.tidemark.client.metadata.UnaryCall;
-import io.tidemark.client.transfer.LeaderFetch;
 import io.tidemark.client.transfer.RawBatches;
-import io.tidemark.client.transfer.ReadLimits;
 import io.tidemark.client.transfer.ReadPosition;
 import io.tidemark.client.transfer.ReadResult;
 import io.tidemark.client.transfer.TransferClient;
 import io.tidemark.client.transfer.TransferPartition;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.UUID;
 
 /** Reads the backup's positions from the partition leaders, and says what each response means. */
 final class LeaderReads implements AutoCloseable {

@@ -240,8 +240,7 @@ final class ReadAhead implements AutoCloseable {
     }
 
     private static @Nullable ReadPosition following(ReadResult result) {
-        if (result.status() == ReadResult.Status.OUT_OF_RANGE
-                && result.from().offset() < result.logStartOffset()) {
+        if (result.status() == ReadResult.Status.OUT_OF_RANGE && result.from().offset() < result.logStartOffset()) {
             return new ReadPosition(result.partition(), result.logStartOffset());
         }
         return result.status() == ReadResult.Status.OK ? result.next() : null;

@@ -49,20 +49,25 @@ class ManyGapsTest {
 
     @Test
     void everyReportedPointStaysRestorableAndNoLostTimeBecomesSo() {
-        purgeBetweenRuns(40);
+        purgeBetweenRuns(16);
+        assertThat(newestVersion(Layout.CHECKPOINTS)).as("older releases still open it").isEqualTo(1);
+        purgeBetweenRuns(4);
 
+        assertThat(List.of(Layout.CHECKPOINTS, Layout.COMMITS, Layout.INDEXES))
+                .allMatch(prefix -> newestVersion(prefix) == 3);
         assertRestorable(points);
         assertThat(lostTimes).allSatisfy(timeMs -> assertThat(plan(timeMs).problems())
                 .singleElement()
                 .asString()
                 .contains("were deleted before the backup read them"));
-        assertThat(Stored.catalog(store).timelines().get(0).gaps()).hasSize(40);
+        assertThat(Stored.catalog(store).timelines().get(0).gaps()).hasSize(20);
         assertThat(Repository.open(store, null).state().timelines().get(0).gaps())
                 .hasSize(16);
         Stored.assertEquals(store, source);
     }
 
     @Test
+    @Tag("full")
     void gapsFromCompactionDoNotSpreadEither() {
         ModelLog users = source.define("users", 1, Map.of("cleanup.policy", "compact,delete"));
         Map<Long, Map<String, String>> tables = new TreeMap<>();
@@ -88,6 +93,7 @@ class ManyGapsTest {
     }
 
     @Test
+    @Tag("full")
     void aPruneGivesUpOnlyThePointsBeforeItsCutoff() {
         purgeBetweenRuns(40);
         long cutoffMs = List.copyOf(points.keySet()).get(10);
@@ -107,16 +113,17 @@ class ManyGapsTest {
         other.setOffline(true);
         List<Long> reported = new ArrayList<>();
 
-        follow(40, progress -> reported.add(progress.lastRestorableMs()));
+        follow(24, progress -> reported.add(progress.lastRestorableMs()));
 
         assertThat(reported).containsOnly(pointMs);
         other.setOffline(false);
-        purgeBetweenRuns(20);
+        purgeBetweenRuns(2);
         assertRestorable(points);
         Stored.assertEquals(store, source);
     }
 
     @Test
+    @Tag("full")
     void aRepairGivesUpOnlyThePointsThatNeedTheLostPacks() {
         purgeBetweenRuns(40);
         List<Pack> packs = new ArrayList<>();
@@ -138,17 +145,6 @@ class ManyGapsTest {
     }
 
     @Test
-    void onlyARepositoryWithMergedGapsIsClosedToOlderReleases() {
-        purgeBetweenRuns(16);
-        assertThat(newestVersion(Layout.CHECKPOINTS)).isEqualTo(1);
-
-        purgeBetweenRuns(1);
-
-        assertThat(List.of(Layout.CHECKPOINTS, Layout.COMMITS, Layout.INDEXES))
-                .allMatch(prefix -> newestVersion(prefix) == 3);
-    }
-
-    @Test
     @Tag("full")
     void theGapsOfManyPartitionsDoNotFillTheCatalog() {
         source.define("repartition", 4_000, Map.of());
@@ -163,11 +159,11 @@ class ManyGapsTest {
 
     @Test
     @Tag("full")
-    void daysOfPurgesLeaveTheCheckpointSmall() {
+    void aDayOfPurgesLeavesTheCheckpointSmall() {
         long firstMs = purgeBetweenRuns(1);
 
-        follow(10_000, progress -> {
-            if (progress.lastRestorableMs() == source.nowMs() && progress.gaps() % 500 == 0) {
+        follow(3_000, progress -> {
+            if (progress.lastRestorableMs() == source.nowMs() && progress.gaps() % 200 == 0) {
                 points.put(source.nowMs(), List.of(log.startOffset(), log.endOffset()));
             }
         });

@@ -142,7 +142,8 @@ class BackupTest {
             orders.trim(orders.endOffset() - 1);
             source.backUp(store);
         }
-        assertThat(Repository.open(store, null).state().timelines().get(0).gaps()).hasSize(16);
+        assertThat(Repository.open(store, null).state().timelines().get(0).gaps())
+                .hasSize(16);
         assertThat(Stored.catalog(store).windows())
                 .noneMatch(window -> lostTimes.stream().anyMatch(window::contains));
         Stored.assertEquals(store, source);

@@ -72,8 +72,9 @@ class PurgingApplicationTest {
         assertThat(repository.catalog().windows()).hasSize(1);
         List<Pack> packs = new ArrayList<>();
         repository.packs().forEach(packs::add);
-        assertThat(packs).hasSizeLessThan((int) result.commits()).allMatch(pack -> pack.chunks()
-                .size() == 1);
+        assertThat(packs)
+                .hasSizeLessThan((int) result.commits())
+                .allMatch(pack -> pack.chunks().size() == 1);
     }
 
     private static void writeAndPurge(TransactionalProducer producer, Admin admin) {

@@ -18,8 +18,8 @@ public record Interlude(int timelineId, Gap.Cause cause, long startOffset, long 
         return new Interlude(
                 timelineId,
                 earlier.cause(),
-                earlier.endOffset(),
-                later.startOffset(),
+                /* startOffset= */ earlier.endOffset(),
+                /* endOffset= */ later.startOffset(),
                 new Window(earlier.affected().lastMs() + 1, later.affected().firstMs() - 1));
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.restore.plan;
 
-import java.util.stream.IntStream;
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Gap;
 import io.tidemark.backup.catalog.Timeline;
@@ -24,6 +23,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Chooses the topics and timelines of a point in time, and checks that the backup covers it. */
 final class SourceSelection {
