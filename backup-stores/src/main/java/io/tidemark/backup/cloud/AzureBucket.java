@@ -211,7 +211,9 @@ final class AzureBucket implements Bucket {
                         case "BlobArchived" -> Kind.MISCONFIGURED;
                         default -> RequestFailure.kindOf(e.getStatusCode());
                     };
-            throw RequestFailure.response(kind, e.getStatusCode(), code(e), e);
+            throw code(e).equals("ContainerNotFound")
+                    ? RequestFailure.missingBucket(e.getStatusCode(), code(e), e)
+                    : RequestFailure.response(kind, e.getStatusCode(), code(e), e);
         } catch (RuntimeException e) {
             // Some of the library's operations wrap this exception.
             if (!(e instanceof CredentialUnavailableException

@@ -166,22 +166,24 @@ final class GcsBucket implements Bucket {
                 object.getTimeCreated().getValue());
     }
 
-    /** Downloads report errors as plain text, and only the text distinguishes a missing bucket from a missing object. */
+    /** Downloads report errors as plain text, and only the text tells a missing object from a missing bucket or a proxy's 404. */
     private static RequestFailure failure(HttpResponseException e, boolean needsObject) {
         String body = Objects.requireNonNullElse(e.getContent(), "");
         int status = e.getStatusCode();
         Kind kind = RequestFailure.kindOf(status);
-        if (status == 404 && needsObject && !body.contains("bucket does not exist")) {
+        if (status == 404 && needsObject && body.matches("(?s).*(No such object|notFound).*")) {
             kind = Kind.NOT_FOUND;
         } else if (status == 403
                 && body.matches("(?s).*(retentionPolicyNotMet|objectUnderActiveHold|under active).*")) {
             kind = Kind.LOCKED;
-        } else if ((status == 400 && body.contains("MD5")) || body.contains("rateLimitExceeded")) {
+        } else if ((status == 400 && body.contains("MD5")) || body.matches("(?s).*(internalError|[rR]ateLimitExceeded).*")) {
             kind = Kind.UNAVAILABLE;
         }
         String detail = e instanceof GoogleJsonResponseException json && json.getDetails() != null
                 ? json.getDetails().getMessage()
                 : body;
-        return RequestFailure.response(kind, status, detail, e);
+        return status == 404 && body.contains("bucket does not exist")
+                ? RequestFailure.missingBucket(status, detail, e)
+                : RequestFailure.response(kind, status, detail, e);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.cloud;
 
+import io.tidemark.backup.store.StoreException;
 import io.tidemark.backup.store.StoreException.Kind;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,12 @@ final class RequestFailure extends RuntimeException {
 
     static RequestFailure response(Kind kind, int status, String detail, Throwable cause) {
         return new RequestFailure(kind, "HTTP " + status + " " + detail, cause);
+    }
+
+    /** The store has answered that the bucket does not exist; see {@link Kind#MISCONFIGURED}. */
+    static RequestFailure missingBucket(int status, String detail, Throwable cause) {
+        return response(
+                Kind.MISCONFIGURED, status, detail, new StoreException(Kind.NOT_FOUND, "the bucket does not exist", cause));
     }
 
     static RequestFailure network(Throwable failure) {

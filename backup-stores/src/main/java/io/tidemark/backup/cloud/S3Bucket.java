@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.cloud;
 
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.retries.api.RetryStrategy;
+import software.amazon.awssdk.retries.api.RetryToken;
+import software.amazon.awssdk.retries.api.AcquireInitialTokenRequest;
+import software.amazon.awssdk.retries.api.RefreshRetryTokenRequest;
+import software.amazon.awssdk.retries.api.TokenAcquisitionFailedException;
 import io.tidemark.backup.store.ObjectStore.Entry;
 import io.tidemark.backup.store.ObjectStore.Page;
 import io.tidemark.backup.store.StoreException.Kind;
@@ -18,6 +24,11 @@ import software.amazon.awssdk.services.s3.S3Client;
 
 /** A bucket of Amazon S3 or a compatible store. */
 final class S3Bucket implements Bucket {
+    /** Only classifies errors. {@link Requests} does the retrying. */
+    private static final RetryStrategy SDK_RETRIES = AwsRetryStrategy.standardRetryStrategy().toBuilder()
+            .circuitBreakerEnabled(false)
+            .build();
+
     private final S3Client client;
     private final String bucket;
     private volatile boolean unconditional;
@@ -198,20 +209,36 @@ final class S3Bucket implements Bucket {
         Kind kind =
                 switch (code) {
                     case "NoSuchKey", "NoSuchVersion" -> Kind.NOT_FOUND;
-                    case "RequestTimeout", "BadDigest", "IncompleteBody", "XAmzContentSHA256Mismatch" ->
-                        Kind.UNAVAILABLE;
-                    // The SDK has taken the server's time from this response, and signs the next request with it.
-                    case "RequestTimeTooSkewed" -> Kind.UNAVAILABLE;
-                    case "ExpiredToken", "InvalidToken" -> Kind.DENIED;
+                    // The upload was corrupted in transit.
+                    case "BadDigest", "IncompleteBody", "XAmzContentSHA256Mismatch" -> Kind.UNAVAILABLE;
+                    // S3 passes on the errors of KMS with a prefix.
+                    case "KMS.ThrottlingException" -> Kind.UNAVAILABLE;
+                    case "ExpiredToken", "InvalidToken", "TokenRefreshRequired" -> Kind.DENIED;
                     case "QuotaExceeded", "XMinioAdminBucketQuotaExceeded" -> Kind.FULL;
                     case "InvalidObjectState" -> Kind.MISCONFIGURED;
                     default ->
                         message.matches("(?is).*(object lock|WORM protected).*")
                                 ? Kind.LOCKED
-                                : RequestFailure.kindOf(e.statusCode());
+                                : isRetryable(e) ? Kind.UNAVAILABLE : RequestFailure.kindOf(e.statusCode());
                 };
         String hint = e.statusCode() == 301 ? " Set ?region= to the bucket's region." : "";
-        return RequestFailure.response(
-                kind, e.statusCode(), code + (message.isEmpty() ? "" : ": " + message) + hint, e);
+        String detail = code + (message.isEmpty() ? "" : ": " + message) + hint;
+        return code.equals("NoSuchBucket")
+                ? RequestFailure.missingBucket(e.statusCode(), detail, e)
+                : RequestFailure.response(kind, e.statusCode(), detail, e);
+    }
+
+    /** Whether the SDK would retry: throttling, its transient error codes, and clock skew, which it has corrected by now. */
+    private static boolean isRetryable(AwsServiceException e) {
+        RetryToken first = SDK_RETRIES
+                .acquireInitialToken(AcquireInitialTokenRequest.create("classify"))
+                .token();
+        try {
+            SDK_RETRIES.refreshRetryToken(
+                    RefreshRetryTokenRequest.builder().token(first).failure(e).build());
+            return true;
+        } catch (TokenAcquisitionFailedException notRetryable) {
+            return false;
+        }
     }
 }

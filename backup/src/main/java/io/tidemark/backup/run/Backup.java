@@ -30,8 +30,6 @@ import java.util.regex.Pattern;
 public final class Backup implements AutoCloseable {
     private static final int MISSED_COMMITS = 3;
     private static final long POLL_MS = 1_000;
-    private static final Set<BackupException.Kind> LOSSES = Set.of(
-            BackupException.Kind.CORRUPT, BackupException.Kind.NOT_A_REPOSITORY, BackupException.Kind.WRONG_CLUSTER);
 
     private final BackupSource source;
     private final ObjectStore store;
@@ -90,10 +88,9 @@ public final class Backup implements AutoCloseable {
         checkSelection(topics.values(), hidesGroups, continuously);
         ClusterReport report =
                 outages.outlast(() -> new ClusterReport(source, store.location(), topics.keySet(), options.listener));
-        ObjectStore retrying = new RetryingStore(store, outages);
         try (BackupLoop loop = new BackupLoop(
                 source,
-                new Recorder(takeRole(open(retrying, clusterId, report, continuously)), options, outages),
+                new Recorder(takeRole(open(outages, clusterId, report, continuously)), options, outages),
                 report,
                 options,
                 stop,
@@ -107,7 +104,7 @@ public final class Backup implements AutoCloseable {
                 loop.runOnce();
             }
         } catch (BackupException | StoreException e) {
-            if (isLoss(e)) {
+            if (isLoss(e, outages.isOpen())) {
                 report.withdraw();
                 if (status.lastRestorableMs() >= 0) {
                     publish(status.withoutRestorablePoint());
@@ -121,10 +118,16 @@ public final class Backup implements AutoCloseable {
     }
 
     /** Whether a failure shows that the location does not hold what was reported for it. */
-    private static boolean isLoss(RuntimeException failure) {
-        return failure instanceof BackupException backup
-                ? LOSSES.contains(backup.kind())
-                : failure instanceof StoreException store && store.kind() == StoreException.Kind.MISCONFIGURED;
+    private static boolean isLoss(RuntimeException failure, boolean wasOpen) {
+        if (failure instanceof BackupException backup) {
+            return switch (backup.kind()) {
+                case CORRUPT, NOT_A_REPOSITORY -> true;
+                // Once the repository is open, it is the cluster that has changed.
+                case WRONG_CLUSTER -> !wasOpen;
+                default -> false;
+            };
+        }
+        return failure instanceof StoreException store && Outages.isBucketMissing(store);
     }
 
     private void checkSelection(Collection<TopicSettings> topics, boolean hidesGroups, boolean continuously) {
@@ -149,7 +152,8 @@ public final class Backup implements AutoCloseable {
         }
     }
 
-    private Repository open(ObjectStore store, String clusterId, ClusterReport report, boolean continuously) {
+    private Repository open(Outages outages, String clusterId, ClusterReport report, boolean continuously) {
+        ObjectStore store = new RetryingStore(this.store, outages);
         boolean isNew = store.find(Layout.CONFIG).isEmpty();
         // A supervisor restarts a backup that has lost its volume, which must not continue in the mount point.
         if (isNew
@@ -165,6 +169,7 @@ public final class Backup implements AutoCloseable {
                 ? Repository.openOrCreate(store, options.passphrase, clusterId, options.singleWriter)
                 : Repository.open(store, options.passphrase);
         repository.requireCluster(clusterId);
+        outages.onOpened();
         if (isNew) {
             options.listener.onCreated(store.location());
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.run;
 
+import java.util.function.Predicate;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.store.StoreException;
 import io.tidemark.client.TidemarkException;
@@ -28,6 +29,7 @@ final class Outages {
     private final BackupOptions options;
     private final StopSignal stop;
     private final boolean continuously;
+    private volatile boolean isOpen;
 
     Outages(BackupOptions options, StopSignal stop, boolean continuously) {
         this.options = options;
@@ -35,17 +37,43 @@ final class Outages {
         this.continuously = continuously;
     }
 
+    /** Whether the store has answered that the location itself is gone. Any other error says nothing about its objects. */
+    static boolean isBucketMissing(StoreException failure) {
+        return failure.kind() == StoreException.Kind.MISCONFIGURED
+                && failure.getCause() instanceof StoreException cause
+                && cause.kind() == StoreException.Kind.NOT_FOUND;
+    }
+
+    /** The repository was found, so a later error of any kind is no mistake in the location, and may pass. */
+    void onOpened() {
+        isOpen = true;
+    }
+
+    boolean isOpen() {
+        return isOpen;
+    }
+
     /** Makes a call that is safe to repeat. */
     <T> T outlast(Supplier<T> call) {
-        return outlast(call, STORE_OUTAGES);
+        return outlast(call, failure -> STORE_OUTAGES.contains(failure.kind()) || (isOpen && isRefusal(failure)));
     }
 
-    /** Append-only credentials may never delete, so a denial is final. */
+    /** Append-only credentials may never delete, so a refusal is final. It fails as {@code DENIED}, and the object stays. */
     <T> T outlastDeletion(Supplier<T> call) {
-        return outlast(call, Set.of(StoreException.Kind.UNAVAILABLE));
+        try {
+            return outlast(call, failure -> failure.kind() == StoreException.Kind.UNAVAILABLE);
+        } catch (StoreException e) {
+            throw isRefusal(e) || e.kind() == StoreException.Kind.FULL
+                    ? new StoreException(StoreException.Kind.DENIED, String.valueOf(e.getMessage()), e)
+                    : e;
+        }
     }
 
-    private <T> T outlast(Supplier<T> call, Set<StoreException.Kind> storeOutages) {
+    private static boolean isRefusal(StoreException failure) {
+        return failure.kind() == StoreException.Kind.MISCONFIGURED && !isBucketMissing(failure);
+    }
+
+    private <T> T outlast(Supplier<T> call, Predicate<StoreException> storeOutages) {
         long warningMs = MonotonicClock.nowMs();
         for (long pauseMs = Math.min(PAUSE_FIRST_MS, options.intervalMs);
                 ;
@@ -90,9 +118,9 @@ final class Outages {
         deliver();
     }
 
-    private static boolean isOutage(RuntimeException failure, Set<StoreException.Kind> storeOutages) {
+    private static boolean isOutage(RuntimeException failure, Predicate<StoreException> storeOutages) {
         return failure instanceof TidemarkException cluster
                 ? !CallFault.isAccessFailure(cluster.code())
-                : failure instanceof StoreException store && storeOutages.contains(store.kind());
+                : failure instanceof StoreException store && storeOutages.test(store);
     }
 }

@@ -21,7 +21,10 @@ public final class StoreException extends RuntimeException {
         FULL("Free some space or raise the quota"),
         /** The store did not respond, or kept failing. A later attempt may succeed. */
         UNAVAILABLE("Check that the store is reachable and healthy, then try again"),
-        /** The location cannot be used, for example because the bucket does not exist. */
+        /**
+         * The store refused the request for another reason, or the location cannot be used. If the store has answered that the
+         * bucket does not exist, the exception's cause is a {@code StoreException} of the kind {@link #NOT_FOUND}.
+         */
         MISCONFIGURED("Check the location and its options");
 
         private final String remedy;
