@@ -176,7 +176,8 @@ final class GcsBucket implements Bucket {
         } else if (status == 403
                 && body.matches("(?s).*(retentionPolicyNotMet|objectUnderActiveHold|under active).*")) {
             kind = Kind.LOCKED;
-        } else if ((status == 400 && body.contains("MD5")) || body.matches("(?s).*(internalError|[rR]ateLimitExceeded).*")) {
+        } else if ((status == 400 && body.contains("MD5"))
+                || body.matches("(?s).*(internalError|[rR]ateLimitExceeded).*")) {
             kind = Kind.UNAVAILABLE;
         }
         String detail = e instanceof GoogleJsonResponseException json && json.getDetails() != null

@@ -25,7 +25,10 @@ final class RequestFailure extends RuntimeException {
     /** The store has answered that the bucket does not exist; see {@link Kind#MISCONFIGURED}. */
     static RequestFailure missingBucket(int status, String detail, Throwable cause) {
         return response(
-                Kind.MISCONFIGURED, status, detail, new StoreException(Kind.NOT_FOUND, "the bucket does not exist", cause));
+                Kind.MISCONFIGURED,
+                status,
+                detail,
+                new StoreException(Kind.NOT_FOUND, "the bucket does not exist", cause));
     }
 
     static RequestFailure network(Throwable failure) {

@@ -55,8 +55,9 @@ class ErrorClassesTest {
     void aMissingBucketShowsThatItsObjectsAreMissing(String scheme, String code) throws IOException {
         read(scheme, 404, code, failure -> {
             assertThat(failure.kind()).isEqualTo(Kind.MISCONFIGURED);
-            assertThat(failure.getCause()).isInstanceOfSatisfying(StoreException.class, cause -> assertThat(cause.kind())
-                    .isEqualTo(Kind.NOT_FOUND));
+            assertThat(failure.getCause())
+                    .isInstanceOfSatisfying(StoreException.class, cause -> assertThat(cause.kind())
+                            .isEqualTo(Kind.NOT_FOUND));
         });
     }
 

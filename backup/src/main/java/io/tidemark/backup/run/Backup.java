@@ -16,7 +16,6 @@ import io.tidemark.client.metadata.MonotonicClock;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
 

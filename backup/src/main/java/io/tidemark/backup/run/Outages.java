@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.run;
 
-import java.util.function.Predicate;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.store.StoreException;
 import io.tidemark.client.TidemarkException;
@@ -9,6 +8,7 @@ import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.MonotonicClock;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

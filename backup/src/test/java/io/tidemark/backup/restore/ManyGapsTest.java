@@ -50,7 +50,9 @@ class ManyGapsTest {
     @Test
     void everyReportedPointStaysRestorableAndNoLostTimeBecomesSo() {
         purgeBetweenRuns(16);
-        assertThat(newestVersion(Layout.CHECKPOINTS)).as("older releases still open it").isEqualTo(1);
+        assertThat(newestVersion(Layout.CHECKPOINTS))
+                .as("older releases still open it")
+                .isEqualTo(1);
         purgeBetweenRuns(4);
 
         assertThat(List.of(Layout.CHECKPOINTS, Layout.COMMITS, Layout.INDEXES))
