@@ -15,6 +15,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
@@ -32,18 +33,26 @@ final class RepositoryContents implements BackupContents {
     private static final int AHEAD_REQUESTS = 2 * THREADS;
 
     private final Repository repository;
+    private final Catalog catalog;
     private final Predicate<Pack> present;
     private final @Nullable Selection selection;
     private BackupContents lastSelected = this;
 
     private record Request(List<Chunk> chunks, long plainBytes, Future<List<List<ArrivedBatch>>> batches) {}
 
-    RepositoryContents(Repository repository) {
-        this(repository, repository.listPresentPacksOnDemand(), null);
+    /** {@code timeMs} is the time to restore, unless it is the last restorable point. */
+    RepositoryContents(Repository repository, OptionalLong timeMs) {
+        this(
+                repository,
+                timeMs.isPresent() ? repository.catalogAround(timeMs.getAsLong()) : repository.catalog(),
+                repository.listPresentPacksOnDemand(),
+                null);
     }
 
-    private RepositoryContents(Repository repository, Predicate<Pack> present, @Nullable Selection selection) {
+    private RepositoryContents(
+            Repository repository, Catalog catalog, Predicate<Pack> present, @Nullable Selection selection) {
         this.repository = repository;
+        this.catalog = catalog;
         this.present = present;
         this.selection = selection;
     }
@@ -56,7 +65,7 @@ final class RepositoryContents implements BackupContents {
     @Override
     public BackupContents select(Set<Integer> timelineIds, long startMs, long untilMs, GroupSnapshot groups) {
         Selection selected = repository.select(timelineIds, startMs, untilMs, groups);
-        lastSelected = new RepositoryContents(repository, selected.listPresentPacks(), selected);
+        lastSelected = new RepositoryContents(repository, catalog, selected.listPresentPacks(), selected);
         return lastSelected;
     }
 
@@ -77,7 +86,7 @@ final class RepositoryContents implements BackupContents {
 
     @Override
     public Catalog catalog() {
-        return repository.catalog();
+        return catalog;
     }
 
     @Override

@@ -23,6 +23,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Chooses the topics and timelines of a point in time, and checks that the backup covers it. */
 final class SourceSelection {
@@ -66,10 +67,11 @@ final class SourceSelection {
         }
         List<Window> withGroups =
                 catalog.windows(wanted, name -> options.selects(name) || name.equals(TopicSettings.GROUP_OFFSETS));
-        return records.stream()
+        return IntStream.rangeClosed(1, records.size())
+                .mapToObj(fromEnd -> records.get(records.size() - fromEnd))
                 .flatMapToLong(
                         window -> lastUpTo(withGroups, window.lastMs()).stream().filter(window::contains))
-                .max()
+                .findFirst()
                 .orElse(lastUpTo(records, Long.MAX_VALUE).orElse(lastSeenMs));
     }
 
