@@ -54,6 +54,9 @@ final class Proposals {
     }
 
     private CompletableFuture<CommandAnswer> append(CommandRecord command) {
+        if (!division.room().admits(command.getSerializedSize(), division.term())) {
+            return refused(ErrorCode.ERROR_CODE_OVERLOADED, LogRoom.REFUSAL);
+        }
         if (outstanding.incrementAndGet() > OUTSTANDING_MAX) {
             outstanding.decrementAndGet();
             return refused(ErrorCode.ERROR_CODE_OVERLOADED, "too many metadata commands are in flight; retry later");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
 
+import io.tidemark.disk.internal.Descriptors;
 import io.tidemark.metadata.control.LeaseGrant;
 import io.tidemark.metadata.remote.QuorumMember;
 import java.io.IOException;
@@ -42,6 +43,7 @@ import org.slf4j.LoggerFactory;
 
 /** Wraps this node's Ratis division, its membership in the Raft group. There is none until bootstrap. Thread-safe. */
 final class QuorumDivision {
+    private final LogRoom room = new LogRoom(Descriptors::areAvailable);
     private static final Logger LOG = LoggerFactory.getLogger(QuorumDivision.class);
 
     private static final long STEP_DOWN_MS = 1000;
@@ -395,5 +397,9 @@ final class QuorumDivision {
             LOG.trace("The Raft division is not available", e);
             return null;
         }
+    }
+
+    LogRoom room() {
+        return room;
     }
 }

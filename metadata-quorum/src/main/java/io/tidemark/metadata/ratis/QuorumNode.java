@@ -172,6 +172,8 @@ public final class QuorumNode implements AutoCloseable {
         List<QuorumMember> members = from.members();
         boolean isFirstCandidate = option == StartupOption.FORMAT && FirstCandidate.is(config.self(), members);
         NodeTls tls = config.tls();
+        division.room()
+                .locate(identity.groupDirectory(bootstrap.quorumDirectory()).resolve("current"));
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(QuorumIdentity.peerId(self()))
                 .setGroup(identity.group(members))
@@ -179,8 +181,8 @@ public final class QuorumNode implements AutoCloseable {
                 .setOption(option)
                 .setParameters(
                         tls == null
-                                ? RecipientCheck.forNode(QuorumIdentity.peerId(self()))
-                                : RaftTransport.forNode(QuorumIdentity.peerId(self()), tls))
+                                ? RecipientCheck.forNode(QuorumIdentity.peerId(self()), division.room())
+                                : RaftTransport.forNode(QuorumIdentity.peerId(self()), division.room(), tls))
                 .setProperties(RaftSettings.of(config, bootstrap.quorumDirectory(), isFirstCandidate))
                 .build();
         origin = from;

@@ -17,6 +17,8 @@ import org.apache.ratis.util.TimeDuration;
  * The Ratis settings of a metadata quorum: small logs and buffers, synchronous fsync, and no skipping of corruption.
  */
 final class RaftSettings {
+    static final long SEGMENT_BYTES = 4 << 20;
+
     private RaftSettings() {}
 
     /** @param isFirstCandidate whether it stands for the first election before others do */
@@ -65,7 +67,7 @@ final class RaftSettings {
 
     private static void log(RaftProperties properties) {
         RaftServerConfigKeys.Log.setCorruptionPolicy(properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
-        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, mib(4));
+        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(SEGMENT_BYTES));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("256KB"));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, mib(1));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);

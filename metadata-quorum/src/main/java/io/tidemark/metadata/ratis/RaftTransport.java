@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
 
+import io.tidemark.disk.internal.Descriptors;
 import io.tidemark.tls.NodeTls;
 import io.tidemark.tls.PendingHandshakes;
 import org.apache.ratis.conf.Parameters;
@@ -29,22 +30,27 @@ final class RaftTransport implements InternalProtocolNegotiator.ProtocolNegotiat
 
     private final NodeTls tls;
     private final GrpcTlsConfig incoming;
-    private final PendingHandshakes pending = new PendingHandshakes(PENDING_HANDSHAKES_MAX);
+    private final PendingHandshakes pending = new PendingHandshakes(pendingLimit());
 
     private RaftTransport(NodeTls tls) {
         this.tls = tls;
         this.incoming = config(tls, SslProvider.OPENSSL_REFCNT);
     }
 
+    /** How many connections to the Raft port may be from unknown peers. */
+    static int pendingLimit() {
+        return Math.min(PENDING_HANDSHAKES_MAX, Descriptors.ofProcess().others());
+    }
+
     /** The parameters of a Raft server with TLS, including the {@link RecipientCheck}. */
-    static Parameters forNode(RaftPeerId self, NodeTls tls) {
+    static Parameters forNode(RaftPeerId self, LogRoom room, NodeTls tls) {
         Parameters parameters = new Parameters();
         if (tls.mode().dialsTls()) {
             GrpcConfigKeys.TLS.setConf(parameters, config(tls, SslProvider.OPENSSL));
         }
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters, (server, types) -> server.protocolNegotiator(new RaftTransport(tls))
-                        .intercept(new RecipientCheck(self)));
+                        .intercept(new RecipientCheck(self, room)));
         return parameters;
     }
 

@@ -24,23 +24,27 @@ import org.jspecify.annotations.Nullable;
  * over another voter's address would acknowledge entries for both and count twice towards a majority. A new disk would
  * vote as the old one, and receive its entries in the middle of a snapshot. With TLS, the check also
  * rejects requests whose sender is not the certificate's node, and Ratis' client and admin services, which no node
- * uses.
+ * uses. Finally, it rejects what the {@link LogRoom} does not admit, which the sender retries.
  */
 final class RecipientCheck implements ServerInterceptor {
     /** The node id in the peer's certificate; absent on a plaintext connection. */
     static final Attributes.Key<Integer> SENDER = Attributes.Key.create("tidemark-node");
 
     private final RaftPeerId self;
+    private final LogRoom room;
 
-    RecipientCheck(RaftPeerId self) {
+    RecipientCheck(RaftPeerId self, LogRoom room) {
+        this.room = room;
         this.self = self;
     }
 
-    /** Server parameters that install the check. */
-    static Parameters forNode(RaftPeerId self) {
+    /** The parameters of a Raft server without TLS, which install the check. */
+    static Parameters forNode(RaftPeerId self, LogRoom room) {
         Parameters parameters = new Parameters();
-        GrpcConfigKeys.Server.setServicesCustomizer(
-                parameters, (server, types) -> server.intercept(new RecipientCheck(self)));
+        GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, types) -> {
+            IdleConnections idle = new IdleConnections();
+            return server.protocolNegotiator(idle).intercept(idle).intercept(new RecipientCheck(self, room));
+        });
         return parameters;
     }
 
@@ -73,6 +77,9 @@ final class RecipientCheck implements ServerInterceptor {
                             Status.PERMISSION_DENIED.withDescription(
                                     "node " + sender + " cannot send requests as another node"),
                             new Metadata());
+                } else if (!hasRoomFor(request)) {
+                    rejected = true;
+                    call.close(Status.UNAVAILABLE.withDescription(LogRoom.REFUSAL), new Metadata());
                 } else if (header == null || header.getReplyId().equals(self.toByteString())) {
                     super.onMessage(request);
                 } else {
@@ -90,6 +97,13 @@ final class RecipientCheck implements ServerInterceptor {
                 }
             }
         };
+    }
+
+    private boolean hasRoomFor(Object request) {
+        if (request instanceof AppendEntriesRequestProto append) {
+            return append.getEntriesCount() == 0 || room.admits(append.getSerializedSize(), append.getLeaderTerm());
+        }
+        return room.admitsFiles();
     }
 
     private static @Nullable RaftRpcRequestProto header(Object request) {
