@@ -9,6 +9,7 @@ import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.v1.ReplicaDescription;
 import io.tidemark.v1.TopicDescription;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -79,10 +80,33 @@ final class TopicTrim implements Callable<Integer> {
             (numbers.isEmpty() ? IntStream.range(0, count).boxed().toList() : numbers)
                     .forEach(number -> beforeOffsets.put(new TopicPartition(name, number), bound.beforeOffset));
             if (consent.isGiven(session.terminal(), plan(beforeOffsets))) {
-                tell(admin.deleteRecords(beforeOffsets));
+                Map<TopicPartition, ReplicaDescription> before = bound.all
+                        ? LeaderLogs.query(
+                                admin, admin.describeCluster().getBrokersList(), List.of(topic), session.terminal())
+                        : Map.of();
+                Map<TopicPartition, Long> starts = admin.deleteRecords(beforeOffsets);
+                tell(starts);
+                requireAllDeleted(starts, before);
             }
         }
         return ExitCode.OK;
+    }
+
+    /** A leader stops a deletion of all records at an open transaction, and reports no error. */
+    private static void requireAllDeleted(
+            Map<TopicPartition, Long> starts, Map<TopicPartition, ReplicaDescription> before) {
+        List<String> held = new ArrayList<>();
+        starts.forEach((partition, start) -> {
+            ReplicaDescription log = before.get(partition);
+            if (log != null && start < log.getHighWatermark()) {
+                held.add(partition + " from offset " + start);
+            }
+        });
+        if (!held.isEmpty()) {
+            throw CommandException.failed("an open transaction keeps the records of " + String.join(", ", held)
+                    + "; wait for it to end, or find it with 'tidemark transaction list --older-than 0' and run"
+                    + " 'tidemark transaction abort ID'. Then trim again");
+        }
     }
 
     private String plan(Map<TopicPartition, Long> beforeOffsets) {

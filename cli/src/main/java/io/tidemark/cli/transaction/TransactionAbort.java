@@ -9,18 +9,24 @@ import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Printable;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.v1.TransactionInfo;
 import io.tidemark.v1.TransactionState;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "abort",
-        description = "Abort an open transaction as its timeout would. Its producer's commit then fails.")
+        description = "Abort an open transaction as its timeout would. Its producer's commit then fails."
+                + " Waits for its markers up to the client setting default.api.timeout.ms.")
 final class TransactionAbort implements Callable<Integer> {
+    private static final long POLL_MS = 50;
+
     private final Session session;
 
     @Parameters(paramLabel = "ID", description = "Transactional id.")
@@ -40,10 +46,11 @@ final class TransactionAbort implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
         String subject = "the transaction of " + Printable.inline(transactionalId);
         boolean isAborted;
-        try (Admin admin = session.clients().admin(cluster.clientConfig(Map.of()))) {
+        ClientConfig config = cluster.clientConfig(Map.of());
+        try (Admin admin = session.clients().admin(config)) {
             TransactionInfo info = admin.transactions().describe(transactionalId);
             if (info.getState() != TransactionState.TRANSACTION_STATE_ONGOING) {
                 throw CommandException.failed("cannot abort " + subject + ": it is "
@@ -55,6 +62,7 @@ final class TransactionAbort implements Callable<Integer> {
             isAborted = consent.isGiven(session.terminal(), "abort " + subject + " and discard its records");
             if (isAborted) {
                 admin.transactions().abort(info);
+                awaitMarkers(admin, info, subject, config.get(ClientKeys.DEFAULT_API_TIMEOUT_MS));
             }
         }
         if (output.isJson()) {
@@ -63,6 +71,25 @@ final class TransactionAbort implements Callable<Integer> {
             session.terminal().line("Aborted " + subject + ".");
         }
         return ExitCode.OK;
+    }
+
+    /** The coordinator responds once it has stored the decision. Readers and retention wait for the markers. */
+    private void awaitMarkers(Admin admin, TransactionInfo aborted, String subject, int timeoutMs)
+            throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        while (true) {
+            TransactionInfo now = admin.transactions().describe(transactionalId);
+            if (now.getState() != TransactionState.TRANSACTION_STATE_PREPARE_ABORT
+                    || now.getStartTimeMs() != aborted.getStartTimeMs()) {
+                return;
+            }
+            if (System.nanoTime() - deadlineNanos >= 0) {
+                throw CommandException.failed(subject + " can no longer commit, but has not ended after " + timeoutMs
+                        + " ms: a partition or group has not stored its marker. The coordinator keeps trying; see"
+                        + " 'tidemark transaction describe' and 'tidemark cluster health'");
+            }
+            Thread.sleep(POLL_MS);
+        }
     }
 
     private record Result(String transactionalId, boolean aborted) {}
