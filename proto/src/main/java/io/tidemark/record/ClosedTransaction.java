@@ -16,7 +16,13 @@ public record ClosedTransaction(TransactionMarker marker, long firstOffset, long
      * @throws CorruptBatchException if the batch is not a marker, or its checksum is wrong
      */
     public static ClosedTransaction of(ByteBuffer markerBatch) {
-        Crc.requireMatch(markerBatch);
+        // An unreadable page of a mapped file fails a copy, but ends the process during a checksum.
+        Crc.requireMatch(
+                markerBatch.isDirect()
+                        ? ByteBuffer.allocate(markerBatch.remaining())
+                                .put(markerBatch.duplicate())
+                                .flip()
+                        : markerBatch);
         return TransactionMarker.parse(markerBatch);
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import io.tidemark.disk.internal.Descriptors;
 import io.tidemark.engine.monitor.ClusterSamples;
 import io.tidemark.engine.monitor.InSyncProbe;
 import io.tidemark.engine.observe.Metric;
@@ -86,6 +87,12 @@ record NodeMonitor(
         Samples out = new Samples();
         out.add(Metric.DISK_FREE_BYTES, store.getUsableSpace());
         out.add(Metric.DISK_SIZE_BYTES, store.getTotalSpace());
+        Descriptors descriptors = Descriptors.ofProcess();
+        long open = descriptors.open();
+        if (open >= 0) {
+            out.add(Metric.FILE_DESCRIPTORS_OPEN, open);
+            out.add(Metric.FILE_DESCRIPTORS_MAX, descriptors.max());
+        }
         if (broker != null) {
             out.add(Metric.STRAY_LOGS, StrayLogs.count(config.dataDirectory()));
         }

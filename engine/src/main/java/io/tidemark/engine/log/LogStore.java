@@ -42,6 +42,11 @@ public interface LogStore extends AutoCloseable {
         return false;
     }
 
+    /** Whether the logs of coordinators have only the space that is kept for ending transactions. */
+    default boolean isFullForCoordinators() {
+        return false;
+    }
+
     @Override
     void close() throws IOException;
 

@@ -129,7 +129,7 @@ public final class LagReader implements AutoCloseable {
             return clock.monotonicMs() < deadlineMs && !thread.isShutdown()
                     ? load(led, position)
                     : OptionalLong.empty();
-        } catch (IOException | RuntimeException | InternalError failed) {
+        } catch (IOException | RuntimeException failed) {
             // The log may have been trimmed or closed meanwhile. Fetches and the scrubber report corruption.
             LOG.debug("Failed to read the arrival time at {}", position, failed);
             return OptionalLong.empty();

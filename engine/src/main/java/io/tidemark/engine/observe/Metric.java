@@ -92,6 +92,8 @@ public enum Metric {
             "1 while the broker's disk or one of its shards is stalled"),
     DISK_FREE_BYTES(Section.NODE, "tidemark_disk_free_bytes", "Usable space on the file system of log.dirs"),
     DISK_SIZE_BYTES(Section.NODE, "tidemark_disk_size_bytes", "Size of that file system"),
+    FILE_DESCRIPTORS_OPEN(Section.NODE, "tidemark_file_descriptors_open", "Open files and connections of the process"),
+    FILE_DESCRIPTORS_MAX(Section.NODE, "tidemark_file_descriptors_max", "The process's limit on them"),
     MEMORY_POOL_USED_BYTES(Section.NODE, "tidemark_memory_pool_used_bytes", "Use of a memory budget", "pool"),
     MEMORY_POOL_CAPACITY_BYTES(Section.NODE, "tidemark_memory_pool_capacity_bytes", "Size of a memory budget", "pool"),
     SCRAPE_SOURCE_UP(

@@ -9,7 +9,7 @@ import java.util.OptionalInt;
  *
  * @param leaderEpoch the leader epoch that the sender has addressed, if any
  * @param deadlineMs when waiting for replicas ends, in the shard's clock
- * @param hasRoom false if the marker would add a producer for which there is no memory
+ * @param hasRoom false if the marker would add a producer for which there is no memory, or the disk is full
  * @param floorOffset records below it belong to earlier transactions; 0 if unknown
  */
 public record MarkerInput(

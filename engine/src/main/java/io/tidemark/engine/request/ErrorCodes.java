@@ -68,7 +68,7 @@ final class ErrorCodes {
         }
         if (code == ErrorCode.ERROR_CODE_DISK_FULL) {
             return name + ": the leader's disk is full and " + (appended ? "some records may be" : "nothing was")
-                    + " written; trim or delete a topic, lower its retention, or grow the volume";
+                    + " written; trim or delete a topic, lower its retention, or grow the volume. If the disk has space, the leader is out of file descriptors; see its log";
         }
         return appended ? name + ": the records are in the leader's log, their outcome is unknown" : name;
     }

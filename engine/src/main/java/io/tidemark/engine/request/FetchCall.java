@@ -4,6 +4,7 @@ package io.tidemark.engine.request;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.PinnedBatches;
+import io.tidemark.engine.log.internal.MappedReads;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.MarkerIndex;
@@ -247,19 +248,19 @@ final class FetchCall {
             startPass(maxBytes());
             return;
         }
-        LogSlice slice = read.visiblePart(stored, limits.fetchOffset());
+        LogSlice slice = MappedReads.getUnchecked(() -> read.visiblePart(stored, limits.fetchOffset()));
         int sizeBytes = overQuota ? 0 : slice.sizeBytes();
         boolean counting = phase == Phase.PARKED && request.getMinBytes() > 1;
         boolean fits = foundBytes == 0 || foundBytes + sizeBytes <= passBytes;
         boolean taken = sizeBytes > 0 && !counting && fits && lease.tryHold(cost(foundBytes + sizeBytes));
         // If the copy fails, the attempt is still open for the rejection that follows.
-        read.served(
+        MappedReads.runUnchecked(() -> read.served(
                 limits,
                 slice,
                 outcomes,
                 taken,
                 attempt.compactedEndOffset,
-                path.directory().startedMs());
+                path.directory().startedMs()));
         attempts.remove(attempt);
         if (taken || counting) {
             boolean reachedLimit = taken && read.hasMore() && passBytes - foundBytes <= read.maxBytes();

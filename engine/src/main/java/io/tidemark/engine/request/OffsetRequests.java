@@ -6,6 +6,9 @@ import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.replication.DeleteInput;
 import io.tidemark.engine.replication.EpochHistory;
 import io.tidemark.engine.replication.OffsetInput;
+import io.tidemark.engine.replication.OpenTransaction;
+import io.tidemark.engine.replication.ReplicaError;
+import io.tidemark.engine.replication.ReplicaTransactions;
 import io.tidemark.engine.runtime.HostInput;
 import io.tidemark.engine.runtime.OffsetReply;
 import io.tidemark.engine.runtime.PartitionHost;
@@ -155,6 +158,11 @@ public final class OffsetRequests {
 
         abstract void failed(Refusal refusal, long logStartOffset, @Nullable LeaderHint leader);
 
+        /** Appended to the error's description. */
+        String causeOf(Rejection rejection) {
+            return "";
+        }
+
         final void start(RequestContext context) {
             TopicAccess.Resolved target = topics.resolve(context, permission, partition);
             key = target.key();
@@ -170,7 +178,7 @@ public final class OffsetRequests {
         public final void rejected(Rejection rejection) {
             ErrorCode error = ErrorCodes.of(rejection.error());
             failed(
-                    new Refusal(error, ErrorCodes.describe(error, false)),
+                    new Refusal(error, ErrorCodes.describe(error, false) + causeOf(rejection)),
                     rejection.logStartOffset(),
                     hints.leaderOf(Objects.requireNonNull(key)));
         }
@@ -227,6 +235,7 @@ public final class OffsetRequests {
         private final int timeoutMs;
         private final Consumer<DeletedRecords> done;
         private final DeletedRecords.Builder answer;
+        private @Nullable ReplicaTransactions transactions;
 
         Deletion(DeleteRecordsPartition wanted, int timeoutMs, Consumer<DeletedRecords> done) {
             super(
@@ -243,10 +252,27 @@ public final class OffsetRequests {
         public void apply(PartitionHost host, long nowMs) {
             OptionalInt leaderEpoch =
                     wanted.hasLeaderEpoch() ? OptionalInt.of(wanted.getLeaderEpoch()) : OptionalInt.empty();
+            transactions = host.replica().transactions();
             host.delete(
                     this,
                     token -> new DeleteInput(token, wanted.getBeforeOffset(), leaderEpoch, nowMs + timeoutMs),
                     nowMs);
+        }
+
+        /** Only the leader's replica gives this error, so it arrives on the shard. */
+        @Override
+        String causeOf(Rejection rejection) {
+            if (rejection.error() != ReplicaError.OFFSET_NOT_AVAILABLE || transactions == null) {
+                return "";
+            }
+            List<OpenTransaction> open = transactions.open();
+            long stableOffset = transactions.lastStableOffset();
+            if (open.isEmpty() || open.get(0).firstOffset() > stableOffset) {
+                return ": the marker of the transaction at offset " + stableOffset + " is not replicated yet; retry";
+            }
+            return ": producer " + open.get(0).producerId() + " has an open transaction from offset " + stableOffset
+                    + "; wait for it to end, or find its id with 'tidemark transaction list'"
+                    + " and run 'tidemark transaction abort ID'";
         }
 
         @Override

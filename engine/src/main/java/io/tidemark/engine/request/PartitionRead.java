@@ -272,6 +272,8 @@ final class PartitionRead {
     }
 
     void rejected(Rejection rejection) {
+        // They may have been copied from an unreadable page.
+        dropBatches();
         ErrorCode error = ErrorCodes.of(rejection.error());
         fail(new Refusal(error, ErrorCodes.describe(error, false)));
         logStartOffset = rejection.logStartOffset();

@@ -153,9 +153,16 @@ final class CoordinatorLog<R> implements Executor {
         unconfirmed.clear();
         isConfirming = true;
         Consumer<Consumer<Read>> finish = outcome -> {
-            isConfirming = false;
             reads.forEach(outcome);
-            confirmByWriting();
+            Runnable next = () -> {
+                isConfirming = false;
+                confirmByWriting();
+            };
+            if (parts.directory().isFullForCoordinators()) {
+                later(FullDiskRules.PROOF_INTERVAL_MS, next);
+            } else {
+                next.run();
+            }
         };
         mark(
                 CONFIRM_TIMEOUT_MS,

@@ -7,6 +7,7 @@ import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.record.BatchSubset;
+import io.tidemark.record.Batches;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -57,7 +58,8 @@ final class DuplicateCheck {
         long lastOffset = result.baseOffset() + RecordBatch.lastOffsetDelta(batch);
         // Where retention or compaction has removed the original's records, the equal sequences decide, as in Kafka.
         try (LogSlice slice = log.readVerified(lastOffset, 1, Long.MAX_VALUE)) {
-            ByteBuffer original = slice.buffers().stream()
+            // The comparison decompresses, which an unreadable page would not survive.
+            ByteBuffer original = Batches.split(ByteBuffer.wrap(slice.copy())).stream()
                     .filter(stored -> RecordBatch.baseOffset(stored) == result.baseOffset())
                     .findFirst()
                     .orElse(null);
@@ -73,7 +75,7 @@ final class DuplicateCheck {
             };
         } catch (OffsetOutOfRangeException deleted) {
             return () -> reply.completed(result);
-        } catch (IOException | RuntimeException | InternalError fault) {
+        } catch (IOException | RuntimeException fault) {
             return () -> {
                 reply.rejected(rejection(ReplicaError.LOG_OFFLINE, true, leaderEpoch));
                 faults.tell(fault instanceof IOException io ? io : new IOException(fault));

@@ -125,7 +125,10 @@ abstract sealed class HostEffects implements EffectHandler permits PartitionHost
     @Override
     public void answerOffset(Effect.AnswerOffset effect) {
         OffsetReply reply = replies.take(effect.replyToken(), OffsetReply.class);
-        if (reply != null) {
+        if (reply != null && log.isTrimWaiting()) {
+            // A crash would bring the deleted records back.
+            reply.rejected(Rejection.withoutReplica(ReplicaError.LOG_OFFLINE));
+        } else if (reply != null) {
             reply.found(effect.offset(), -1, effect.leaderEpoch());
         }
     }

@@ -12,6 +12,7 @@ import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -48,9 +49,15 @@ final class HostLog {
     private final Supplier<ProducerFold> folds;
     private long unforcedBytes;
     private boolean refusing;
+    private boolean wasRefused;
     private @Nullable Cut waitingCut;
     /** A leader epoch that is not in the log yet, because it was deferred or found no space; else {@link #NO_EPOCH}. */
     private int waitingEpoch = NO_EPOCH;
+
+    /** A log start that a shortage has kept from being persisted; else 0. */
+    private long waitingStart;
+
+    private volatile boolean isFlushWaiting;
 
     private final AtomicBoolean compacting = new AtomicBoolean();
 
@@ -96,15 +103,14 @@ final class HostLog {
         int sizeBytes = effect.batch().remaining();
         try {
             if (waitingEpoch != NO_EPOCH) {
-                // The batch alone would start the epoch too late if it follows a gap.
-                log.appendEpoch(waitingEpoch);
-                waitingEpoch = NO_EPOCH;
+                appendEpochBefore(effect);
             }
             log.append(effect.batch(), effect.previousEndOffset(), effect.stamp());
-        } catch (DiskFullException full) {
-            return refused(effect.baseOffset());
+            waitingEpoch = NO_EPOCH;
+            wasRefused = false;
         } catch (IOException failed) {
-            return faults.failed(failed);
+            ReplicaInput stop = faults.failed(failed);
+            return stop == null ? refused(effect.baseOffset()) : stop;
         }
         ports.metrics().appended(sizeBytes);
         reads.onAppended(effect.batch(), effect.stamp(), effect.endOffset());
@@ -115,9 +121,28 @@ final class HostLog {
         return (replica, now, out) -> replica.onAppended(effect.endOffset(), now, out);
     }
 
+    /** The batch alone would start the epoch too late if it follows a gap. If not, it may get space that the epoch does not. */
+    private void appendEpochBefore(Effect.AppendBatch effect) throws IOException {
+        try {
+            log.appendEpoch(waitingEpoch);
+            waitingEpoch = NO_EPOCH;
+        } catch (DiskFullException full) {
+            if (effect.baseOffset() != effect.previousEndOffset()
+                    || RecordBatch.leaderEpoch(effect.batch()) != waitingEpoch) {
+                throw full;
+            }
+        }
+    }
+
+    /** Whether the last append was refused. */
+    boolean wasRefused() {
+        return wasRefused;
+    }
+
     /** Later appends would leave a gap, so they are dropped until the core has processed the refusal. */
     private ReplicaInput refused(long baseOffset) {
         refusing = true;
+        wasRefused = true;
         return (replica, now, out) -> {
             refusing = false;
             replica.onAppendRefused(baseOffset, now, out);
@@ -138,11 +163,9 @@ final class HostLog {
         try {
             log.appendEpoch(leaderEpoch);
             return null;
-        } catch (DiskFullException full) {
-            // Reads continue.
-            waitingEpoch = leaderEpoch;
-            return null;
         } catch (IOException failed) {
+            // Reads continue during a shortage.
+            waitingEpoch = leaderEpoch;
             return faults.failed(failed);
         }
     }
@@ -178,7 +201,7 @@ final class HostLog {
         });
     }
 
-    private ReplicaInput truncated(long startOffset, long endOffset, ProducerStates producers) {
+    private ReplicaInput truncated(long startOffset, long endOffset, ProducerStates producers) throws IOException {
         long lastArrivalMs = LogRecovery.lastArrivalMs(log);
         return (replica, now, out) -> {
             replica.onLastArrival(lastArrivalMs);
@@ -186,12 +209,19 @@ final class HostLog {
         };
     }
 
-    /** Retries a truncation that found no space, or a waiting epoch; null if there is none or it still has to wait. */
+    /** Retries what a shortage has refused, or a waiting epoch; null if there is nothing or it still has to wait. */
     @Nullable
     ReplicaInput retryRefused() {
+        if (isFlushWaiting) {
+            isFlushWaiting = false;
+            requestFlush();
+        }
         Cut waiting = waitingCut;
         if (waiting != null) {
             return cut(waiting);
+        }
+        if (isTrimWaiting()) {
+            return trim(waitingStart);
         }
         return waitingEpoch == NO_EPOCH ? null : appendEpoch(waitingEpoch);
     }
@@ -199,16 +229,16 @@ final class HostLog {
     private @Nullable ReplicaInput cut(Cut cut) {
         waitingCut = null;
         waitingEpoch = NO_EPOCH;
+        // The result gives the core the log's own start.
+        waitingStart = 0;
         try {
             return cut.carryOut();
-        } catch (DiskFullException full) {
-            // Nothing was written and the core waits: no reason to give the log up.
-            waitingCut = cut;
-            return null;
         } catch (DamagedLogException found) {
             faults.changeIsBarred(found);
             return null;
         } catch (IOException failed) {
+            // After a shortage the core waits, and repeating the change is harmless.
+            waitingCut = cut;
             return faults.failed(failed);
         } finally {
             // Count it only now: an fsync that began earlier may still report a truncated end offset.
@@ -218,12 +248,19 @@ final class HostLog {
 
     @Nullable
     ReplicaInput trim(long logStartOffset) {
+        waitingStart = 0;
         try {
             log.trimTo(logStartOffset);
             return null;
         } catch (IOException failed) {
+            waitingStart = logStartOffset;
             return faults.failed(failed);
         }
+    }
+
+    /** Whether the core's log start is ahead of the persisted one. */
+    boolean isTrimWaiting() {
+        return waitingStart > 0;
     }
 
     void requestFlush() {
@@ -242,6 +279,8 @@ final class HostLog {
             long flushedEndOffset = log.flush();
             faults.deliver((host, nowMs) -> flushed(host, flushedEndOffset, cutsBefore, nowMs));
         } catch (IOException failed) {
+            // Only a shortage leaves the replica running to repeat it.
+            isFlushWaiting = true;
             faults.tell(failed);
         }
     }
@@ -307,10 +346,9 @@ final class HostLog {
             log.restWhenIdle();
             log.rollIfDue();
             return null;
-        } catch (DiskFullException full) {
-            // Nothing was written; the next pass rolls.
-            return null;
         } catch (IOException failed) {
+            // After a shortage, the next pass rolls.
+
             return faults.failed(failed);
         }
     }

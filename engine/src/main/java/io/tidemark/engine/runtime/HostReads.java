@@ -7,6 +7,7 @@ import io.tidemark.engine.log.OffsetOutOfRangeException;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.PinnedBatches;
 import io.tidemark.engine.log.TimestampedOffset;
+import io.tidemark.engine.log.internal.MappedReads;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.MarkerIndex;
 import io.tidemark.engine.replication.MarkerRuns;
@@ -152,7 +153,7 @@ final class HostReads {
         } catch (OffsetOutOfRangeException outside) {
             answerOutOfRange(outOfRange(effect), reply);
             return;
-        } catch (IOException | UncheckedIOException | InternalError unreadable) {
+        } catch (IOException | UncheckedIOException unreadable) {
             faults.refuse(unreadable, reply, effect.leaderEpoch());
             return;
         }
@@ -172,7 +173,7 @@ final class HostReads {
         } catch (OffsetOutOfRangeException outside) {
             foldForRestart(outOfRange(effect), reply, cutsBefore);
             return;
-        } catch (IOException | RuntimeException | InternalError fault) {
+        } catch (IOException | RuntimeException fault) {
             faults.refuse(fault, reply, effect.leaderEpoch());
             return;
         }
@@ -192,11 +193,13 @@ final class HostReads {
     /** Copying from the mapped files can fail. No response has been sent then, so the read is rejected. */
     private void answer(Effect.ServeFetch effect, ReadReply reply, Read read) {
         try {
-            if (read.outcomes == null) {
-                reply.served(effect, read.slice);
-            } else {
-                reply.served(effect, read.slice, read.outcomes);
-            }
+            MappedReads.runUnchecked(() -> {
+                if (read.outcomes == null) {
+                    reply.served(effect, read.slice);
+                } else {
+                    reply.served(effect, read.slice, read.outcomes);
+                }
+            });
         } catch (UncheckedIOException unreadable) {
             faults.refuse(unreadable, reply, effect.leaderEpoch());
         }
@@ -222,7 +225,7 @@ final class HostReads {
             shard.handBack(
                     () -> reply.rejected(faults.rejection(ReplicaError.NOT_LEADER_OR_FOLLOWER, effect.leaderEpoch())));
             return;
-        } catch (IOException | RuntimeException | InternalError fault) {
+        } catch (IOException | RuntimeException fault) {
             faults.refuse(fault, reply, effect.leaderEpoch());
             return;
         }
@@ -247,7 +250,7 @@ final class HostReads {
             found = effect.timestampMs() == Effect.LookUpTime.LARGEST
                     ? largestTimestamp(effect.upperOffset())
                     : log.offsetForTime(effect.timestampMs(), effect.upperOffset());
-        } catch (IOException | RuntimeException | InternalError fault) {
+        } catch (IOException | RuntimeException fault) {
             faults.refuse(fault, reply, effect.leaderEpoch());
             return;
         }

@@ -93,6 +93,10 @@ final class HostedGroups extends HostedCoordinator<GroupRecord, Groups> {
     }
 
     void onRequest(GroupRequest request, Consumer<GroupReply> reply) {
+        if (FullDiskRules.refuses(request) && thread.directory().isFullForCoordinators()) {
+            reply.accept(FullDiskRules.GROUP_REFUSAL);
+            return;
+        }
         long token = nextToken++;
         replies.put(token, reply);
         guarded(() -> coordinator.onRequest(token, request, now(), effects::add));

@@ -112,6 +112,10 @@ final class HostedTransactions extends HostedCoordinator<StateRecord, Transactio
     }
 
     void onRequest(TransactionRequest request, Consumer<TransactionResult> reply) {
+        if (FullDiskRules.refuses(request, known()) && thread.directory().isFullForCoordinators()) {
+            reply.accept(FullDiskRules.TRANSACTION_REFUSAL);
+            return;
+        }
         long token = register(reply);
         guarded(() -> coordinator.onRequest(token, request, nowMs(), wallMs(), effects::add));
     }

@@ -34,6 +34,9 @@ final class Housekeeping {
     private static final long REMOVED_MS = 10_000;
     private static final long SPACE_MS = 2_000;
 
+    /** A compaction that finds no room has read its whole log in vain, so only one in this many checks of a full disk compacts. */
+    private static final int CHECKS_PER_COMPACTION = 15;
+
     /** Each log may start a segment, and replication waits in the same queue of the shard. */
     private static final int LOGS_PER_TURN = 16;
 
@@ -45,6 +48,7 @@ final class Housekeeping {
     private final Supplier<ClusterImage> image;
     private final Clock clock;
     private final Set<Pass> unfinished = ConcurrentHashMap.newKeySet();
+    private int fullChecks;
 
     /** A retention pass over one shard, which queues the turns after the first itself. */
     private record Pass(PartitionShard shard, boolean compacts) {}
@@ -92,7 +96,7 @@ final class Housekeeping {
     /** On a full disk, writers should not wait for the next retention check. */
     void freeSpace() {
         if (directory.isDiskNearlyFull()) {
-            retain(false);
+            retain(++fullChecks % CHECKS_PER_COMPACTION == 0);
         }
         directory.openAwaitingSpace();
     }

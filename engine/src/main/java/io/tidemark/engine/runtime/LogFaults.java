@@ -3,6 +3,7 @@ package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.internal.Shortage;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.metadata.image.PartitionKey;
 import java.io.IOException;
@@ -35,14 +36,15 @@ final class LogFaults {
         });
     }
 
-    /** Returns the input that stops the replica; null for corruption, where the host decides based on the ISR. */
+    /** Returns the input that stops the replica; null for corruption, where the host decides based on the ISR, and for
+     * a {@link Shortage}, after which the caller or the requester retries. */
     @Nullable
     ReplicaInput failed(IOException failure) {
         if (failure instanceof DamagedLogException found) {
             damaged(found);
             return null;
         }
-        return stop(failure);
+        return Shortage.caused(failure) ? null : stop(failure);
     }
 
     /** Reports a failure from another thread. */

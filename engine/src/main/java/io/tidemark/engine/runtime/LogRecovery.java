@@ -4,6 +4,7 @@ package io.tidemark.engine.runtime;
 import io.tidemark.engine.log.EpochStart;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.internal.Shortage;
 import io.tidemark.engine.replication.EpochHistory;
 import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.RecoveredLog;
@@ -36,8 +37,8 @@ final class LogRecovery {
         return whole ? fold.states() : fold.states().asPartOfAll();
     }
 
-    /** The arrival time of the last batch; 0 if there is none or it is unreadable. */
-    static long lastArrivalMs(PartitionLog log) {
+    /** The arrival time of the last batch; 0 if there is none or it is unreadable. Throws only for a shortage. */
+    static long lastArrivalMs(PartitionLog log) throws IOException {
         long endOffset = log.logEndOffset();
         if (endOffset == log.logStartOffset()) {
             return 0;
@@ -47,6 +48,9 @@ final class LogRecovery {
             last.forEachStamp(stamp -> lastMs[0] = Math.max(0, ArrivalStamp.timeMs(stamp)));
             return lastMs[0];
         } catch (IOException | UncheckedIOException unreadable) {
+            if (Shortage.caused(unreadable)) {
+                throw Shortage.refusal("failed to read the last batch", unreadable);
+            }
             // A corrupt batch is handled when it is fetched. It must not keep the only replica offline.
             return 0;
         }

@@ -3,6 +3,7 @@ package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.LogSlice;
+import io.tidemark.engine.log.internal.MappedReads;
 import io.tidemark.engine.replication.MarkerRuns;
 import io.tidemark.record.ClosedTransaction;
 import io.tidemark.record.CorruptBatchException;
@@ -64,6 +65,10 @@ public final class Outcomes {
      * @throws DamagedLogException if a marker is corrupt
      */
     static Outcomes of(LogSlice slice, MarkerRuns index, Reader log) throws IOException {
+        return MappedReads.get(() -> lookUp(slice, index, log));
+    }
+
+    private static Outcomes lookUp(LogSlice slice, MarkerRuns index, Reader log) throws IOException {
         List<ClosedTransaction> found = new ArrayList<>();
         Set<Long> undecided = new HashSet<>();
         for (ByteBuffer batch : slice.buffers()) {

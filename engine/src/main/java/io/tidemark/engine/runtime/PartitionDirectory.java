@@ -2,8 +2,8 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.DamagedLogException;
-import io.tidemark.engine.log.DiskFullException;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.internal.Shortage;
 import io.tidemark.engine.observe.PartitionSnapshot;
 import io.tidemark.engine.replication.PartitionAssignment;
 import io.tidemark.engine.replication.PartitionReplica;
@@ -36,7 +36,7 @@ public final class PartitionDirectory {
     private final Map<PartitionKey, Assigned> assignments = new ConcurrentHashMap<>();
     private final Map<PartitionKey, String> offline = new ConcurrentHashMap<>();
     private final Set<PartitionKey> opened = ConcurrentHashMap.newKeySet();
-    /** Offline only because there was no disk space for their logs. */
+    /** Offline only because there was no disk space or file descriptor for their logs. */
     private final Set<PartitionKey> awaitingSpace = ConcurrentHashMap.newKeySet();
 
     private final Shards shards;
@@ -249,10 +249,10 @@ public final class PartitionDirectory {
             shard.install(host);
             // The assignment is read on the shard after the host is installed, so no later update is missed.
             shard.deliver(key, this::bringUpToDate);
-        } catch (IOException | RuntimeException | InternalError failed) {
+        } catch (IOException | RuntimeException failed) {
             boolean isFirst = offline.put(key, String.valueOf(failed.getMessage())) == null;
-            if (failed instanceof DiskFullException && !logs.hasFailed(key)) {
-                awaitSpace(key, topic, isFirst);
+            if (Shortage.caused(failed) && !logs.hasFailed(key)) {
+                awaitSpace(key, topic, isFirst, failed);
                 return;
             }
             shardFor(key).markUnopened(key, ReplicaError.LOG_OFFLINE);
@@ -264,15 +264,19 @@ public final class PartitionDirectory {
     }
 
     /** The replica has lost nothing, so the controller is not notified. */
-    private void awaitSpace(PartitionKey key, TopicImage topic, boolean isFirst) {
+    private void awaitSpace(PartitionKey key, TopicImage topic, boolean isFirst, Throwable shortage) {
         awaitingSpace.add(key);
         if (isFirst) {
             shardFor(key).markUnopened(key, ReplicaError.DISK_FULL);
-            LOG.warn("Partition {}-{} is offline until there is disk space for its log", topic.name(), key.partition());
+            LOG.warn(
+                    "Partition {}-{} is offline until its log can be opened: {}",
+                    topic.name(),
+                    key.partition(),
+                    shortage.getMessage());
         }
     }
 
-    /** Tries again to open the logs that found no disk space. */
+    /** Tries again to open the logs that met a shortage. */
     void openAwaitingSpace() {
         for (PartitionKey key : List.copyOf(awaitingSpace)) {
             awaitingSpace.remove(key);
@@ -288,6 +292,11 @@ public final class PartitionDirectory {
     /** Whether appends are refused for lack of disk space, or soon will be. */
     boolean isDiskNearlyFull() {
         return logs.isDiskNearlyFull();
+    }
+
+    /** Whether the {@link FullDiskRules} apply. */
+    boolean isFullForCoordinators() {
+        return logs.isFullForCoordinators();
     }
 
     /** Reports a failed open. A corrupt log is reopened without the corrupt part once nothing relies on it. */

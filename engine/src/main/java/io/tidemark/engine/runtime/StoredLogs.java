@@ -120,6 +120,10 @@ public final class StoredLogs {
         return store.isNearlyFull();
     }
 
+    boolean isFullForCoordinators() {
+        return store.isFullForCoordinators();
+    }
+
     LogConfig configOf(TopicImage topic) {
         return settings.logConfig(topic);
     }

@@ -19,6 +19,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
+import io.tidemark.disk.internal.Descriptors;
 import io.tidemark.engine.memory.BatchBuffers;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
@@ -185,6 +186,7 @@ public final class EventLoops implements Helpers, AutoCloseable {
     public ServerBootstrap clientListener() {
         return new ServerBootstrap()
                 .group(accepting, serving)
+                .handler(new HandoverLimit(Descriptors.ofProcess().others()))
                 .channel(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
     }
 

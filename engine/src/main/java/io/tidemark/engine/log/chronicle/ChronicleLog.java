@@ -104,7 +104,10 @@ final class ChronicleLog implements PartitionLog {
         writing.lock();
         try {
             touch();
+            place.space().requireOwnBlocks();
             appender.append(batch, previousEndOffset, stamp);
+        } catch (DiskFullException full) {
+            place.space().borrow(batch, full, () -> appender.append(batch, previousEndOffset, stamp));
         } finally {
             writing.unlock();
         }
@@ -271,9 +274,8 @@ final class ChronicleLog implements PartitionLog {
     private DamagedLogException noted(DamagedLogException found) {
         try {
             state.foundDamage();
-        } catch (IOException | RuntimeException | InternalError failed) {
-            // The caller needs the original exception. A fault on an unreadable page can surface late, in whatever the
-            // thread runs next, so unchecked errors are caught too.
+        } catch (IOException failed) {
+            // The caller needs the original exception.
             found.addSuppressed(failed);
         }
         return found;

@@ -189,6 +189,11 @@ public final class ChronicleLogStore implements LogStore {
     }
 
     @Override
+    public boolean isFullForCoordinators() {
+        return parts.volume().isFullFor(Volume.Purpose.UPKEEP);
+    }
+
+    @Override
     public void onRestWanted(Consumer<StoredLog> listener) {
         awake.onRestWanted(listener);
     }

@@ -2,11 +2,15 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.disk.DurableFiles;
+import io.tidemark.engine.log.internal.Shortage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +21,8 @@ import org.slf4j.LoggerFactory;
  */
 final class DeletedLogs {
     private static final Logger LOGGER = LoggerFactory.getLogger(DeletedLogs.class);
+
+    private static final long RETRY_MS = 500;
 
     private final Path directory;
     private final Executor background;
@@ -59,7 +65,20 @@ final class DeletedLogs {
             }
             Files.deleteIfExists(aside);
         } catch (IOException e) {
-            LOGGER.warn("Failed to delete {}; retrying at the next startup", aside, e);
+            if (Shortage.caused(e)) {
+                CompletableFuture.delayedExecutor(RETRY_MS, TimeUnit.MILLISECONDS, this::executeUnlessClosed)
+                        .execute(() -> remove(aside, number));
+            } else {
+                LOGGER.warn("Failed to delete {}; retrying at the next startup", aside, e);
+            }
+        }
+    }
+
+    private void executeUnlessClosed(Runnable task) {
+        try {
+            background.execute(task);
+        } catch (RejectedExecutionException closed) {
+            LOGGER.debug("A deleted log in {} stays until the next startup", directory);
         }
     }
 }

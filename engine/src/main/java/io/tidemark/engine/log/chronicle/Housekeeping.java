@@ -265,7 +265,7 @@ final class Housekeeping {
         try {
             segment.force();
         } catch (IOException e) {
-            throw state.fail("failed to fsync segment " + segment.number(), e);
+            throw state.refuseOrFail("failed to fsync segment " + segment.number(), e);
         }
     }
 

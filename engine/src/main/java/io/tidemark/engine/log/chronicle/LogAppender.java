@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
+import io.tidemark.disk.internal.Descriptors;
 import io.tidemark.engine.log.BatchCheck;
 import io.tidemark.engine.log.DiskFullException;
 import io.tidemark.engine.log.LogConfig;
+import io.tidemark.engine.log.internal.MappedReads;
+import io.tidemark.engine.log.internal.Shortage;
 import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.RecordBatch;
 import java.io.Closeable;
@@ -203,7 +206,7 @@ final class LogAppender implements Closeable {
     }
 
     private void cutTo(TruncatedSpans cut, int leaderEpoch, boolean restart) throws IOException {
-        openWriter();
+        openWriter(true);
         int lastEpoch = restart ? -1 : state.epochs().lastEpochBelow(cut.endOffset());
         Segment segment = writeMarker(new TailMarker(cut.endOffset(), lastEpoch, restart), leaderEpoch);
         state.epochs().truncateFromEnd(restart ? Long.MIN_VALUE : cut.endOffset());
@@ -261,7 +264,7 @@ final class LogAppender implements Closeable {
             try {
                 state.raiseStart(raised);
             } catch (IOException e) {
-                throw state.fail("failed to persist log start offset " + startOffset, e);
+                throw state.refuseOrFail("failed to persist log start offset " + startOffset, e);
             }
             state.epochs().truncateFromStart(startOffset);
             housekeeping.catchUp();
@@ -283,7 +286,7 @@ final class LogAppender implements Closeable {
 
     /** Opens the writer. After an unclean stop, also rolls a segment whose marker records the log end. */
     private void beginRecord() throws IOException {
-        openWriter();
+        openWriter(true);
         if (state.rollNext()) {
             state.structure().lock();
             try {
@@ -307,10 +310,7 @@ final class LogAppender implements Closeable {
         return writer != null;
     }
 
-    private void openWriter() throws IOException {
-        openWriter(true);
-    }
-
+    /** @param mayHide whether to try again with {@link HiddenSegments} */
     private void openWriter(boolean mayHide) throws IOException {
         if (writer != null) {
             return;
@@ -319,56 +319,36 @@ final class LogAppender implements Closeable {
         int number = open == null ? lastNumber + 1 : open.number();
 
         try {
+            Shortage.requireDescriptors();
             if (open != null) {
                 space.opens(open.file().path(), open.endPosition());
             }
-            SegmentWriter opened = SegmentWriter.open(place.files(), place.space(), number, blockBytes);
-            writer = opened;
-            if (open != null && !opened.continues(open)) {
-                current = null;
-                state.rollNext(true);
-            }
+            MappedReads.run(() -> {
+                SegmentWriter opened = SegmentWriter.open(place.files(), place.space(), number, blockBytes);
+                writer = opened;
+                if (open != null && !opened.continues(open)) {
+                    current = null;
+                    state.rollNext(true);
+                }
+            });
         } catch (DiskFullException full) {
             housekeeping.catchUp();
             throw full;
         } catch (IOException | RuntimeException | Error e) {
             // The queue also throws undeclared checked exceptions.
+            if (Shortage.caused(e) || !Descriptors.areAvailable()) {
+                close();
+                throw Shortage.refusal(state.name() + ": failed to open the Chronicle queue", e);
+            }
             if (!mayHide) {
                 throw state.fail("failed to open the Chronicle queue", e);
             }
             LOGGER.warn("{}: failed to open the Chronicle queue; renaming its segments and retrying", state.name(), e);
-            hideFromQueue();
-            openWriter(false);
-        }
-    }
-
-    /**
-     * Hard-links the segments under names that the queue ignores. The queue cannot open if the header of its newest
-     * file is corrupt, although the records in that file, which only we verify, may be intact.
-     */
-    private void hideFromQueue() throws IOException {
-        state.structure().lock();
-        try {
-            LogView view = state.view();
-            List<SegmentSpan> spans = new ArrayList<>(view.spans());
-            List<Segment> hidden = new ArrayList<>();
-            for (int i = 0; i < spans.size(); i++) {
-                SegmentSpan span = spans.get(i);
-                if (span.segment().generation() == 0) {
-                    hidden.add(span.segment());
-                    spans.set(
-                            i,
-                            new SegmentSpan(span.segment().linked(place.files()), span.endOffset(), span.deadBytes()));
-                }
-            }
-            state.append(new LogView(view.logStartOffset(), view.emptyEndOffset(), spans, view.cuts()));
             current = null;
             state.rollNext(true);
-            housekeeping.delete(hidden);
-        } finally {
-            state.structure().unlock();
+            HiddenSegments.hide(place.files(), state, housekeeping);
+            openWriter(false);
         }
-        housekeeping.run();
     }
 
     /** The segment that takes the next record: the open one, or a new one that is not part of the log yet. */
@@ -393,7 +373,7 @@ final class LogAppender implements Closeable {
             ByteBuffer head = envelope.sealStamped(kind, previousEndOffset, leaderEpoch, stamp, body);
             long position = to == null
                     ? ClosedQueue.write(segment, head, body)
-                    : to.write(segment, head, body, space.allocatedTo());
+                    : MappedReads.get(() -> to.write(segment, head, body, space.allocatedTo()));
             if (position < segment.endPosition()) {
                 throw new IllegalStateException(
                         "record written at position " + position + ", before the segment end " + segment.endPosition());
@@ -403,18 +383,37 @@ final class LogAppender implements Closeable {
             state.changed();
             return position;
         } catch (IOException | RuntimeException | Error e) {
-            throw state.fail("failed to append to segment " + segment.number(), e);
+            String what = "failed to append to segment " + segment.number();
+            if ((to != null && to.mayHaveCommitted()) || !Shortage.caused(e)) {
+                throw state.fail(what, e);
+            }
+            abandon(segment);
+            throw Shortage.refusal(state.name() + ": " + what, e);
+        }
+    }
+
+    /** The queue stopped halfway, so the next record starts a segment as it does after a crash. */
+    private void abandon(Segment segment) throws IOException {
+        close();
+        current = null;
+        state.rollNext(true);
+        if (segment.number() > lastNumber) {
+            segment.retire();
+            space.discard(segment.file().path());
         }
     }
 
     private void reserve(Segment segment, int recordBytes) throws IOException {
         try {
+            if (segment.number() > lastNumber) {
+                Shortage.requireDescriptors();
+            }
             space.reserve(segment.file().path(), segment.endPosition(), recordBytes);
         } catch (DiskFullException full) {
             housekeeping.catchUp();
             throw full;
         } catch (IOException e) {
-            throw state.fail("failed to allocate disk space for segment " + segment.number(), e);
+            throw state.refuseOrFail("failed to allocate disk space for segment " + segment.number(), e);
         }
     }
 
@@ -422,7 +421,7 @@ final class LogAppender implements Closeable {
         Files.deleteIfExists(place.files().checkpoint(number));
         Files.deleteIfExists(place.files().foldOf(number));
         if (housekeeping.takeListingStale()) {
-            to.refresh();
+            MappedReads.run(to::refresh);
         }
     }
 
@@ -489,9 +488,13 @@ final class LogAppender implements Closeable {
 
     @Override
     public void close() {
-        if (writer != null) {
-            writer.close();
-            writer = null;
+        try {
+            if (writer != null) {
+                MappedReads.run(writer::close);
+            }
+        } catch (IOException unreadable) {
+            state.fail("failed to close the Chronicle queue", unreadable);
         }
+        writer = null;
     }
 }

@@ -6,6 +6,7 @@ import io.tidemark.engine.log.CompactionReport;
 import io.tidemark.engine.log.Compactor;
 import io.tidemark.engine.log.DenseBatches;
 import io.tidemark.engine.log.LogFold;
+import io.tidemark.engine.log.internal.MappedReads;
 import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
@@ -73,7 +74,10 @@ final class LogCleaner {
         List<SegmentSpan> left = sealed;
         while (!left.isEmpty() && left.get(0).baseOffset() < compactor.mappedEndOffset()) {
             List<SegmentSpan> group = new ArrayList<>();
-            long[] sizes = clean(left, group, segmentBytes, new Pass(compactor, pace, policy));
+            Pass pass = new Pass(compactor, pace, policy);
+            long[] sizes = place.parts().volume().isNearlyFull()
+                    ? cleanSparingly(left.get(0), group, pass)
+                    : clean(left, group, segmentBytes, pass);
             left = left.subList(group.size(), left.size());
             if (sizes.length == 0) {
                 return new CompactionReport(state.cleanedEndOffset(), bytesBefore, bytesAfter);
@@ -166,6 +170,24 @@ final class LogCleaner {
     }
 
     private record Pass(Compactor compactor, Pace pace, CompactionPolicy policy) {}
+
+    /** As {@link #clean}, with the least space: it copies only a segment that changes, and deletes the original at once. */
+    private long[] cleanSparingly(SegmentSpan span, List<SegmentSpan> group, Pass pass) throws IOException {
+        boolean[] changes = {!span.isWhole()};
+        forEach(span, span.baseOffset(), at -> {
+            ByteBuffer batch = copyOf(at);
+            pass.pace().used(batch.remaining());
+            changes[0] |= !batch.equals(pass.compactor().filter(batch));
+            return !changes[0];
+        });
+        if (!changes[0]) {
+            group.add(span);
+            return new long[] {span.sizeBytes(), span.sizeBytes()};
+        }
+        long[] sizes = clean(List.of(span), group, 0, pass);
+        housekeeping.run();
+        return sizes;
+    }
 
     /**
      * Rewrites as many segments as fit into one.
@@ -273,7 +295,7 @@ final class LogCleaner {
             } catch (IOException e) {
                 // A concurrent close or deletion is not an error; nothing is replaced then.
                 if (!state.isClosed()) {
-                    throw state.fail("failed to write the mark file", e);
+                    throw state.refuseOrFail("failed to write the mark file", e);
                 }
             }
         }
@@ -327,14 +349,14 @@ final class LogCleaner {
         int entry = Math.max(0, span.segment().index().floor(fromOffset));
         SegmentCursor cursor = SegmentCursor.at(span, entry, 0);
         try {
-            boolean more = true;
-            while (more && cursor.next()) {
-                if (cursor.batchEndOffset() > fromOffset) {
-                    more = taker.take(cursor);
+            MappedReads.run(() -> {
+                boolean more = true;
+                while (more && cursor.next()) {
+                    if (cursor.batchEndOffset() > fromOffset) {
+                        more = taker.take(cursor);
+                    }
                 }
-            }
-        } catch (InternalError fault) {
-            throw Unreadable.of(fault);
+            });
         } finally {
             cursor.release();
         }

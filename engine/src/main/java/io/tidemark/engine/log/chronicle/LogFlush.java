@@ -34,7 +34,7 @@ final class LogFlush {
             interrupted.initCause(e);
             throw interrupted;
         } catch (IOException e) {
-            throw state.fail("failed to fsync", e);
+            throw state.refuseOrFail("failed to fsync", e);
         }
         return state.flushedEndOffset();
     }

@@ -8,6 +8,7 @@ import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.OffsetOutOfRangeException;
 import io.tidemark.engine.log.PartitionLog.BatchVisitor;
 import io.tidemark.engine.log.TimestampedOffset;
+import io.tidemark.engine.log.internal.MappedReads;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -79,11 +80,7 @@ final class LogReader {
         if (offset >= limit) {
             return new MappedSlice(null, 0, 0, offset);
         }
-        try {
-            return COLLECTORS.get().collect(view, offset, maxBytes, limit, overlapBytes);
-        } catch (InternalError fault) {
-            throw Unreadable.of(fault);
-        }
+        return MappedReads.get(() -> COLLECTORS.get().collect(view, offset, maxBytes, limit, overlapBytes));
     }
 
     Optional<TimestampedOffset> offsetForTime(long timestampMs, long upperOffset) throws IOException {
@@ -123,11 +120,7 @@ final class LogReader {
     }
 
     void scan(long fromOffset, BatchVisitor visitor) throws IOException {
-        try {
-            scanNow(fromOffset, visitor);
-        } catch (InternalError fault) {
-            throw Unreadable.of(fault);
-        }
+        MappedReads.run(() -> scanNow(fromOffset, visitor));
     }
 
     private void scanNow(long fromOffset, BatchVisitor visitor) throws IOException {
@@ -174,11 +167,9 @@ final class LogReader {
         while (true) {
             LogView view = views.get();
             try {
-                return read.on(view);
+                return MappedReads.get(() -> read.on(view));
             } catch (SegmentGoneException e) {
                 requireNewer(view, e);
-            } catch (InternalError fault) {
-                throw Unreadable.of(fault);
             }
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
+import io.tidemark.engine.log.internal.Shortage;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -62,6 +63,9 @@ final class LogScrub {
         } catch (ClosedByInterruptException interrupted) {
             throw new InterruptedIOException("interrupted while scrubbing");
         } catch (IOException unreadable) {
+            if (Shortage.caused(unreadable)) {
+                throw unreadable;
+            }
             return "cannot be read: " + unreadable.getMessage();
         } finally {
             file.retire();

@@ -3,8 +3,11 @@ package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.DiskFullException;
 import io.tidemark.engine.log.chronicle.Volume.Purpose;
+import io.tidemark.record.ClosedTransaction;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.wire.ReservedNames;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
@@ -21,11 +24,16 @@ final class LogSpace extends ForwardingSpace {
 
     private final StoreParts parts;
     private final Volume volume;
+    private final String topic;
     private volatile Purpose usual;
+    private volatile boolean isFollower;
     private volatile @Nullable Grant grant;
 
+    /** Whether the log has blocks that it got only to end a transaction. Owner thread only. */
+    private boolean hasBorrowed;
+
     /** Applies to one thread, so that preallocation in the background never takes the headroom. */
-    private record Grant(Thread thread, Purpose purpose) {}
+    private record Grant(Thread thread, Purpose purpose, boolean isScarce) {}
 
     /** Something that writes to the log's directory. */
     @FunctionalInterface
@@ -36,11 +44,13 @@ final class LogSpace extends ForwardingSpace {
     LogSpace(StoreParts parts, String topic) {
         super(parts.space());
         this.parts = parts;
+        this.topic = topic;
         this.volume = parts.volume();
         this.usual = INTERNAL_TOPICS.contains(topic) ? Purpose.UPKEEP : Purpose.RECORDS;
     }
 
     void setFollower(boolean isFollower) {
+        this.isFollower = isFollower;
         if (usual != Purpose.UPKEEP) {
             usual = isFollower ? Purpose.REPLICATION : Purpose.RECORDS;
         }
@@ -48,19 +58,64 @@ final class LogSpace extends ForwardingSpace {
 
     @Override
     public boolean allocate(Path file, long position, long lengthBytes) throws IOException {
-        Grant current = grant;
-        Purpose purpose =
-                current != null && current.thread().equals(Thread.currentThread()) ? current.purpose() : usual;
+        Grant current = ownGrant();
+        Purpose purpose = current == null ? usual : current.purpose();
         if (!volume.claim(purpose, lengthBytes)) {
             return false;
         }
         try {
             return purpose == Purpose.RECLAIM
                     ? parts.reserve().allocateToReclaim(file, position, lengthBytes)
-                    : super.allocate(file, position, lengthBytes);
+                    : parts.reserve().allocate(file, position, lengthBytes, isScarce());
         } finally {
             volume.release(lengthBytes);
         }
+    }
+
+    private @Nullable Grant ownGrant() {
+        Grant current = grant;
+        return current != null && current.thread().equals(Thread.currentThread()) ? current : null;
+    }
+
+    @Override
+    public boolean isScarce() {
+        Grant current = ownGrant();
+        return current != null && current.isScarce();
+    }
+
+    /**
+     * Call before an append. Records must not use blocks that were borrowed for a marker: they would open more transactions, whose
+     * markers would borrow again.
+     */
+    void requireOwnBlocks() throws DiskFullException {
+        if (hasBorrowed && volume.isFullFor(usual)) {
+            throw new DiskFullException("not enough disk space for the records of " + topic);
+        }
+        hasBorrowed = false;
+    }
+
+    /** Repeats a refused append with blocks from the headroom, if a transaction may need its batch to end. Owner thread only. */
+    void borrow(ByteBuffer batch, DiskFullException refusal, Write append) throws IOException {
+        Purpose purpose = purposeOf(batch);
+        if (purpose == usual) {
+            throw refusal;
+        }
+        hasBorrowed = true;
+        run(purpose, true, append);
+    }
+
+    /** A follower stops earlier than a coordinator, so that a leader with more space cannot take what this broker's need. */
+    private Purpose purposeOf(ByteBuffer batch) {
+        if (topic.equals(ReservedNames.TRANSACTION_TOPIC)) {
+            return isFollower ? Purpose.COORDINATION : Purpose.TRANSACTION_END;
+        } else if (topic.equals(ReservedNames.OFFSETS_TOPIC)) {
+            return isFollower ? Purpose.GROUP_REPLICATION : Purpose.COORDINATION;
+        } else if (!RecordBatch.isControl(batch)) {
+            return usual;
+        } else if (ClosedTransaction.of(batch).hasRecords()) {
+            return Purpose.TRANSACTION_END;
+        }
+        return isFollower ? Purpose.UPKEEP : Purpose.EMPTY_MARKER;
     }
 
     @Override
@@ -75,7 +130,7 @@ final class LogSpace extends ForwardingSpace {
 
     /** Writes a part of a compacted segment, if there is room for it. */
     void compact(Path file, long bytes, Write write) throws IOException {
-        write(Purpose.UPKEEP, file, bytes, write);
+        write(Purpose.CLEANUP, file, bytes, write);
     }
 
     private void write(Purpose purpose, Path path, long bytes, Write write) throws IOException {
@@ -91,18 +146,18 @@ final class LogSpace extends ForwardingSpace {
 
     /** Runs a truncation, which a follower needs before it can fetch again. Owner thread only. */
     void truncate(Write change) throws IOException {
-        run(Purpose.UPKEEP, change);
+        run(Purpose.CLEANUP, false, change);
     }
 
     /** Runs a change after which housekeeping deletes segments. It may use the last free blocks. Owner thread only. */
     void reclaim(Write change) throws IOException {
         Semaphore permits = volume.reclaims();
         if (!permits.tryAcquire()) {
-            run(Purpose.UPKEEP, change);
+            run(Purpose.UPKEEP, false, change);
             return;
         }
         try {
-            run(Purpose.RECLAIM, change);
+            run(Purpose.RECLAIM, false, change);
         } finally {
             try {
                 // The deletion is ahead of this in the same queue.
@@ -113,8 +168,8 @@ final class LogSpace extends ForwardingSpace {
         }
     }
 
-    private void run(Purpose purpose, Write change) throws IOException {
-        grant = new Grant(Thread.currentThread(), purpose);
+    private void run(Purpose purpose, boolean isScarce, Write change) throws IOException {
+        grant = new Grant(Thread.currentThread(), purpose, isScarce);
         try {
             change.run();
         } finally {

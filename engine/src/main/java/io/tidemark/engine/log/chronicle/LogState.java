@@ -4,6 +4,7 @@ package io.tidemark.engine.log.chronicle;
 import io.tidemark.engine.log.BootId;
 import io.tidemark.engine.log.EpochList;
 import io.tidemark.engine.log.LogFailedException;
+import io.tidemark.engine.log.internal.Shortage;
 import java.io.IOException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -90,7 +91,15 @@ final class LogState {
     private synchronized void actedOnDamage() throws IOException {
         if (!damageStays) {
             damaged = false;
-            mark(false);
+            try {
+                mark(false);
+            } catch (IOException failed) {
+                // The record is written, so the flag must not refuse it. The next record tries again.
+                damaged = true;
+                if (!Shortage.caused(failed)) {
+                    throw failed;
+                }
+            }
         }
     }
 
@@ -145,6 +154,7 @@ final class LogState {
     /** Records an fsync up to {@code endOffset}, unless the log was truncated meanwhile. */
     synchronized void flushed(LogView forced, long endOffset) throws IOException {
         if (forced.cuts() == view.cuts() && endOffset > flushedEndOffset) {
+            markFile.reopen();
             flushedEndOffset = endOffset;
             writeMark(view, 0, false);
         }
@@ -184,6 +194,11 @@ final class LogState {
 
     boolean isFailed() {
         return failure != null;
+    }
+
+    /** For a failure after which no file holds a part of the change: a shortage only refuses it, and anything else fails the log. */
+    IOException refuseOrFail(String what, Throwable cause) {
+        return Shortage.caused(cause) ? Shortage.refusal(name + ": " + what, cause) : fail(what, cause);
     }
 
     /** Latches the first failure. Work that fails because the log was closed under it is not a disk error. */

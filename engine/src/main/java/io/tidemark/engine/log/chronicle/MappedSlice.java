@@ -3,8 +3,7 @@ package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PinnedBatches;
-import io.tidemark.engine.log.Platform;
-import java.io.UncheckedIOException;
+import io.tidemark.engine.log.internal.MappedReads;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -98,14 +97,11 @@ final class MappedSlice implements LogSlice {
         if (closed != 0) {
             throw new IllegalStateException("the slice is closed");
         }
-        try {
+        MappedReads.runUnchecked(() -> {
             for (MappedRange at = first; at != null; at = at.next()) {
                 at.forEachBatch(visitor);
             }
-            Platform.throwPendingFault();
-        } catch (InternalError fault) {
-            throw new UncheckedIOException(Unreadable.of(fault));
-        }
+        });
     }
 
     @Override

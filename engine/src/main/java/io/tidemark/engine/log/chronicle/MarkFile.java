@@ -73,6 +73,11 @@ final class MarkFile implements Closeable {
         return open;
     }
 
+    /** Opens the file now, so that a write before the next {@link #rest} needs no descriptor. */
+    void reopen() throws IOException {
+        channel();
+    }
+
     /** Whether either slot recorded a clean shutdown when the file was opened. */
     synchronized boolean foundClean() {
         return foundClean;

@@ -2,8 +2,10 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.Platform;
+import io.tidemark.engine.log.internal.Shortage;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import net.openhft.posix.PosixAPI;
@@ -19,6 +21,8 @@ final class PosixSpace implements SpaceSource {
     private static final int EXTEND = 0;
     private static final int PUNCH_HOLE_KEEP_SIZE = 3;
     private static final int INTERRUPTED = 4;
+    private static final int NO_DESCRIPTOR_IN_SYSTEM = 23;
+    private static final int NO_DESCRIPTOR = 24;
     private static final int NO_SPACE = 28;
     private static final int NOT_SUPPORTED = 95;
     private static final int NO_QUOTA = 122;
@@ -151,6 +155,9 @@ final class PosixSpace implements SpaceSource {
             int error = posix.lastError();
             if (isWantOfSpace(error)) {
                 return error; // Not even for another file.
+            }
+            if (error == NO_DESCRIPTOR || error == NO_DESCRIPTOR_IN_SYSTEM) {
+                throw new FileSystemException(file.toString(), null, Shortage.NO_DESCRIPTOR);
             }
             throw new IOException("cannot open " + file + ": errno " + error);
         }

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
-import com.sun.management.UnixOperatingSystemMXBean;
+import io.tidemark.disk.internal.Descriptors;
 import io.tidemark.engine.log.Platform;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,17 +24,11 @@ final class ProcessLimits {
 
     /** How many logs may hold files at the same time. */
     static int awakeLogs() {
-        return awakeLogs(filesMax(), mappingsMax());
+        return awakeLogs(Descriptors.ofProcess().max(), mappingsMax());
     }
 
     static int awakeLogs(long filesMax, long mappingsMax) {
         return (int) Math.max(1, Math.min(filesMax, mappingsMax) / LOG_SHARE);
-    }
-
-    private static long filesMax() {
-        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-                ? unix.getMaxFileDescriptorCount()
-                : USUAL_MAPPINGS;
     }
 
     static long mappingsMax() {

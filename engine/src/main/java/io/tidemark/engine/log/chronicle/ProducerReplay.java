@@ -2,6 +2,8 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.LogFold;
+import io.tidemark.engine.log.internal.MappedReads;
+import io.tidemark.engine.log.internal.Shortage;
 import io.tidemark.record.ArrivalStamp;
 import java.io.IOException;
 import java.util.List;
@@ -86,9 +88,11 @@ final class ProducerReplay {
     /**
      * Snapshots the batches below an offset before they are deleted. Returns null if the state is unknown or
      * unreadable, since the deletion must proceed anyway.
+     *
+     * @throws IOException only for a {@link Shortage}, after which the state can still be read
      */
     @Nullable
-    ProducerSnapshot valueBelow(LogView view, long offset) {
+    ProducerSnapshot valueBelow(LogView view, long offset) throws IOException {
         Supplier<LogFold> maker = place.parts().folds();
         if (maker == null || offset < view.baseOffset()) {
             return null;
@@ -96,6 +100,9 @@ final class ProducerReplay {
         try {
             return value(view, offset, maker, offset);
         } catch (IOException | RuntimeException unreadable) {
+            if (Shortage.caused(unreadable)) {
+                throw Shortage.refusal(place.name() + ": failed to read the producer state", unreadable);
+            }
             LOGGER.warn("{}: failed to snapshot the producer state below offset {}", place.name(), offset, unreadable);
             return null;
         }
@@ -107,13 +114,13 @@ final class ProducerReplay {
         }
         SegmentCursor cursor = SegmentCursor.at(span, 0, 0);
         try {
-            while (cursor.next() && cursor.batchEndOffset() <= upperOffset) {
-                if (!ArrivalStamp.isImported(cursor.stamp())) {
-                    fold.onBatch(cursor.batch(), ArrivalStamp.timeMs(cursor.stamp()));
+            MappedReads.run(() -> {
+                while (cursor.next() && cursor.batchEndOffset() <= upperOffset) {
+                    if (!ArrivalStamp.isImported(cursor.stamp())) {
+                        fold.onBatch(cursor.batch(), ArrivalStamp.timeMs(cursor.stamp()));
+                    }
                 }
-            }
-        } catch (InternalError fault) {
-            throw Unreadable.of(fault);
+            });
         } finally {
             cursor.release();
         }

@@ -35,20 +35,19 @@ record Recovery(
 
     static Recovery run(LogPlace place) throws IOException {
         Path directory = place.files().directory();
-        boolean isNew = Files.notExists(directory);
-        if (isNew) {
+        if (Files.notExists(directory)) {
             place.space().create(directory, () -> Files.createDirectories(directory));
         }
         MarkFile markFile = MarkFile.open(place.files().mark());
         try {
-            return run(place, markFile, isNew);
+            return run(place, markFile);
         } catch (IOException | RuntimeException e) {
             markFile.close();
             throw e;
         }
     }
 
-    private static Recovery run(LogPlace place, MarkFile markFile, boolean isNew) throws IOException {
+    private static Recovery run(LogPlace place, MarkFile markFile) throws IOException {
         SegmentFiles files = place.files();
         LogMark mark = markFile.newest();
         Manifest manifest = Manifest.load(files.manifest(), place.identity());
@@ -65,14 +64,16 @@ record Recovery(
         Manifest found = Manifest.of(place.identity(), place.topic(), scanned);
         boolean manifestHolds = manifest != null && found.lists(manifest);
         markOpen(state, markFile, manifestHolds && resumes(mark, scanned));
+        if (manifest == null) {
+            // Before the manifest, so that an open which a shortage interrupts does it again.
+            DurableFiles.forceDirectory(parent(files.directory()));
+        }
         if (manifest == null || !manifestHolds) {
             // A missing segment that stayed listed would be reported again after the next change.
             found.save(files.manifest());
             manifest = found;
         }
-        if (isNew) {
-            DurableFiles.forceDirectory(parent(files.directory()));
-        }
+
         setAside(scanned.leftovers());
         files.deleteOrphans();
         Outcome outcome = new Outcome(clean, scanned.damaged(), detail(scanned));

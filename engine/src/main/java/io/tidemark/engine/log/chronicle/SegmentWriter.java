@@ -37,6 +37,7 @@ final class SegmentWriter implements Closeable {
     private final ExcerptAppender appender;
     private final PagesAhead pages;
     private final LongRecords longRecords;
+    private boolean isCommitting;
 
     private SegmentWriter(SegmentClock clock, SingleChronicleQueue queue, SpaceSource space) {
         this.clock = clock;
@@ -118,10 +119,11 @@ final class SegmentWriter implements Closeable {
             pages.begin(segment.file());
         }
         clock.advanceTo(segment.number());
+        long position;
         try (DocumentContext document = appender.writingDocument()) {
             try {
                 Bytes<?> bytes = bytesOf(document);
-                long position = bytes.writePosition();
+                position = bytes.writePosition();
                 long bodyPosition = position + Envelope.BYTES;
                 long end = bodyPosition + body.remaining();
                 preparePages(bytes.bytesStore(), segment, position, end, allocatedTo);
@@ -132,13 +134,20 @@ final class SegmentWriter implements Closeable {
                     segment.file().write(body, bodyPosition);
                 }
                 bytes.writePosition(end);
-                return position;
+                isCommitting = true;
             } catch (IOException | RuntimeException | Error e) {
                 // Without this the half-written record would be committed.
                 document.rollbackOnClose();
                 throw e;
             }
         }
+        isCommitting = false;
+        return position;
+    }
+
+    /** Whether the last write failed so late that the file may hold its record. */
+    boolean mayHaveCommitted() {
+        return isCommitting;
     }
 
     /** Called before any byte of the record is written. */

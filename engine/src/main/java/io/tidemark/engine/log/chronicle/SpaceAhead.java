@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
+import io.tidemark.engine.log.internal.Shortage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -51,7 +52,9 @@ final class SpaceAhead {
                 given = source.allocate(file, position, lengthBytes);
             }
         } catch (IOException | RuntimeException e) {
-            LOGGER.warn("Failed to preallocate disk space for {}", file, e);
+            if (!Shortage.caused(e)) {
+                LOGGER.warn("Failed to preallocate disk space for {}", file, e);
+            }
         } finally {
             done(file, given ? position + lengthBytes : 0);
         }
@@ -91,6 +94,12 @@ final class SpaceAhead {
         ByteBuffer first = ByteBuffer.allocate(Long.BYTES);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             channel.read(first);
+        } catch (IOException failed) {
+            if (!Shortage.caused(failed)) {
+                throw failed;
+            }
+            // The caller is about to free descriptors. The next segment uses the file, or recovery deletes it.
+            return false;
         }
         return first.getLong(0) == 0;
     }

@@ -134,7 +134,7 @@ final class SpaceGuard {
     private void grow(long need, boolean isNew) throws IOException {
         // A small file completes its first chunk, which keeps the later chunks aligned.
         long chunkStart = allocatedTo == SMALL_FILE_BYTES ? 0 : allocatedTo;
-        long wanted = Math.max(need, chunkStart + chunkBytes);
+        long wanted = source.isScarce() ? need : Math.max(need, chunkStart + chunkBytes);
         if (source.allocate(file, allocatedTo, wanted - allocatedTo)) {
             allocatedTo = wanted;
             chunkBytes = Math.min(chunkBytes * 2, LAST_CHUNK_BYTES);
@@ -169,6 +169,13 @@ final class SpaceGuard {
         ahead.take(file);
         prepared = NO_FILE;
         file = NO_FILE;
+    }
+
+    /** Deletes a new file whose first record was not written. */
+    void discard(Path begun) throws IOException {
+        await();
+        rest();
+        Files.deleteIfExists(begun);
     }
 
     /** Waits until no background allocation is in flight. */

@@ -174,12 +174,20 @@ final class SpaceReserve {
      * @return false if the disk is full, or the reserve is released and there is not enough space to restore it
      */
     boolean allocate(Path target, long position, long lengthBytes) throws IOException {
+        return allocate(target, position, lengthBytes, false);
+    }
+
+    /** @param usesMargin whether it may use the margin of a source that cannot reserve blocks */
+    boolean allocate(Path target, long position, long lengthBytes, boolean usesMargin) throws IOException {
         if (state == State.OUT) {
             restore();
         }
         blocks.readLock().lock();
         try {
-            return state != State.OUT && source.allocate(target, position, lengthBytes);
+            return state != State.OUT
+                    && (usesMargin
+                            ? source.allocateToReclaim(target, position, lengthBytes)
+                            : source.allocate(target, position, lengthBytes));
         } finally {
             blocks.readLock().unlock();
         }

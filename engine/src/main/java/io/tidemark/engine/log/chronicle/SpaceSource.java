@@ -18,6 +18,11 @@ interface SpaceSource {
         return allocate(file, position, lengthBytes);
     }
 
+    /** Whether an allocation must be no larger than the next record needs. */
+    default boolean isScarce() {
+        return false;
+    }
+
     /** The most that a log should allocate before it needs it. */
     default long aheadLimitBytes() {
         return Long.MAX_VALUE;

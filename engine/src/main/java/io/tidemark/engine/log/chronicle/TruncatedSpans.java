@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
+import io.tidemark.engine.log.internal.MappedReads;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ record TruncatedSpans(List<SegmentSpan> kept, List<Segment> gone, long endOffset
                 break;
             }
             if (last.baseOffset() < offset) {
-                Above above = above(last, offset);
+                Above above = MappedReads.get(() -> above(last, offset));
                 endOffset = above.firstBaseOffset();
                 if (endOffset > last.baseOffset()) {
                     kept.add(new SegmentSpan(last.segment(), endOffset, last.deadBytes() + above.bytes()));

@@ -32,19 +32,39 @@ final class Volume {
         RECORDS(8),
         /** The directory and first files of a new log. */
         NEW_LOG(7),
-        /**
-         * Records from a leader. Brokers that fill together must still be able to commit what their leaders accepted.
+        /** A leader's marker of a transaction without records in the partition. The leader skips one that is refused. */
+        EMPTY_MARKER(6),
+
+        /** Records from a leader. Brokers that fill together must still be able to commit what their leaders accepted.
          */
         REPLICATION(5),
-        /** Consumer group state, truncation and compaction, which readers and failovers depend on. */
+        /** The state of groups and transactions. Below it, coordinators take only the requests that finish something. */
         UPKEEP(4),
+
+        /** Group state from a leader, which may have more space and take all requests. */
+        GROUP_REPLICATION(3),
+
+        /** Compaction and truncation, which can undo what the purposes above have filled. */
+        CLEANUP(2),
+
+        /** Transaction state from a leader, and this broker's group state. It fits in what a voter's reserve keeps free. */
+        COORDINATION(2, 6 << 20),
+
+        /** Markers that close a transaction, and this broker's transaction state. The open transactions limit both. */
+        TRANSACTION_END(1, 2 << 20),
         /** The small segment that allows the segments before it to be deleted. */
         RECLAIM(0);
 
         private final int eighths;
+        private final long leftMaxBytes;
 
         Purpose(int eighths) {
+            this(eighths, Long.MAX_VALUE);
+        }
+
+        Purpose(int eighths, long leftMaxBytes) {
             this.eighths = eighths;
+            this.leftMaxBytes = leftMaxBytes;
         }
     }
 
@@ -116,7 +136,12 @@ final class Volume {
     }
 
     private long spareBytes(Purpose purpose) {
-        return usableBytes() - headroomBytes() / 8 * purpose.eighths;
+        return usableBytes() - Math.min(headroomBytes() / 8 * purpose.eighths, purpose.leftMaxBytes);
+    }
+
+    /** Whether the purpose gets no more space. */
+    boolean isFullFor(Purpose purpose) {
+        return spareBytes(purpose) <= 0;
     }
 
     /** Claims space that is about to be written. If this returns true, call {@link #release} after the write. */

@@ -15,8 +15,10 @@ import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.tls.NodeTls;
 import io.tidemark.tls.PendingHandshakes;
 import io.tidemark.wire.ConnectionKind;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,9 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
     /** Without TLS, a peer that sends nothing for this long counts as a client. */
     private static final long FIRST_FRAME_MS = 5_000;
 
+    /** The same while the port has stopped accepting, so that silent connections delay the other nodes only briefly. */
+    private static final long CROWDED_FIRST_FRAME_MS = 100;
+
     private final NodeMemory memory;
     private final int maxMessageBytes;
     private final ConnectionLimits limits;
@@ -51,7 +56,8 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
     private final @Nullable NodeTls nodeTls;
     private final ClientListeners named;
     private @Nullable PendingHandshakes pending;
-    private int arriving;
+    private final Set<Arrival> arriving = new LinkedHashSet<>();
+    private boolean isHurrying;
 
     /** For one listening channel. */
     public ConnectionGate(
@@ -87,8 +93,9 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
         }
         if (pending == null) {
             int ports = port == null ? 1 : named.all().size();
-            pending = new PendingHandshakes(
-                    Math.max(1, memory.limits().connections() / CONNECTIONS_PER_HANDSHAKE / ports));
+            int byMemory = memory.limits().connections() / CONNECTIONS_PER_HANDSHAKE / ports;
+            // Below the limit of arrivals, or unfinished handshakes could stop the port from accepting.
+            pending = new PendingHandshakes(Math.max(1, Math.min(byMemory, arrivalLimit() - 1)));
         }
         return new TlsTermination(tls, pending, observer);
     }
@@ -111,13 +118,27 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
         if (tls != null) {
             connection.pipeline().addLast(tls);
         }
-        connection.pipeline().addLast(new Arrival(listener, tls));
+        connection.pipeline().addLast(new Arrival(listener, connection, tls));
         listener.channel().eventLoop().register(connection);
     }
 
-    private void countArriving(ChannelHandlerContext listener, int change) {
-        arriving += change;
-        listener.channel().config().setAutoRead(arriving < memory.limits().connections());
+    private int arrivalLimit() {
+        return limits.arrivalLimit(1 + named.all().size());
+    }
+
+    private void acceptIfRoom(ChannelHandlerContext listener) {
+        boolean hasRoom = arriving.size() < arrivalLimit();
+        listener.channel().config().setAutoRead(hasRoom);
+        if (!hasRoom && !isHurrying) {
+            isHurrying = true;
+            List<Arrival> waiting = List.copyOf(arriving);
+            Runnable hurry = () -> {
+                waiting.forEach(Arrival::hurry);
+                isHurrying = false;
+                acceptIfRoom(listener);
+            };
+            listener.executor().schedule(hurry, CROWDED_FIRST_FRAME_MS, TimeUnit.MILLISECONDS);
+        }
     }
 
     /** Null until the first frame is complete. */
@@ -144,13 +165,15 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
     /** Collects a connection's first bytes, and replays them once gRPC has registered it with its final thread. */
     private final class Arrival extends ChannelInboundHandlerAdapter {
         private final ChannelHandlerContext listener;
+        private final Channel accepted;
         private final @Nullable TlsTermination tls;
         private final ByteBuf first = Unpooled.buffer();
         private @Nullable Future<?> timeout;
         private @Nullable KafkaRoute kafka;
         private boolean decided;
 
-        Arrival(ChannelHandlerContext listener, @Nullable TlsTermination tls) {
+        Arrival(ChannelHandlerContext listener, Channel accepted, @Nullable TlsTermination tls) {
+            this.accepted = accepted;
             this.tls = tls;
             this.listener = listener;
         }
@@ -159,7 +182,8 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
         public void channelRegistered(ChannelHandlerContext ctx) {
             Channel connection = ctx.channel();
             if (!decided) {
-                countArriving(listener, 1);
+                arriving.add(this);
+                acceptIfRoom(listener);
                 timeout = ctx.executor().schedule(() -> onSilence(connection), FIRST_FRAME_MS, TimeUnit.MILLISECONDS);
                 return;
             }
@@ -187,6 +211,12 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
             ConnectionKind kind = kafka == null ? announcedKind(first) : ConnectionKind.CLIENT;
             if (kind != null) {
                 handOver(ctx.channel(), kind);
+            }
+        }
+
+        void hurry() {
+            if (!decided) {
+                onSilence(accepted);
             }
         }
 
@@ -233,7 +263,8 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
             if (timeout != null) {
                 timeout.cancel(false);
             }
-            countArriving(listener, -1);
+            arriving.remove(this);
+            acceptIfRoom(listener);
             return true;
         }
 

@@ -2,6 +2,7 @@
 package io.tidemark.engine.transport.connection;
 
 import io.netty.channel.Channel;
+import io.tidemark.disk.internal.Descriptors;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.wire.ConnectionKind;
@@ -26,6 +27,7 @@ public final class ConnectionLimits {
 
     private final boolean encrypted;
     private final MemoryLimits memory;
+    private final Descriptors descriptors;
     private final Map<ConnectionKind, Integer> open = new EnumMap<>(ConnectionKind.class);
     private final ClientBlackout blackout = new ClientBlackout();
     private final Map<InetAddress, Integer> byAddress = new HashMap<>();
@@ -35,8 +37,14 @@ public final class ConnectionLimits {
     private BooleanSupplier evict = () -> false;
     private long refused;
 
-    /** With the limits that follow from the node's memory. TLS buffers as much again per connection, which halves the clients. */
+    /** With the limits that follow from the node's memory and file descriptors. TLS buffers as much again per connection, which
+     * halves the clients that fit the memory. */
     public ConnectionLimits(MemoryLimits memory, boolean encrypted) {
+        this(memory, Descriptors.ofProcess(), encrypted);
+    }
+
+    ConnectionLimits(MemoryLimits memory, Descriptors descriptors, boolean encrypted) {
+        this.descriptors = descriptors;
         this.encrypted = encrypted;
         this.memory = memory;
     }
@@ -60,12 +68,17 @@ public final class ConnectionLimits {
     }
 
     private int clientLimit() {
-        return memory.connections() / (encrypted ? 2 : 1);
+        return Math.min(memory.connections() / (encrypted ? 2 : 1), descriptors.clients());
+    }
+
+    /** How many connections each of so many ports may hold before it knows their kind. */
+    int arrivalLimit(int ports) {
+        return Math.min(memory.connections(), Math.max(2, descriptors.arrivals() / ports));
     }
 
     /** Counts the connection until it closes. Returns false if its kind or its address is at the limit. */
     public synchronized boolean admit(Channel connection, ConnectionKind kind) {
-        int limit = memory.connections() / CLIENTS_PER_NODE_CONNECTION;
+        int limit = Math.min(memory.connections() / CLIENTS_PER_NODE_CONNECTION, descriptors.others());
         InetAddress address = null;
         if (kind == ConnectionKind.CLIENT) {
             limit = clientLimit() + (shares == null ? 0 : 1 + clientLimit() / CLIENTS_PER_PENDING_LOGIN);
@@ -77,8 +90,8 @@ public final class ConnectionLimits {
         if (open.getOrDefault(kind, 0) >= limit && !(kind == ConnectionKind.CLIENT && evict.getAsBoolean())) {
             if (Long.bitCount(++refused) == 1) {
                 LOG.warn(
-                        "Refused a connection from {} ({} so far): this node's memory allows {} {} connections;"
-                                + " raise -Xmx and -XX:MaxDirectMemorySize for more",
+                        "Refused a connection from {} ({} so far): this node's memory and file descriptors allow {} {}"
+                                + " connections; raise -Xmx, -XX:MaxDirectMemorySize and ulimit -n for more",
                         connection.remoteAddress(),
                         refused,
                         limit,

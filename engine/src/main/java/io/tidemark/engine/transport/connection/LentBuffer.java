@@ -11,8 +11,9 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
-import io.tidemark.engine.log.Platform;
+import io.tidemark.engine.log.internal.MappedReads;
 import io.tidemark.engine.request.LentResponse;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -55,7 +56,8 @@ public final class LentBuffer {
             if (inPlace && pipeline.get(CheckedCopies.class) == null) {
                 pipeline.addFirst(new CheckedCopies());
             }
-            joined.fill(pieces, inPlace);
+            // After a failed copy, a pooled buffer still has the bytes of its last use.
+            MappedReads.runUnchecked(() -> joined.fill(pieces, inPlace));
             complete = true;
             return joined;
         } finally {
@@ -78,10 +80,10 @@ public final class LentBuffer {
             }
             ByteBuf copy = null;
             try {
-                copy = ctx.alloc().directBuffer(pieces.readableBytes());
-                copy.writeBytes(pieces, pieces.readerIndex(), pieces.readableBytes());
-                Platform.throwPendingFault();
-            } catch (InternalError | OutOfMemoryError failure) {
+                ByteBuf target = ctx.alloc().directBuffer(pieces.readableBytes());
+                copy = target;
+                MappedReads.run(() -> target.writeBytes(pieces, pieces.readerIndex(), pieces.readableBytes()));
+            } catch (IOException | OutOfMemoryError failure) {
                 // The peer would take the bytes of the next write for the missing ones.
                 LOG.warn(
                         "Closing the connection of {}: failed to copy a response",
@@ -128,8 +130,7 @@ public final class LentBuffer {
                     addComponent(true, Unpooled.wrappedBuffer(pieces.get(next++)));
                 }
             }
-            // After a failed copy, a pooled buffer still has the bytes of its last use.
-            Platform.throwPendingFault();
+
             ownComponents = numComponents();
             checks = channel.eventLoop()
                     .scheduleWithFixedDelay(this::check, ORPHAN_CHECK_MS, ORPHAN_CHECK_MS, TimeUnit.MILLISECONDS);

@@ -12,6 +12,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.tidemark.disk.internal.Descriptors;
 import io.tidemark.engine.transport.pending.PendingConnections;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -74,11 +75,14 @@ public final class PageServer implements AutoCloseable {
     private final ExecutorService probeThreads = pool("tidemark-http-probe");
     private final ExecutorService openThreads = pool("tidemark-http-open");
     private final ExecutorService loginThreads = pool("tidemark-http");
-    private final PendingConnections waiting = new PendingConnections(WAITING_MAX, () -> {});
+    private final int connectionsMax = Descriptors.ofProcess().others();
+    private final PendingConnections waiting =
+            new PendingConnections(Math.min(WAITING_MAX, connectionsMax / 2), () -> {});
     private final Map<String, SharedProbe> probes = new HashMap<>();
     private final NavigableMap<String, Supplier<Page>> pages;
     private final boolean byPrefix;
     private @Nullable InetSocketAddress address;
+    private int connections;
 
     private PageServer(Map<String, Supplier<Page>> pages, boolean byPrefix) {
         this.pages = new TreeMap<>(pages);
@@ -109,7 +113,9 @@ public final class PageServer implements AutoCloseable {
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        waiting.add(channel);
+                        if (!admit(channel)) {
+                            return;
+                        }
                         channel.pipeline()
                                 .addLast(entrance.open(channel, access -> new HttpConnection(PageServer.this, access)));
                     }
@@ -124,6 +130,19 @@ public final class PageServer implements AutoCloseable {
         }
         address = (InetSocketAddress) bound.channel().localAddress();
         return this;
+    }
+
+    // A failed close leaves nothing to be done.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private boolean admit(Channel channel) {
+        if (connections >= connectionsMax && !waiting.evict()) {
+            channel.close();
+            return false;
+        }
+        connections++;
+        channel.closeFuture().addListener(closed -> connections--);
+        waiting.add(channel);
+        return true;
     }
 
     /** Where it listens. */

@@ -90,7 +90,7 @@ class HeadroomTest {
         PartitionLog offsets = create(OffsetsTopic.NAME);
         append(offsets, 1);
 
-        freeBytes = 15 * MIB;
+        freeBytes = 4 * MIB;
         assertThatThrownBy(() -> append(offsets, 10)).isInstanceOf(DiskFullException.class);
 
         freeBytes = 40 * MIB;
@@ -152,12 +152,12 @@ class HeadroomTest {
     }
 
     @Test
-    void compactionStopsAtHalfOfTheHeadroomAndLeavesTheLogAsItWas() throws IOException {
+    void compactionStopsAtAQuarterOfTheHeadroomAndLeavesTheLogAsItWas() throws IOException {
         append(log, 40);
         long sizeBytes = log.sizeBytes();
         CompactionPolicy policy = new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE);
 
-        freeBytes = 16 * MIB;
+        freeBytes = 8 * MIB;
         assertThatThrownBy(() -> log.compact(policy, 1, log.logEndOffset())).isInstanceOf(DiskFullException.class);
         assertThat(log.sizeBytes()).isEqualTo(sizeBytes);
 

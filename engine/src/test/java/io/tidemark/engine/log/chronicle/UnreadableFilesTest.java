@@ -28,9 +28,7 @@ class UnreadableFilesTest {
             file.truncate(0);
         }
 
-        // In compiled code the fault is raised late, and reaches the caller as an InternalError.
-        assertThatThrownBy(() -> files.log().read(0, 1 << 20, 100))
-                .isInstanceOfAny(IOException.class, InternalError.class);
+        assertThatThrownBy(() -> files.log().read(0, 1 << 20, 100)).isInstanceOf(IOException.class);
         try (LogSlice elsewhere = files.log().read(60, 1 << 20, 100)) {
             assertThat(elsewhere.copy()).hasSize(elsewhere.sizeBytes());
         }
@@ -49,8 +47,7 @@ class UnreadableFilesTest {
         long insideTheLast = files.records(0).get(3) + 100_000;
         files.cut(files.files().segment(0), insideTheLast);
 
-        assertThatThrownBy(() -> files.log().readVerified(3, 1 << 20, 4))
-                .isInstanceOfAny(IOException.class, InternalError.class);
+        assertThatThrownBy(() -> files.log().readVerified(3, 1 << 20, 4)).isInstanceOf(IOException.class);
         files.abandon();
     }
 
