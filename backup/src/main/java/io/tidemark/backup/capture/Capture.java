@@ -178,7 +178,9 @@ public final class Capture {
                 listed.inheritedConfigs(),
                 listed.readOnly(),
                 listed.mirror(),
-                listed.truncatedMs());
+                listed.truncatedMs(),
+                listed.groupsHidden(),
+                listed.topicsHidden());
     }
 
     private void track(TopicHistory topic, long seenMs) {

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param readOnly true or null, so that the format omits it for a writable topic
  * @param mirror true for a topic that a link is copying, and otherwise null
  * @param truncatedMs when an incremental failback last truncated the topic, or null
+ * @param groupsHidden true if ACLs kept the group offsets from the backup, and otherwise null
+ * @param topicsHidden true if ACLs may have kept other topics from the backup, and otherwise null
  */
 public record TopicSettings(
         String name,
@@ -25,7 +27,9 @@ public record TopicSettings(
         Map<String, String> inheritedConfigs,
         @Nullable Boolean readOnly,
         @Nullable Boolean mirror,
-        @Nullable Long truncatedMs) {
+        @Nullable Long truncatedMs,
+        @Nullable Boolean groupsHidden,
+        @Nullable Boolean topicsHidden) {
     /** The internal topic of committed group offsets, which every backup includes. */
     public static final String GROUP_OFFSETS = ReservedNames.OFFSETS_TOPIC;
 
@@ -34,6 +38,31 @@ public record TopicSettings(
         inheritedConfigs = Collections.unmodifiableSortedMap(new TreeMap<>(inheritedConfigs));
         readOnly = Boolean.TRUE.equals(readOnly) ? Boolean.TRUE : null;
         mirror = Boolean.TRUE.equals(mirror) ? Boolean.TRUE : null;
+        groupsHidden = Boolean.TRUE.equals(groupsHidden) ? Boolean.TRUE : null;
+        topicsHidden = Boolean.TRUE.equals(topicsHidden) ? Boolean.TRUE : null;
+    }
+
+    /** A topic as a backup sees it from which ACLs hide nothing. */
+    public TopicSettings(
+            String name,
+            int partitionCount,
+            int replicationFactor,
+            Map<String, String> configs,
+            Map<String, String> inheritedConfigs,
+            @Nullable Boolean readOnly,
+            @Nullable Boolean mirror,
+            @Nullable Long truncatedMs) {
+        this(
+                name,
+                partitionCount,
+                replicationFactor,
+                configs,
+                inheritedConfigs,
+                readOnly,
+                mirror,
+                truncatedMs,
+                null,
+                null);
     }
 
     /** A topic that no failback has truncated. */

@@ -8,7 +8,6 @@ import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.repository.AclHistory;
-import io.tidemark.backup.restore.plan.TopicNames;
 import io.tidemark.backup.source.BackupSource;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
@@ -39,6 +38,7 @@ final class BackupLoop implements AutoCloseable {
     private final Capture capture;
     private final ReadQueue queue;
     private final AclHistory acls;
+    private final HiddenTopics hidden;
     private final ClusterReport report;
     private long progressedMs = MonotonicClock.nowMs();
     private @Nullable String listingProblem;
@@ -59,11 +59,13 @@ final class BackupLoop implements AutoCloseable {
         this.recorder = recorder;
         this.capture = new Capture(recorder.writer().state(), options::selects, recorder);
         this.acls = recorder.writer().acls();
+        this.hidden = new HiddenTopics(source, options);
         this.queue = new ReadQueue(source, new ReadThrottle(options.bytesPerSecond, progressedMs));
     }
 
     void onGroupsHidden() {
         capture.onGroupsHidden();
+        hidden.onGroupsHidden();
     }
 
     void runOnce() {
@@ -161,7 +163,7 @@ final class BackupLoop implements AutoCloseable {
             long afterMs = source.nowMs();
             requireVisible(topics.keySet());
             requireSameHistory(topics.keySet());
-            reportPossiblyRenamed(topics);
+            topics = hidden.onListing(capture.catalog(), topics);
             source.acls().ifPresent(current -> acls.save(beforeMs, current));
             capture.onListing(topics, new Window(Math.min(beforeMs, afterMs), afterMs));
             listingProblem = null;
@@ -184,33 +186,6 @@ final class BackupLoop implements AutoCloseable {
                         "no longer authorized to see " + topic.name()
                                 + "; grant Read on it, or leave it out of the topic filter",
                         Outcome.NOT_WRITTEN);
-            }
-        }
-    }
-
-    /**
-     * The cluster does not reveal the topics that a user may not see, so a rename to such a name looks like a deletion. A
-     * restore with --replace renames the old topic in this way, and gives its name to another.
-     */
-    private void reportPossiblyRenamed(Map<UUID, TopicSettings> listed) {
-        for (TopicHistory topic : capture.catalog().topics()) {
-            if (!topic.isActive() || listed.containsKey(topic.id()) || !options.selects(topic.name())) {
-                continue;
-            }
-            String replaced = TopicNames.replaced(topic.name(), topic.id());
-            boolean hidesReplaced = source.isHidden(replaced);
-            // Only a user who sees every name can tell, and the id stands for an arbitrary one.
-            if (!hidesReplaced && !source.isHidden(topic.id().toString())) {
-                continue;
-            }
-            String message = "Topic " + topic.name() + " now counts as deleted, but it may have been renamed to a name"
-                    + " that this user cannot see, and its latest records may not be backed up. Grant Read on its new"
-                    + " name; after a restore with --replace, that is " + replaced;
-            if (hidesReplaced
-                    && listed.values().stream().anyMatch(other -> other.name().equals(topic.name()))) {
-                options.listener.onOmission(message);
-            } else {
-                options.listener.onWarning(message);
             }
         }
     }

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -110,6 +111,14 @@ public interface BackupSource extends AutoCloseable {
     /** Whether ACLs keep a name out of {@link #topics}, so that the topic may exist although it is not listed. */
     default boolean isHidden(String topic) {
         return false;
+    }
+
+    /**
+     * The ids of the topics that still exist and for which a backup was reported, including those that ACLs hide; nothing
+     * if the source cannot tell.
+     */
+    default Optional<Set<UUID>> backedUpTopics() {
+        return Optional.empty();
     }
 
     /** All ACLs, in a stable order; nothing if the source does not support them. */

@@ -22,6 +22,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.PartitionTruncation;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicListing;
 import io.tidemark.v1.TopicState;
 import io.tidemark.wire.ReservedNames;
 import java.nio.charset.StandardCharsets;
@@ -178,6 +179,17 @@ public final class ClusterSource implements BackupSource {
     @Override
     public boolean isHidden(String topic) {
         return !admin.security().mayDescribeTopic(topic);
+    }
+
+    /** The cluster keeps the reports about a topic until it is purged, and returns them whatever the topic's ACLs. */
+    @Override
+    public Optional<Set<UUID>> backedUpTopics() {
+        // In this order, a topic that is purged between the two requests does not seem to exist.
+        List<TopicListing> deleted = admin.listDeletedTopics();
+        Set<UUID> ids = new HashSet<>();
+        admin.describeBackups().getStatusesList().forEach(status -> ids.add(TopicIds.of(status.getTopicId())));
+        deleted.forEach(topic -> ids.remove(TopicIds.of(topic.getTopicId())));
+        return Optional.of(ids);
     }
 
     @Override

@@ -36,15 +36,81 @@ class HiddenTopicsTest implements BackupListener {
     }
 
     @Test
-    void aReplacedTopicThatTheUserCannotSeeIsReportedAsAnOmissionOnce() {
+    void aReplacedTopicThatTheUserCannotSeeIsAnOmissionOfEveryRunUntilAccessIsGranted() {
         source.hides = name -> name.startsWith("orders.");
         backUp();
         replaceOrders();
 
+        for (int run = 0; run < 3; run++) {
+            backUp();
+            assertThat(omissions).singleElement().asString().contains("counts as deleted", "orders.replaced-");
+            omissions.clear();
+        }
+        source.hides = name -> false;
+        backUp();
+
+        assertThat(omissions).isEmpty();
+        assertThat(source.repository().catalog().topic(orders.id).orElseThrow().isActive())
+                .isTrue();
+    }
+
+    @Test
+    void aTopicThatWasDeletedAndCreatedAgainIsNoOmission() {
+        source.revealsIds = true;
+        source.hides = name -> name.startsWith("orders.");
+        backUp();
+        orders.delete();
+        source.create("orders", 1);
+
         backUp();
         backUp();
 
-        assertThat(omissions).singleElement().asString().contains("counts as deleted", "orders.replaced-");
+        assertThat(omissions).isEmpty();
+    }
+
+    @Test
+    void aTopicThatWasRestoredAfterTheBackupSawItsDeletionIsNoOmission() {
+        source.hides = name -> name.startsWith("orders.");
+        backUp();
+        source.create("payments", 1);
+        orders.delete();
+        backUp();
+        source.create("orders", 1);
+
+        backUp();
+        backUp();
+
+        assertThat(omissions).isEmpty();
+    }
+
+    @Test
+    void aTopicThatStillExistsOutOfSightIsAnOmissionUntilItIsDeleted() {
+        source.revealsIds = true;
+        source.hides = name -> name.equals("archive") || name.length() > 30;
+        source.create("payments", 1);
+        backUp();
+        orders.name = "archive";
+        backUp();
+        backUp();
+        assertThat(omissions).hasSize(2).allMatch(line -> line.contains("orders"));
+
+        orders.delete();
+        backUp();
+
+        assertThat(omissions).hasSize(2);
+    }
+
+    @Test
+    void aUserWhoSeesNoTopicGetsAnOmissionAndAnEmptyClusterDoesNot() {
+        orders.delete();
+        backUp();
+        assertThat(omissions).isEmpty();
+
+        source.create("payments", 1);
+        source.hides = name -> !name.startsWith("__");
+        backUp();
+
+        assertThat(omissions).singleElement().asString().contains("sees no topic");
     }
 
     @Test

@@ -24,7 +24,9 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -38,6 +40,7 @@ final class SourceModel implements BackupSource {
     private final Map<UUID, Topic> topics = new LinkedHashMap<>();
     private final Random random;
     boolean hidesGroups;
+    boolean revealsIds;
     Predicate<String> hides = name -> false;
     private long clockMs = 1_800_000_000_000L;
 
@@ -75,6 +78,7 @@ final class SourceModel implements BackupSource {
         final Map<String, Long> offsets = new TreeMap<>();
         String name = "";
         int failingReads;
+        boolean isMirror;
 
         @Nullable
         Long truncatedMs;
@@ -213,6 +217,11 @@ final class SourceModel implements BackupSource {
     }
 
     @Override
+    public Optional<Set<UUID>> backedUpTopics() {
+        return revealsIds ? Optional.of(topics.keySet()) : Optional.empty();
+    }
+
+    @Override
     public String clusterId() {
         return "source";
     }
@@ -234,7 +243,7 @@ final class SourceModel implements BackupSource {
                         topic.configs,
                         topic.inherited,
                         null,
-                        null,
+                        topic.isMirror,
                         topic.truncatedMs)));
         settings.values().removeIf(topic -> isHidden(topic.name()));
         return settings;
