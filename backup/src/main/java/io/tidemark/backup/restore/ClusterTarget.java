@@ -25,6 +25,7 @@ import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.ConfigSource;
 import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.DescribeReplicasResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TopicAlteration;
@@ -91,6 +92,11 @@ final class ClusterTarget implements RestoreTarget {
         } catch (TidemarkException brokerIsDown) {
             return OptionalLong.empty();
         }
+    }
+
+    @Override
+    public DescribeBackupsResponse recorded() {
+        return admin.describeBackups();
     }
 
     @Override

@@ -59,6 +59,7 @@ public final class Restore {
     private final RestoreTarget target;
     private final RestoreOptions options;
     private final RestorePlan plan;
+    private final List<String> nextSteps;
     private final Map<UUID, ByteString> targetIds = new HashMap<>();
     private boolean started;
 
@@ -67,7 +68,15 @@ public final class Restore {
         RepositoryContents contents = new RepositoryContents(repository);
         this.target = target;
         this.options = options;
-        this.plan = RestorePlanner.plan(contents, target.describe(!options.has(Flag.SKIP_GROUPS)), options);
+        RestorePlan planned = RestorePlanner.plan(contents, target.describe(!options.has(Flag.SKIP_GROUPS)), options);
+        this.nextSteps = planned.problems().isEmpty() ? Standbys.steps(planned.pending(), target) : List.of();
+        this.plan = new RestorePlan(
+                planned.timeMs(),
+                planned.topics(),
+                planned.groups(),
+                planned.problems(),
+                Stream.concat(planned.warnings().stream(), nextSteps.stream()).toList(),
+                planned.omissions());
         this.backup = contents.lastSelected();
     }
 
@@ -79,6 +88,11 @@ public final class Restore {
     /** What {@link #run()} will do, or the problems for which it will refuse. */
     public RestorePlan plan() {
         return plan;
+    }
+
+    /** The plan's warnings about what has to be done on other clusters after the restore. */
+    public List<String> nextSteps() {
+        return nextSteps;
     }
 
     /** Carries out the plan. It can be called once. */

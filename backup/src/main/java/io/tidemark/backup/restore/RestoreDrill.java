@@ -11,6 +11,7 @@ import io.tidemark.backup.restore.plan.TopicPlan;
 import io.tidemark.backup.source.TopicIds;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.text.Times;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.RestoreDrillResult;
 import io.tidemark.v1.TopicDescription;
@@ -27,6 +28,9 @@ public final class RestoreDrill {
     /** The prefix of scratch topics and groups. */
     public static final String PREFIX = "restore-drill.";
 
+    /** A point that is further ahead of the target's clock shows that one of the clocks is wrong. */
+    private static final long CLOCK_SKEW_MS = 60_000;
+
     private final Repository repository;
     private final RestoreTarget target;
     private final boolean recordsResult;
@@ -37,7 +41,7 @@ public final class RestoreDrill {
      * A passed drill.
      *
      * @param recoveryTimeMs from the start of planning until records and group offsets were verified
-     * @param recoveryPointAgeMs how old the restored point was at the start, by this machine's clock
+     * @param recoveryPointAgeMs how old the restored point was at the start, by the target's clock if it reports one
      */
     public record Report(RestoreResult result, long recoveryTimeMs, long recoveryPointAgeMs) {}
 
@@ -55,7 +59,8 @@ public final class RestoreDrill {
 
     /** Runs the drill. It fails as {@link Restore} does, and cleans up in either case. One that leaves something out does not pass. */
     public Report run(RestoreOptions options, RestoreProgress progress) {
-        long startedAtMs = System.currentTimeMillis();
+        long clusterMs = target.recorded().getWallTimeMs();
+        long startedAtMs = clusterMs > 0 ? clusterMs : System.currentTimeMillis();
         warnings.clear();
         omissions.clear();
         deleteScratchTopics();
@@ -71,7 +76,8 @@ public final class RestoreDrill {
             RestorePlan plan = restore.plan();
             warnings.addAll(plan.warnings());
             if (repository.catalog().topics().stream()
-                    .noneMatch(topic -> topic.name().equals(TopicSettings.GROUP_OFFSETS))) {
+                    .noneMatch(topic -> topic.name().equals(TopicSettings.GROUP_OFFSETS)
+                            || topic.latest().settings().groupsHidden() != null)) {
                 warnings.add(
                         "The repository has no group offsets, so the drill restores none. If the cluster has consumer"
                                 + " groups, the backup needs Read on the topic " + TopicSettings.GROUP_OFFSETS + ".");
@@ -80,9 +86,13 @@ public final class RestoreDrill {
                 topics = plan.pending().stream().map(TopicPlan::sourceId).toList();
             }
             omissions.addAll(plan.omissions());
+            if (clusterMs > 0 && plan.timeMs() - clusterMs > CLOCK_SKEW_MS) {
+                omit("The recovery point " + Times.format(plan.timeMs()) + " is in the future by this cluster's clock,"
+                        + " so its age is unknown. Correct the clocks of this cluster and of the backed-up one.");
+            }
             groups = plan.groups().keySet();
             RestoreResult result = restore.stage(progress);
-            outcome.setPassed(plan.omissions().isEmpty()).setRecoveryTimeMs(MonotonicClock.nowMs() - startMs);
+            outcome.setPassed(omissions.isEmpty()).setRecoveryTimeMs(MonotonicClock.nowMs() - startMs);
             return new Report(result, outcome.getRecoveryTimeMs(), Math.max(0, startedAtMs - plan.timeMs()));
         } finally {
             finish(topics, groups, outcome.build());
@@ -130,9 +140,12 @@ public final class RestoreDrill {
         try {
             action.run();
         } catch (TidemarkException e) {
-            String text = "Failed to " + what + ": " + e.getMessage();
-            warnings.add(text);
-            omissions.add(text);
+            omit("Failed to " + what + ": " + e.getMessage());
         }
+    }
+
+    private void omit(String text) {
+        warnings.add(text);
+        omissions.add(text);
     }
 }

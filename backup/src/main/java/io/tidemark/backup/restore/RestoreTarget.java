@@ -10,6 +10,7 @@ import io.tidemark.client.transfer.ImportChunk;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicStatus;
 import java.nio.ByteBuffer;
@@ -33,6 +34,11 @@ public interface RestoreTarget extends AutoCloseable {
 
     /** Describes the cluster. Listing its groups requires every live broker to respond. */
     TargetState describe(boolean withGroups);
+
+    /** The cluster's clock and what backups and mirrors have reported to it; the default value if that is unknown. */
+    default DescribeBackupsResponse recorded() {
+        return DescribeBackupsResponse.getDefaultInstance();
+    }
 
     /** Creates a topic and returns its id. */
     ByteString createTopic(CreateTopicRequest topic, TopicStatus status);

@@ -17,6 +17,7 @@ import io.tidemark.record.ImportedBatches;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
@@ -47,6 +48,7 @@ class TargetModel implements RestoreTarget {
     final Set<String> groups = new TreeSet<>();
     final Map<String, String> defaults = new TreeMap<>();
     final List<BackupStatus> reports = new ArrayList<>();
+    final DescribeBackupsResponse.Builder recorded = DescribeBackupsResponse.newBuilder();
     int brokerCount = 3;
     long usableBytes = Long.MAX_VALUE;
     int imports;
@@ -112,6 +114,11 @@ class TargetModel implements RestoreTarget {
                 defaults,
                 topics.stream().map(topic -> topic.description.build()).toList(),
                 activeGroups);
+    }
+
+    @Override
+    public DescribeBackupsResponse recorded() {
+        return recorded.build();
     }
 
     @Override

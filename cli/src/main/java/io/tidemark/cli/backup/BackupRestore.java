@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
         name = "restore",
         description =
                 "Restore topics at their original offsets, with their groups' offsets, and verify them. Prints only the"
-                        + " plan unless --yes is given. Repeat an interrupted command to resume it. Exits with 3 if it left anything out.",
+                        + " plan unless --yes is given. Repeat an interrupted command to resume it. Exits with 3 if it left anything out, or if transactions may be restored in part.",
         footer = {
             "",
             "Examples:",
@@ -135,7 +135,7 @@ final class BackupRestore implements Callable<Integer> {
             }
             long startMs = MonotonicClock.nowMs();
             RestoreResult result = run(restore);
-            printer.result(result, MonotonicClock.nowMs() - startMs, !releasesHold);
+            printer.result(result, MonotonicClock.nowMs() - startMs, !releasesHold, restore.nextSteps());
             return plan.omissions().isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
     }

@@ -98,7 +98,7 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
         terminal.news("nothing was changed" + (plan.problems().isEmpty() ? ": pass --yes to restore" : ""));
     }
 
-    void result(RestoreResult result, long durationMs, boolean held) {
+    void result(RestoreResult result, long durationMs, boolean held, List<String> nextSteps) {
         if (output.isJson()) {
             terminal.json(report(
                     result.plan(), new Totals(result.records(), result.bytes(), durationMs, held, result.topics())));
@@ -128,6 +128,7 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
                     "Retention and compaction are on hold. Check the retention settings, then run 'tidemark topic release "
                             + (result.topics().size() == 1 ? result.topics().firstKey() : "NAME") + "'.");
         }
+        nextSteps.forEach(terminal::line);
     }
 
     private static Report report(RestorePlan plan, @Nullable Totals totals) {

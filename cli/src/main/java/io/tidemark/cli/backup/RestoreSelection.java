@@ -30,6 +30,16 @@ public final class RestoreSelection {
     @Option(names = "--skip-groups", description = "Do not restore consumer group offsets.")
     private boolean skipsGroups;
 
+    @Option(
+            names = "--allow-partial-transactions",
+            description = "Do not exit with 3 if transactions may be restored in part, as from a filtered backup.")
+    private boolean allowsPartialTransactions;
+
+    @Option(
+            names = "--allow-mirror",
+            description = "Do not exit with 3 for a backup of a mirror, which may lack records that its source had.")
+    private boolean allowsMirror;
+
     /** The defaults, changed by these options. */
     public RestoreOptions toOptions() {
         RestoreOptions options = RestoreOptions.defaults();
@@ -41,6 +51,8 @@ public final class RestoreSelection {
         } catch (IllegalArgumentException e) {
             throw CommandException.usage(String.valueOf(e.getMessage()));
         }
+        options = allowsPartialTransactions ? options.with(RestoreOptions.Flag.ALLOW_PARTIAL_TRANSACTIONS) : options;
+        options = allowsMirror ? options.with(RestoreOptions.Flag.ALLOW_MIRROR) : options;
         return skipsGroups ? options.with(RestoreOptions.Flag.SKIP_GROUPS) : options;
     }
 }

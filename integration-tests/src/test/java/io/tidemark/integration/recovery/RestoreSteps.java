@@ -24,6 +24,9 @@ final class RestoreSteps {
     private static final int RANDOM_POINTS = 3;
     private static final int CRASH_RANGE = 40;
 
+    /** The model knows what a mirror held, so it checks those restores too. */
+    private static final RestoreOptions LATEST = RestoreOptions.defaults().with(RestoreOptions.Flag.ALLOW_MIRROR);
+
     private final World world;
 
     RestoreSteps(World world) {
@@ -35,9 +38,8 @@ final class RestoreSteps {
         archive.open().ifPresent(repository -> {
             Verification verification = Verification.run(archive.store(Fuse.never()), null, (done, total, bytes) -> {});
             assertThat(verification.isIntact()).as("%s", verification).isTrue();
-            List<RestoreOptions> points = new ArrayList<>(List.of(RestoreOptions.defaults()));
-            archive.promises.forEach(
-                    timeMs -> points.add(RestoreOptions.defaults().withTime(timeMs)));
+            List<RestoreOptions> points = new ArrayList<>(List.of(LATEST));
+            archive.promises.forEach(timeMs -> points.add(LATEST.withTime(timeMs)));
             IntStream.range(0, RANDOM_POINTS).forEach(count -> points.add(anyPoint(archive, random)));
             for (RestoreOptions options : points) {
                 MemoryTarget target = new MemoryTarget();
@@ -58,8 +60,7 @@ final class RestoreSteps {
             return DataSteps.SKIPPED;
         }
         String scratch = "r" + random.nextInt(1_000_000) + ".";
-        RestoreOptions options = (random.nextBoolean() ? anyPoint(archive, random) : RestoreOptions.defaults())
-                .withScratchPrefix(scratch);
+        RestoreOptions options = (random.nextBoolean() ? anyPoint(archive, random) : LATEST).withScratchPrefix(scratch);
         Fuse fuse = random.nextBoolean() ? new Fuse(2 + random.nextInt(CRASH_RANGE)) : Fuse.never();
         RestorePlan plan;
         boolean survived;
@@ -107,7 +108,7 @@ final class RestoreSteps {
     }
 
     private RestoreOptions anyPoint(Archive archive, SplittableRandom random) {
-        return RestoreOptions.defaults().withTime(anyTime(archive, random));
+        return LATEST.withTime(anyTime(archive, random));
     }
 
     long anyTime(Archive archive, SplittableRandom random) {

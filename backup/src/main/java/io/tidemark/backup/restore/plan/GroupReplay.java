@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.GroupSnapshot;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.source.TopicIds;
@@ -18,12 +19,15 @@ import io.tidemark.v1.GroupRecordKey;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,13 +43,17 @@ final class GroupReplay {
 
     private final Map<ByteString, TopicPlan> topics = new HashMap<>();
     private final SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = new TreeMap<>();
+    private final Map<ByteString, UUID> unrestored = new HashMap<>();
+    private final Set<UUID> otherInputs = new HashSet<>();
     private final String groupPrefix;
     private long bytes;
     private long lastMirroredMs;
     private long lastTransactionMs;
 
-    GroupReplay(List<TopicPlan> restored, String groupPrefix) {
+    GroupReplay(Catalog catalog, List<TopicPlan> restored, String groupPrefix) {
         restored.forEach(topic -> topics.put(TopicIds.bytes(topic.sourceId()), topic));
+        catalog.topics().forEach(topic -> unrestored.put(TopicIds.bytes(topic.id()), topic.id()));
+        unrestored.keySet().removeAll(topics.keySet());
         this.groupPrefix = groupPrefix;
     }
 
@@ -117,6 +125,10 @@ final class GroupReplay {
                 if (isDue.test(parsed == null ? 0 : parsed.getTransactionCommitMs())) {
                     apply(topic, key, parsed);
                 }
+            } else if (value != null
+                    && unrestored.containsKey(key.getTopicId())
+                    && GroupOffsetValue.parseFrom(value).getTransactionCommitMs() > 0) {
+                otherInputs.add(unrestored.get(key.getTopicId()));
             }
         } catch (InvalidProtocolBufferException e) {
             throw new BackupException(
@@ -125,6 +137,11 @@ final class GroupReplay {
                             + ". Pass --skip-groups to restore only the topics.",
                     e);
         }
+    }
+
+    /** The topics of the backup that are not restored, and in which a transaction has committed an offset. */
+    Set<UUID> otherInputs() {
+        return otherInputs;
     }
 
     /** When a mirror last committed one of the replayed offsets; 0 if none did. */

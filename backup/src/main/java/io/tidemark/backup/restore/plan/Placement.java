@@ -6,10 +6,12 @@ import io.tidemark.backup.restore.plan.Destination.Action;
 import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.backup.source.TopicIds;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicFence;
 import io.tidemark.v1.TopicState;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -68,6 +70,13 @@ final class Placement {
                 .values()
                 .forEach(topic -> findings.warning("Topic " + topic.getName()
                         + " belongs to another unfinished restore. Delete it if that restore was abandoned."));
+        if (options.scratchPrefix().isEmpty()) {
+            target.topics().stream()
+                    .flatMap(topic -> fenceOf(topic).stream())
+                    .findFirst()
+                    .ifPresent(link -> findings.caveat("Link " + link + " has fenced topics of this cluster. If the"
+                            + " applications run at its site, they do not see what is restored here."));
+        }
         if (options.replicationFactor() > target.brokerCount()) {
             findings.problem("The replication factor " + options.replicationFactor()
                     + " exceeds the number of brokers, " + target.brokerCount() + ". Choose a lower one.");
@@ -129,7 +138,13 @@ final class Placement {
                     "Topic " + name
                             + " belongs to an unfinished restore with other contents. Repeat that command to resume it, or delete the topic.");
         } else if (state == TopicState.TOPIC_STATE_MIRROR || state == TopicState.TOPIC_STATE_PROMOTING) {
-            findings.problem("Topic " + name + " is a mirror. Promote it first, or pass " + rename + ".");
+            findings.problem("Topic " + name + " is a mirror. Restore it on the link's source and then run"
+                    + " 'tidemark mirror resync' here, or fail over first, or pass " + rename + ".");
+        } else if (fenceOf(holder).isPresent()) {
+            findings.problem(
+                    "Topic " + name + " is fenced by link " + fenceOf(holder).orElseThrow()
+                            + ", and replacing it would make two sites writable. Restore it on the active site, or pass "
+                            + rename + ".");
         } else if (!options.has(RestoreOptions.Flag.REPLACE)) {
             findings.problem("Topic " + name + " already exists. Pass " + rename
                     + " to restore beside it, or --replace to rename it aside.");
@@ -138,6 +153,14 @@ final class Placement {
             return new Destination.Replaced(id, holder.getStatus().getOwner(), TopicNames.replaced(name, id));
         }
         return null;
+    }
+
+    /** The link that keeps a topic read-only because its writers have moved to another site. */
+    private static Optional<String> fenceOf(TopicDescription topic) {
+        return topic.getStatus().getFencesList().stream()
+                .filter(fence -> fence.getActive() && topic.getStatus().getState() == TopicState.TOPIC_STATE_READ_ONLY)
+                .map(TopicFence::getHolder)
+                .findFirst();
     }
 
     private int replicationFactor(TopicSettings source) {

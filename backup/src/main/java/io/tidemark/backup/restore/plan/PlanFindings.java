@@ -1,22 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.restore.plan;
 
+import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Collects the problems and warnings of a plan. Each list keeps its first entries and counts the rest. */
 final class PlanFindings {
     private static final int LINES_MAX = 50;
 
-    private final boolean allowsGaps;
+    private final RestoreOptions options;
     private final Lines problems = new Lines();
     private final Lines warnings = new Lines();
     private final Lines omissions = new Lines();
-    private final List<String> caveats = new ArrayList<>();
+    private final Set<String> caveats = new LinkedHashSet<>();
+    private final Set<String> doubts = new LinkedHashSet<>();
 
     PlanFindings(RestoreOptions options) {
-        this.allowsGaps = options.has(RestoreOptions.Flag.ALLOW_GAPS);
+        this.options = options;
     }
 
     void problem(String text) {
@@ -32,6 +37,22 @@ final class PlanFindings {
         caveats.add(text);
     }
 
+    /** A caveat that the result may be inexact: an omission, unless the operator has accepted it with the flag. */
+    void doubt(String text, Flag acceptance) {
+        if (options.has(acceptance)) {
+            caveat(text);
+        } else {
+            String option = "--" + acceptance.name().toLowerCase(Locale.ROOT).replace('_', '-');
+            omissionOfWhole(text + " Pass " + option + " to accept that.");
+        }
+    }
+
+    /** A caveat that is also an omission. */
+    void omissionOfWhole(String text) {
+        caveats.add(text);
+        doubts.add(text);
+    }
+
     /** Something that was asked for, and that the restore leaves out or cannot establish. */
     void omission(String text) {
         warnings.add(text);
@@ -40,7 +61,7 @@ final class PlanFindings {
 
     /** Something that the backup lacks: a problem, unless the operator accepts it. */
     void loss(String text, String remedy) {
-        if (allowsGaps) {
+        if (options.has(Flag.ALLOW_GAPS)) {
             omission(text + ".");
         } else {
             problem(text + ". " + remedy + ", or pass --allow-gaps to restore what the backup has.");
@@ -56,7 +77,12 @@ final class PlanFindings {
     }
 
     List<String> omissions() {
-        return omissions.toList();
+        return Stream.concat(omissions.toList().stream(), doubts.stream()).toList();
+    }
+
+    /** Whether there is an omission that is not about the restore as a whole. */
+    boolean omitsParts() {
+        return !omissions.kept.isEmpty();
     }
 
     private static final class Lines {

@@ -34,7 +34,11 @@ public final class RestoreOptions {
         /** Restores no consumer group offsets. */
         SKIP_GROUPS,
         /** Lets retention and compaction start as soon as the restore completes. */
-        RELEASE_HOLD
+        RELEASE_HOLD,
+        /** Accepts that transactions may be restored in part. That is then a warning instead of an omission. */
+        ALLOW_PARTIAL_TRANSACTIONS,
+        /** Accepts a backup of a mirror, which may lack records and group offsets that its source had. */
+        ALLOW_MIRROR
     }
 
     private OptionalLong timeMs = OptionalLong.empty();

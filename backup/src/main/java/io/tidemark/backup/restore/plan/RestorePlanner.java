@@ -83,7 +83,7 @@ public final class RestorePlanner {
         }
         placement.finish(topics);
 
-        GroupReplay replay = new GroupReplay(topics, options.scratchPrefix());
+        GroupReplay replay = new GroupReplay(backup.catalog(), topics, options.scratchPrefix());
         SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = replay.run(
                 selected, snapshot, groupLog.map(log -> rangesOf(log, ranges)).orElse(List.of()));
         checkTransactions(sources, groupLog, replay, timeMs);
@@ -108,8 +108,9 @@ public final class RestorePlanner {
                 groupLog.filter(log -> replay.lastTransactionMs() > 0)
                         .map(Source::timelines)
                         .orElse(List.of()),
+                replay.otherInputs(),
                 timeMs);
-        edges.checkMirroredOffsets(sources, timeMs - replay.lastMirroredMs());
+        edges.checkMirroredOffsets(sources, replay.lastMirroredMs(), timeMs);
     }
 
     /** By another broker's clock, an offset can have committed after it arrived. */

@@ -85,9 +85,10 @@ final class SourceSelection {
             holders.at(atMs).forEach((name, holder) -> {
                 TopicHistory topic = holder.topic();
                 if (isTransactionState(topic)) {
-                    findings.warning(
+                    findings.doubt(
                             "Topic " + name + " is left out, because a cluster creates its own."
-                                    + " Release 0.2.0 has backed it up and does not track commits, so transactions may be restored in part.");
+                                    + " Release 0.2.0 has backed it up and does not track commits, so transactions may be restored in part.",
+                            Flag.ALLOW_PARTIAL_TRANSACTIONS);
                 } else if (options.selects(name)
                         && !isAbandoned(topic, atMs)
                         && !sources.containsKey(name)
@@ -213,12 +214,19 @@ final class SourceSelection {
                     : "A matching topic was named " + name + " at " + Times.format(timeMs) + " and is not selected.";
             if (ids.isEmpty()) {
                 findings.problem(text + " Choose another time.");
-            } else if (options.selects(name) && catalog.mayHaveExisted(topic, timeMs)) {
+            } else if (options.selects(name) && (catalog.mayHaveExisted(topic, timeMs) || isOnlyMatch(name, names))) {
                 findings.omission(text);
             } else {
                 findings.warning(text);
             }
         }
+    }
+
+    /** Whether a pattern selects this name and none of the restored ones. */
+    private boolean isOnlyMatch(String name, Set<String> restored) {
+        return options.filters().stream()
+                .map(Pattern::asMatchPredicate)
+                .anyMatch(matches -> matches.test(name) && restored.stream().noneMatch(matches));
     }
 
     /** After a topic was deleted by mistake and created again, the latest point has only the new one. */

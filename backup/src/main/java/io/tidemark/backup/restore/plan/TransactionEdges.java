@@ -5,77 +5,116 @@ import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
+import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
 import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.text.Times;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Warns where a restore can keep one part of a transaction without another. */
+/** Reports where a restore can keep one part of a transaction without another, or lacks the group offsets. */
 record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings findings) {
     private static final String TORN = "Transactions may be restored in part: ";
 
     /** A running mirror commits each offset again twice in this time. */
     private static final long MIRRORING_MS = 60_000;
 
-    /** Takes the timelines of the group offsets if a transaction has committed one that is restored, and otherwise none. */
-    void check(List<Source> sources, List<Timeline> offsetLogs, long timeMs) {
+    /**
+     * Checks the restored topics.
+     *
+     * @param offsetLogs the timelines of the group offsets if a transaction has committed one that is restored
+     * @param otherInputs the topics that are not restored, and in which transactions have committed group offsets
+     */
+    void check(List<Source> sources, List<Timeline> offsetLogs, Set<UUID> otherInputs, long timeMs) {
         // A mirror of Kafka has no commit times, so this comes first.
-        if (sources.stream().anyMatch(source -> source.settings().mirror() != null)) {
-            findings.caveat("The backed-up cluster was a mirror at that time. Records that its link had not copied, as"
-                    + " during a pause or an outage, are missing, so transactions may be restored in part.");
+        if (any(sources, TopicSettings::mirror)) {
+            findings.doubt(
+                    "The backed-up cluster was a mirror at that time. Records that its link had not copied, as"
+                            + " during a pause or an outage, are missing, so transactions may be restored in part.",
+                    Flag.ALLOW_MIRROR);
         }
         List<Timeline> timelines = Stream.concat(
                         sources.stream().flatMap(source -> source.timelines().stream()), offsetLogs.stream())
                 .filter(Timeline::hasTransactions)
                 .toList();
+        checkBackupsReach(sources, timelines);
         if (timelines.isEmpty()) {
             return;
         }
-        checkOtherTopics(sources, timeMs);
-        if (timelines.stream()
-                .anyMatch(timeline ->
-                        Objects.requireNonNull(timeline.resume().transactions()).filtered())) {
-            findings.caveat(TORN
-                    + "the backup's topic filter or permissions left out topics to which they may also have written.");
-        }
+        checkOtherTopics(sources, otherInputs, timeMs);
         timelines.forEach(timeline -> checkCommitTimes(timeline, timeMs));
         timelines.forEach(timeline -> checkFork(timeline, timeMs));
         if (options.byRecordTime() || !options.endOffsets().isEmpty()) {
-            findings.caveat(TORN + (options.byRecordTime() ? "--by record-time" : "--to-offset")
-                    + " selects single records. Use only --to-time to keep them whole.");
+            reportSelection(
+                    sources,
+                    (options.byRecordTime() ? "--by record-time" : "--to-offset")
+                            + " selects single records, whereas --to-time alone keeps transactions whole.");
         }
-        if (!findings.omissions().isEmpty()) {
+        if (findings.omitsParts()) {
             findings.caveat(TORN + "this restore leaves something out.");
         }
         // Group offsets always arrive after their commit.
         timelines.stream()
                 .filter(timeline -> !offsetLogs.contains(timeline))
-                .filter(timeline ->
-                        timeMs + timeline.latenessMs() > timeline.completeUntilMs() + CommitTimes.CLOCK_ERROR_MS
-                                && timeline.latenessMs() > CommitTimes.CLOCK_ERROR_MS)
-                .findFirst()
-                .ifPresent(
-                        timeline -> findings.caveat(
-                                TORN + "records of " + catalog.nameOf(timeline) + " have arrived up to "
-                                        + timeline.latenessMs()
-                                        + " ms after their commit, as when the brokers' clocks differ. Choose a time that much earlier."));
+                .filter(timeline -> timeline.latenessMs() > CommitTimes.CLOCK_ERROR_MS)
+                .min(Comparator.comparingLong(TransactionEdges::wholeUntilMs))
+                .filter(timeline -> timeMs > wholeUntilMs(timeline))
+                .ifPresent(timeline -> reportTorn("records of " + catalog.nameOf(timeline) + " have arrived up to "
+                        + timeline.latenessMs() + " ms after their commit, as when the brokers' clocks differ, so only"
+                        + " --to-time " + Times.format(wholeUntilMs(timeline)) + " or earlier avoids this risk."));
     }
 
-    /** A mirror keeps the commit times of records, but commits their group offsets later. Its last commit is {@code ageMs} old. */
-    void checkMirroredOffsets(List<Source> sources, long ageMs) {
-        if (ageMs < MIRRORING_MS
-                && sources.stream()
+    /** The last time for which the backup has read every record that may have committed by then. */
+    private static long wholeUntilMs(Timeline timeline) {
+        return timeline.completeUntilMs() + CommitTimes.CLOCK_ERROR_MS - timeline.latenessMs();
+    }
+
+    /** Takes the timelines with transactions. */
+    private void checkBackupsReach(List<Source> sources, List<Timeline> timelines) {
+        boolean filtered = timelines.stream()
+                .anyMatch(timeline ->
+                        Objects.requireNonNull(timeline.resume().transactions()).filtered());
+        if (any(sources, TopicSettings::groupsHidden) && !options.has(Flag.SKIP_GROUPS)) {
+            findings.omissionOfWhole("The repository has no group offsets for that time, because the backup's"
+                    + " permissions did not include Read on " + TopicSettings.GROUP_OFFSETS
+                    + ". Consumers lose their positions"
+                    + (timelines.isEmpty() ? "" : ", and transactions may be restored in part")
+                    + ". Pass --skip-groups to accept that.");
+        } else if (filtered) {
+            reportTorn("the backup's topic filter or permissions left out topics to which they may also have written.");
+        } else if (!timelines.isEmpty() && any(sources, TopicSettings::topicsHidden)) {
+            reportTorn("the backup's permissions did not include Describe on all topics, so they may also have written"
+                    + " to topics that it could not see.");
+        }
+    }
+
+    /** A mirror keeps the commit times of records, but commits their group offsets later. Its last commit was at {@code mirroredMs}. */
+    void checkMirroredOffsets(List<Source> sources, long mirroredMs, long timeMs) {
+        if (timeMs - mirroredMs >= MIRRORING_MS
+                || sources.stream()
                         .flatMap(source -> source.timelines().stream())
-                        .anyMatch(Timeline::hasTransactions)) {
-            findings.caveat(
-                    "Applications can repeat the input of their last transactions: the backed-up cluster was a"
-                            + " mirror, whose group offsets lag behind its records. A backup of its source restores them exactly.");
+                        .noneMatch(Timeline::hasTransactions)) {
+            return;
+        }
+        String text = "Applications can repeat the input of their last transactions: the backed-up cluster was a"
+                + " mirror, whose group offsets lag behind its records. A backup of its source restores them exactly.";
+        // A promotion commits the exact offsets.
+        boolean seenPromoted = sources.stream()
+                .map(source -> catalog.topic(source.id()).orElseThrow().versionAt(timeMs))
+                .allMatch(version ->
+                        version.seenMs() <= timeMs && version.settings().mirror() == null);
+        if (seenPromoted) {
+            findings.caveat(text);
+        } else {
+            findings.doubt(text, Flag.ALLOW_MIRROR);
         }
     }
 
@@ -111,21 +150,52 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
         }
     }
 
-    private void checkOtherTopics(List<Source> sources, long timeMs) {
+    private void checkOtherTopics(List<Source> sources, Set<UUID> otherInputs, long timeMs) {
         Set<UUID> restored = sources.stream().map(Source::id).collect(Collectors.toSet());
         List<String> others = new ArrayList<>();
+        List<String> inputs = new ArrayList<>();
         catalog.topicsAt(timeMs).forEach((name, topic) -> {
+            // No application uses a topic that an earlier restore has replaced.
+            if (name.endsWith(TopicNames.replaced("", topic.id()))) {
+                return;
+            }
             boolean isLeftOut = name.equals(TopicSettings.GROUP_OFFSETS)
-                    ? options.has(RestoreOptions.Flag.SKIP_GROUPS)
+                    ? options.has(Flag.SKIP_GROUPS)
                     : !restored.contains(topic.id());
             if (isLeftOut && catalog.timelines(topic).stream().anyMatch(Timeline::hasTransactions)) {
                 others.add(name);
+            } else if (otherInputs.contains(topic.id())) {
+                inputs.add("the group offsets of " + name);
             }
         });
+        others.addAll(inputs);
         if (!others.isEmpty()) {
-            findings.caveat(TORN + "transactions also write to " + others.get(0)
-                    + (others.size() > 1 ? " and " + (others.size() - 1) + " more topics" : "")
-                    + ", which this restore leaves out.");
+            reportSelection(
+                    sources,
+                    "transactions also write to " + others.get(0)
+                            + (others.size() > 1 ? " and " + (others.size() - 1) + " more topics" : "")
+                            + ", which this restore leaves out.");
         }
+    }
+
+    /** A copy or a drill of a part has all that was asked for, and no application continues from it. */
+    private void reportSelection(List<Source> sources, String reason) {
+        boolean isCopy = !options.scratchPrefix().isEmpty()
+                || (!options.has(Flag.REPLACE)
+                        && sources.stream().allMatch(source -> options.renames()
+                                .containsKey(source.settings().name())));
+        if (isCopy) {
+            findings.caveat(TORN + reason);
+        } else {
+            reportTorn(reason);
+        }
+    }
+
+    private void reportTorn(String reason) {
+        findings.doubt(TORN + reason, Flag.ALLOW_PARTIAL_TRANSACTIONS);
+    }
+
+    private static boolean any(List<Source> sources, Function<TopicSettings, @Nullable Boolean> flag) {
+        return sources.stream().anyMatch(source -> flag.apply(source.settings()) != null);
     }
 }

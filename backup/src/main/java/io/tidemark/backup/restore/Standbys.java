@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore;
+
+import io.tidemark.backup.restore.plan.Destination;
+import io.tidemark.backup.restore.plan.TopicPlan;
+import io.tidemark.backup.source.TopicIds;
+import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.MirrorReceipt;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * What a restore leaves to do on the clusters that mirror its target. A restored topic has a new id, so a link stops its copy
+ * of that name. The target knows of a link only by its receipts, which begin when it copies and end with a deleted topic.
+ */
+final class Standbys {
+    private static final int NAMES_SHOWN = 3;
+
+    private record Link(String clusterId, String name) {}
+
+    private Standbys() {}
+
+    /** One step for each link that is known to copy a replaced topic, and one for the topics that a link may have copied. */
+    static List<String> steps(List<TopicPlan> pending, RestoreTarget target) {
+        List<Destination> inPlace = pending.stream()
+                .filter(topic -> topic.destination().replaced() != null
+                        || topic.destination().name().equals(topic.sourceName()))
+                .map(TopicPlan::destination)
+                .toList();
+        if (inPlace.isEmpty()) {
+            return List.of();
+        }
+        Map<UUID, Link> links = new HashMap<>();
+        for (BackupStatus status : target.recorded().getStatusesList()) {
+            if (status.hasMirror()) {
+                MirrorReceipt receipt = status.getMirror();
+                links.put(TopicIds.of(status.getTopicId()), new Link(receipt.getClusterId(), receipt.getLink()));
+            }
+        }
+        Map<Link, List<String>> mirrored = new LinkedHashMap<>();
+        List<String> unknown = new ArrayList<>();
+        for (Destination topic : inPlace) {
+            Destination.Replaced replaced = topic.replaced();
+            Link link = replaced == null ? null : links.get(replaced.topicId());
+            if (link != null) {
+                mirrored.computeIfAbsent(link, key -> new ArrayList<>()).add(topic.name());
+            } else if (replaced != null || !links.isEmpty()) {
+                unknown.add(topic.name());
+            }
+        }
+        List<String> steps = new ArrayList<>();
+        mirrored.forEach((link, names) -> steps.add("Cluster " + link.clusterId() + " mirrors " + list(names)
+                + remedy(link.name()) + " Do the same on any other standby."));
+        if (!unknown.isEmpty()) {
+            steps.add("If another cluster has a mirror of " + list(unknown) + remedy("NAME"));
+        }
+        return List.copyOf(steps);
+    }
+
+    private static String remedy(String link) {
+        return ": it keeps the old records, and copies no new ones, until you run 'tidemark mirror resync " + link
+                + " --yes' there after the restore.";
+    }
+
+    private static String list(List<String> names) {
+        return String.join(", ", names.subList(0, Math.min(NAMES_SHOWN, names.size())))
+                + (names.size() > NAMES_SHOWN ? " and " + (names.size() - NAMES_SHOWN) + " more topics" : "");
+    }
+}

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.backup.restore.plan.RestoreOptions;
+import io.tidemark.backup.restore.plan.RestorePlan;
+import io.tidemark.v1.TopicFence;
+import io.tidemark.v1.TopicState;
+import org.junit.jupiter.api.Test;
+
+/** A restore into a cluster that takes part in a mirror link. */
+class RestoreStandbyTest {
+    private static final RestoreOptions REPLACE = RestoreOptions.defaults().with(RestoreOptions.Flag.REPLACE);
+
+    private final SourceModel source = new SourceModel(1);
+    private final TargetModel target = new TargetModel();
+
+    RestoreStandbyTest() {
+        source.create("orders", 1).write(0, 1);
+        source.backUp();
+    }
+
+    @Test
+    void replacingAMirroredTopicNamesTheStandbyAndItsResync() {
+        addMirrored("orders");
+
+        assertThat(plan(REPLACE).warnings())
+                .singleElement()
+                .asString()
+                .contains("Cluster west", "orders", "'tidemark mirror resync dr --yes'");
+        assertThat(plan(REPLACE).omissions()).isEmpty();
+        assertThat(plan(REPLACE.withRename("orders", "copy")).warnings()).isEmpty();
+        assertThat(plan(REPLACE.withScratchPrefix("drill.")).warnings()).isEmpty();
+    }
+
+    @Test
+    void withoutAReportFromAMirrorTheWarningIsConditional() {
+        target.add("orders", TopicState.TOPIC_STATE_WRITABLE);
+
+        assertThat(plan(REPLACE).warnings()).singleElement().asString().contains("If another", "mirror resync");
+    }
+
+    @Test
+    void aDeletedTopicNeedsAResyncTooIfTheClusterHasAStandby() {
+        assertThat(plan(RestoreOptions.defaults()).warnings()).isEmpty();
+
+        addMirrored("payments");
+
+        assertThat(plan(RestoreOptions.defaults()).warnings())
+                .singleElement()
+                .asString()
+                .contains("If another", "orders", "mirror resync");
+    }
+
+    @Test
+    void aFencedTopicIsNotReplacedByAWritableOne() {
+        addFenced("orders");
+
+        assertThat(plan(REPLACE).problems()).singleElement().asString().contains("fenced", "west/dr");
+    }
+
+    @Test
+    void aNewTopicOnAFencedSiteGetsAWarning() {
+        addFenced("payments");
+
+        assertThat(plan(REPLACE).problems()).isEmpty();
+        assertThat(plan(REPLACE).warnings()).singleElement().asString().contains("fenced", "west/dr");
+    }
+
+    private void addMirrored(String name) {
+        target.add(name, TopicState.TOPIC_STATE_WRITABLE);
+        target.recorded
+                .addStatusesBuilder()
+                .setTopicId(target.topic(name).description().getTopicId())
+                .getMirrorBuilder()
+                .setClusterId("west")
+                .setLink("dr");
+    }
+
+    private void addFenced(String name) {
+        target.add(name, TopicState.TOPIC_STATE_READ_ONLY);
+        target.topic(name)
+                .description()
+                .getStatusBuilder()
+                .addFences(TopicFence.newBuilder().setHolder("west/dr").setActive(true));
+    }
+
+    private RestorePlan plan(RestoreOptions options) {
+        return Restore.prepare(source.repository(), target, options).plan();
+    }
+}
