@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Checks which topics would survive the loss of the cluster that they are written to. A target knows from its links,
@@ -118,6 +119,18 @@ final class SiteCheckup {
                     "copy the records that you need, then delete the topic");
         }
         MirrorReceipt receipt = receipts.get(topic.getTopicId());
+        MirrorReceipt replaced = topic.getStatus().getOriginsList().stream()
+                .filter(origin -> origin.getTopic().equals(topic.getName()))
+                .flatMap(origin -> Stream.ofNullable(receipts.get(origin.getTopicId())))
+                .findFirst()
+                .orElse(null);
+        if (receipt == null && replaced != null) {
+            return new Finding(
+                    FindingCode.TOPIC_NOT_MIRRORED,
+                    Resource.topic(topic.getName()),
+                    "was restored, but cluster " + replaced.getClusterId() + " has only the topic that it replaced",
+                    "run 'tidemark mirror resync " + replaced.getLink() + " --yes' on that cluster");
+        }
         if (receipt == null) {
             return new Finding(
                     FindingCode.TOPIC_NOT_MIRRORED,

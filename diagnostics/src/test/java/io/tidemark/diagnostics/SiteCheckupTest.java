@@ -9,6 +9,7 @@ import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_STOPPED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorProblemKind;
@@ -40,6 +41,20 @@ class SiteCheckupTest {
         recorded.addStatusesBuilder().getMirrorBuilder().setTimeMs(NOW_MS);
         topic.getStatusBuilder().setState(TopicState.TOPIC_STATE_READ_ONLY).setOwner("diverged");
         assertThat(codes()).containsExactly(TOPIC_NOT_MIRRORED);
+    }
+
+    @Test
+    void aTopicThatARestorePutInThePlaceOfAMirroredOneNeedsAResync() {
+        ByteString replaced = ByteString.copyFromUtf8("replaced");
+        recorded.addStatusesBuilder().setTopicId(replaced).getMirrorBuilder().setLink("dr");
+        topic.getStatusBuilder().addOriginsBuilder().setTopicId(replaced).setTopic("orders");
+        SiteCheckup checkup = new SiteCheckup(recorded.build(), List.of());
+
+        assertThat(checkup.run(topic.build())).singleElement().asString().contains("mirror resync dr");
+        assertThat(checkup.run(topic.setName("copy").build()))
+                .singleElement()
+                .asString()
+                .contains("mirror create");
     }
 
     @Test

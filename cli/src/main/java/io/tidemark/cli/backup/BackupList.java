@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "list",
         description =
-                "Show the restorable time windows and the gaps of each topic. Needs no cluster. Exits with 3 if it finds that objects are missing.",
+                "Show the restorable time windows and the gaps of each topic. Needs no cluster. Exits with 3 if it finds that objects are missing, or a --topic pattern matches nothing.",
         footer = {"", "Example:", "  tidemark backup list --repo /mnt/backup"})
 final class BackupList implements Callable<Integer> {
     private final Session session;
@@ -83,7 +83,12 @@ final class BackupList implements Callable<Integer> {
                                 + BackupText.count(missing.size(), "object") + ", such as " + missing.get(0)
                                 + ". Run 'tidemark backup verify' to list the lost offsets.");
             }
-            return missing.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
+            List<Pattern> unmatched = selection.patterns().stream()
+                    .filter(pattern -> topics.stream().map(TopicHistory::name).noneMatch(pattern.asMatchPredicate()))
+                    .toList();
+            unmatched.forEach(pattern ->
+                    session.terminal().warn("The backup has no topic whose whole name matches " + pattern + "."));
+            return missing.isEmpty() && unmatched.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
     }
 

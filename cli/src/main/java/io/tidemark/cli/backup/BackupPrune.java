@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.backup;
 
+import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.repository.Prune;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.store.ObjectStore;
@@ -15,6 +16,7 @@ import io.tidemark.text.Times;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -63,7 +65,7 @@ final class BackupPrune implements Callable<Integer> {
         @Option(
                 names = "--keep",
                 paramLabel = "DURATION",
-                description = "Keep this much history restorable, such as 30d.")
+                description = "Keep this much history before the last backup restorable, such as 30d.")
         private @Nullable String keep;
 
         @Option(names = "--before", paramLabel = "TIME", description = "Give up the points in time before this one.")
@@ -76,10 +78,11 @@ final class BackupPrune implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        long beforeMs = beforeMs();
+        ToLongFunction<Catalog> cutoffMs = cutoffMs();
         Duration gracePeriod = Duration.ofMillis(durationMs("--grace", grace));
         try (ObjectStore store = repository.openStore(session.terminal())) {
             Repository opened = Repository.open(store, repository.passphrase());
+            long beforeMs = cutoffMs.applyAsLong(opened.catalog());
             if (!consent.isConfirmed()) {
                 Prune.Plan plan = Prune.plan(opened, beforeMs);
                 if (!consent.isGiven(session.terminal(), "prune " + describe(plan)) && output.isJson()) {
@@ -96,11 +99,15 @@ final class BackupPrune implements Callable<Integer> {
         }
     }
 
-    private long beforeMs() {
+    /** The repository's times are the cluster's, so a local clock that is ahead must not shorten the history. */
+    private ToLongFunction<Catalog> cutoffMs() {
+        if (cutoff.keep != null) {
+            long keepMs = durationMs("--keep", cutoff.keep);
+            return catalog -> Math.max(0, Math.min(System.currentTimeMillis(), catalog.listedMs())) - keepMs;
+        }
         try {
-            return cutoff.keep == null
-                    ? Times.parseEpochMillis(cutoff.before)
-                    : System.currentTimeMillis() - durationMs("--keep", cutoff.keep);
+            long beforeMs = Times.parseEpochMillis(cutoff.before);
+            return catalog -> beforeMs;
         } catch (IllegalArgumentException e) {
             throw CommandException.usage("--before: " + e.getMessage());
         }

@@ -2,6 +2,7 @@
 package io.tidemark.cli.backup;
 
 import io.tidemark.backup.format.AclSnapshot;
+import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.cli.access.AclReport;
 import io.tidemark.cli.terminal.ClusterOptions;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "restore-acls",
         description =
-                "Add the backed-up ACLs that the cluster lacks, and remove none. Only lists them unless --yes is given.")
+                "Add the backed-up ACLs that the cluster lacks, and remove none. Only lists them unless --yes is given. Exits with 3 if the backup ends before --to-time.")
 final class BackupRestoreAcls implements Callable<Integer> {
     private final Session session;
 
@@ -57,7 +58,8 @@ final class BackupRestoreAcls implements Callable<Integer> {
         long timeMs = toTime == null ? Long.MAX_VALUE : BackupRestore.parseTime(toTime);
         try (ObjectStore store = snapshot.openStore(session.terminal());
                 Admin admin = session.clients().admin(cluster.clientConfig(RestoreSelection.CLIENT_DEFAULTS))) {
-            AclSnapshot saved = snapshot.open(store)
+            Repository repository = snapshot.open(store);
+            AclSnapshot saved = repository
                     .acls()
                     .at(timeMs)
                     .orElseThrow(() -> CommandException.failed(
@@ -75,7 +77,14 @@ final class BackupRestoreAcls implements Callable<Integer> {
                             consent.isConfirmed()
                                     ? "added " + change
                                     : "would add " + change + "; pass --yes to confirm");
+            long endMs = Math.max(repository.catalog().listedMs(), saved.seenMs());
+            boolean isCovered = toTime == null || timeMs <= endMs;
+            if (!isCovered) {
+                session.terminal()
+                        .warn("The backup ends at " + BackupText.time(endMs) + ", so it lacks any ACL change from then"
+                                + " until " + toTime + ".");
+            }
+            return isCovered || !consent.isConfirmed() ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
-        return ExitCode.OK;
     }
 }

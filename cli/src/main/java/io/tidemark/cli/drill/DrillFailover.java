@@ -210,8 +210,15 @@ final class DrillFailover implements Callable<Integer> {
         if (Math.max(result.recoveryPointMs(), linkMs) > recoveryPointMaxMs) {
             problems.add("the recovery point exceeds " + recoveryPointMaxMs + " ms");
         }
-        if (linkMs < 0 && link.mirror().getPartitionsCount() > 0) {
+        if (link.mirror().getPartitionsCount() == 0) {
+            problems.add("mirror " + linkName + " copies no topic; check its patterns with 'tidemark mirror describe'");
+        } else if (linkMs < 0) {
             problems.add("mirror " + linkName + " has no recovery point yet");
+        }
+        if (link.mirror().getLink().getSpec().getSkipGroups()) {
+            session.terminal()
+                    .warn("mirror " + linkName + " copies no group offsets, so unlike the drill's group, its consumers"
+                            + " would lose their positions");
         }
         if (output.isJson()) {
             session.terminal().json(new Report(linkName, result, linkMs < 0 ? null : linkMs, problems));

@@ -6,6 +6,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.v1.TopicListing;
 import java.time.Instant;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 
 @Command(name = "delete", description = "Delete a topic and its records.")
@@ -19,7 +20,9 @@ final class TopicDelete extends NamedTopicChange {
 
     @Override
     void change(Admin admin, String topic) {
+        Optional<String> copy = MirroredCopy.warning(admin, topic);
         admin.deleteTopic(topic);
+        copy.ifPresent(session.terminal()::warn);
         try {
             admin.listDeletedTopics().stream()
                     .filter(kept -> kept.getName().equals(topic))

@@ -72,7 +72,7 @@ public record TopicSync(
             problems.add(Links.problem(
                     MIRROR_PROBLEM_KIND_SOURCE_RECREATED,
                     local.name(),
-                    "the source topic was recreated; `tidemark mirror resync "
+                    "the source topic was recreated or restored, and this copy still has the old records; `tidemark mirror resync "
                             + link.getSpec().getName()
                             + "` keeps this copy under another name and copies the new topic"));
         }

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.cli.CommandRun;
+import io.tidemark.cli.NetworkClients;
+import io.tidemark.testkit.EmbeddedCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backups, restores and drills of topics that a link copies from east to west. */
+@Timeout(180)
+class MirroredRestoreTest {
+    private static EmbeddedCluster east;
+    private static EmbeddedCluster west;
+
+    private final Path directory;
+
+    MirroredRestoreTest(@TempDir Path directory) {
+        this.directory = directory;
+    }
+
+    @BeforeAll
+    static void start() {
+        east = EmbeddedCluster.of(1, Map.of("offsets.topic.num.partitions", "1"));
+        west = EmbeddedCluster.of(1, Map.of("offsets.topic.num.partitions", "1"));
+    }
+
+    @AfterAll
+    static void stop() {
+        west.close();
+        east.close();
+    }
+
+    @Test
+    void theRunbookRemovesABadWriteFromTheStandbyToo() throws IOException {
+        mirror("orders");
+        run(east, 0, "backup run --repo DIR/repo --topic orders");
+        produce("orders", "bad");
+        await(west, "consume orders --from earliest", "bad");
+        String restore = "backup restore --repo DIR/repo --replace";
+
+        assertThat(run(east, 0, restore).err()).contains("mirror resync orders --yes");
+        assertThat(run(east, 0, restore + " --yes").out()).contains("mirror resync orders --yes");
+        await(west, "mirror describe orders", "`tidemark mirror resync orders`");
+        assertThat(run(east, 0, "doctor orders").out()).contains("mirror resync orders");
+        run(west, 0, "mirror resync orders --yes");
+
+        produce("orders", "later");
+        await(west, "consume orders --from earliest", "good\nlater\n");
+    }
+
+    @Test
+    @Tag("full")
+    void aBackupOfTheStandbyPassesOnlyWithConsent() throws IOException {
+        mirror("payments");
+        run(west, 0, "backup run --repo DIR/repo --topic payments");
+
+        assertThat(run(west, 3, "drill restore --repo DIR/repo").out()).contains("Incomplete:", "--allow-mirror");
+        run(west, 0, "drill restore --repo DIR/repo --allow-mirror --allow-partial-transactions");
+        run(west, 3, "backup restore --repo DIR/repo --rename payments=copy --yes");
+    }
+
+    @Test
+    @Tag("full")
+    void aFencedSiteStaysReadOnly() throws IOException {
+        mirror("ledger");
+        run(east, 0, "backup run --repo DIR/repo --topic ledger");
+        run(west, 0, "mirror failover ledger --yes");
+        await(east, "topic describe ledger", "read-only");
+
+        assertThat(run(east, 1, "backup restore --repo DIR/repo --replace --yes")
+                        .err())
+                .contains("fenced");
+
+        run(west, 0, "mirror failback ledger --yes");
+        assertThat(run(east, 1, "backup restore --repo DIR/repo --replace --yes")
+                        .err())
+                .contains("is a mirror", "mirror resync");
+    }
+
+    @Test
+    @Tag("full")
+    void renamingOrDeletingAMirroredTopicNamesTheCopyThatStays() throws IOException {
+        mirror("audit");
+
+        assertThat(run(east, 0, "topic rename audit trail").err()).contains("keeps its copy of audit");
+        assertThat(run(east, 0, "topic delete trail").err()).contains("keeps its copy");
+    }
+
+    @Test
+    @Tag("full")
+    void aFailoverDrillOfALinkThatCopiesNothingDoesNotPass() {
+        run(west, 0, "mirror create typo --topic odrers --sync-interval 50ms --source " + east.bootstrapServers());
+
+        assertThat(run(west, 3, "drill failover typo --partitions 1 --records 10")
+                        .err())
+                .contains("copies no topic");
+    }
+
+    private void mirror(String topic) throws IOException {
+        run(east, 0, "topic create " + topic + " --partitions 1");
+        produce(topic, "good");
+        run(
+                west,
+                0,
+                "mirror create " + topic + " --topic " + topic + " --sync-interval 50ms --source "
+                        + east.bootstrapServers());
+        await(east, "doctor " + topic, "survives the loss of this cluster");
+    }
+
+    private void produce(String topic, String value) throws IOException {
+        Files.writeString(directory.resolve("input"), value + "\n");
+        run(east, 0, "produce " + topic + " -f DIR/input");
+    }
+
+    private void await(EmbeddedCluster cluster, String command, String text) {
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(45);
+        String output;
+        do {
+            CommandRun run = execute(cluster, command);
+            output = run.out() + run.err();
+        } while (!output.contains(text) && System.nanoTime() - deadlineNanos < 0);
+        assertThat(output).contains(text);
+    }
+
+    private CommandRun run(EmbeddedCluster cluster, int exitCode, String command) {
+        CommandRun run = execute(cluster, command);
+        assertThat(run.exitCode()).as("%s: %s%s", command, run.out(), run.err()).isEqualTo(exitCode);
+        return run;
+    }
+
+    private CommandRun execute(EmbeddedCluster cluster, String command) {
+        return CommandRun.of(
+                new NetworkClients(),
+                (command.replace("DIR", directory.toString()) + " --bootstrap-server " + cluster.bootstrapServers())
+                        .split(" "));
+    }
+}
