@@ -12,6 +12,8 @@ import io.tidemark.engine.runtime.ReplicaSurvey;
 import io.tidemark.engine.runtime.ReplicaSurvey.LedLog;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.Uuids;
+import io.tidemark.record.CommitTimes;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.LagQuery;
 import io.tidemark.v1.LagReading;
 import io.tidemark.v1.ReadLagRequest;
@@ -136,13 +138,19 @@ public final class LagReader implements AutoCloseable {
         }
     }
 
-    /** The first batch usually decides. Otherwise the scan looks past transaction markers and aborted records. */
+    /** The first batch usually decides. Otherwise the scan looks past transaction markers, and aborted or void records. */
     private OptionalLong load(LedLog led, Position position) throws IOException {
         OldestUnread oldest = new OldestUnread();
         long offset = position.offset();
         for (int read = 0; read < SCAN_READS && offset < led.highWatermark() && !oldest.isFinal(); read++) {
             try (LogSlice slice = led.log().read(offset, read == 0 ? 1 : SCAN_BYTES, led.highWatermark())) {
-                slice.forEachStamped(oldest);
+                slice.forEachStamped((batch, stamp) -> {
+                    long commitMs = CommitTimes.of(batch);
+                    if (!led.visibility()
+                            .isVoid(RecordBatch.endOffset(batch), RecordBatch.leaderEpoch(batch), commitMs)) {
+                        oldest.accept(batch, stamp);
+                    }
+                });
                 offset = slice.endOffset();
             }
         }

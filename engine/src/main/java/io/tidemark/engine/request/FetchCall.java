@@ -247,7 +247,7 @@ final class FetchCall {
             startPass(maxBytes());
             return;
         }
-        LogSlice slice = read.visiblePart(stored, limits.fetchOffset());
+        LogSlice slice = read.visiblePart(stored, limits);
         int sizeBytes = overQuota ? 0 : slice.sizeBytes();
         boolean counting = phase == Phase.PARKED && request.getMinBytes() > 1;
         boolean fits = foundBytes == 0 || foundBytes + sizeBytes <= passBytes;
@@ -441,6 +441,11 @@ final class FetchCall {
         void cancel() {
             cancelled = true;
             shard.deliver(read.key(), (host, nowMs) -> host.cancel(this));
+        }
+
+        @Override
+        public boolean stopsAtCut() {
+            return read.stopsAtCut();
         }
 
         @Override

@@ -194,6 +194,12 @@ public final class OffsetRequests {
                     .setPartition(wanted.partition().partition());
         }
 
+        /** The end of an epoch is compared with positions to detect a truncation, so it covers the whole log, as in Kafka. */
+        @Override
+        public boolean stopsAtCut() {
+            return wanted.spec() != OffsetInput.Spec.EARLIEST && wanted.spec() != OffsetInput.Spec.EPOCH_END;
+        }
+
         @Override
         public void apply(PartitionHost host, long nowMs) {
             epochs = wantsRecordEpoch ? host.replica().epochs() : null;

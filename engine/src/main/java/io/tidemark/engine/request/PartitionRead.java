@@ -10,6 +10,7 @@ import io.tidemark.engine.replication.MarkerIndex;
 import io.tidemark.engine.replication.MarkerRuns;
 import io.tidemark.engine.runtime.Outcomes;
 import io.tidemark.engine.runtime.Rejection;
+import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.ClosedTransaction;
@@ -53,6 +54,7 @@ final class PartitionRead {
     private @Nullable Refusal refusal;
     private long endOffset;
     private boolean hasMore;
+    private boolean hasWithheld;
     private boolean isWithheld;
     private long highWatermark = -1;
     private long lastStableOffset = -1;
@@ -206,12 +208,20 @@ final class PartitionRead {
                 readsCommitted);
     }
 
+    boolean stopsAtCut() {
+        return !ignoresCut;
+    }
+
     /** The part of a slice that a mirror's cut lets this reader see. Call it before {@link #served}. */
-    LogSlice visiblePart(LogSlice stored, long offset) {
-        LogSlice visible = ignoresCut
-                ? stored
-                : VisibleSlice.of(stored, offset, topics.visibility(key(), !nearReplicas.isEmpty()));
-        isWithheld = visible.endOffset() < stored.endOffset();
+    LogSlice visiblePart(LogSlice stored, Effect.ServeFetch limits) {
+        MirrorCuts.Visibility visibility =
+                ignoresCut ? MirrorCuts.Visibility.ALL : topics.visibility(key(), !nearReplicas.isEmpty());
+        LogSlice visible = VisibleSlice.of(stored, limits.fetchOffset(), visibility);
+        boolean isShortened = visible.endOffset() < stored.endOffset();
+        lastStableOffset = isShortened ? visible.endOffset() : limits.lastStableOffset();
+        // A mirror has no open transactions, so only its cut holds back the last stable offset.
+        hasWithheld = visibility.isCut() && lastStableOffset < limits.highWatermark();
+        isWithheld = hasWithheld && visible.endOffset() >= lastStableOffset;
         return visible;
     }
 
@@ -253,7 +263,6 @@ final class PartitionRead {
             keep(slice);
         }
         outcomes = found != null && isRaw && keepBatches ? found : Outcomes.NONE;
-        lastStableOffset = isWithheld ? slice.endOffset() : limits.lastStableOffset();
         endOffset = slice.endOffset();
         hasMore = !isWithheld && slice.sizeBytes() > 0 && endOffset < limits.upperOffset();
         highWatermark = limits.highWatermark();
@@ -306,11 +315,12 @@ final class PartitionRead {
 
     /** The partition's response without its records. */
     FetchedPartition.Builder header() {
+        // A transfer reads up to the last stable offset, and must know that more is to come.
         FetchedPartition.Builder partition = FetchedPartition.newBuilder()
                 .setTopic(wanted.getTopic())
                 .setTopicId(key == null ? wanted.getTopicId() : WireIds.toWire(key.topicId()))
                 .setPartition(wanted.getPartition())
-                .setHighWatermark(highWatermark)
+                .setHighWatermark(hasWithheld && !transfer ? lastStableOffset : highWatermark)
                 .setLogStartOffset(logStartOffset);
         if (lastStableOffset >= 0) {
             partition.setLastStableOffset(lastStableOffset);

@@ -6,6 +6,7 @@ import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.EffectHandler;
 import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.engine.replication.ReplicaError;
+import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -82,11 +83,17 @@ abstract sealed class HostEffects implements EffectHandler permits PartitionHost
 
     // ---- responses
 
+    private ReaderCut cutFor(Reply reply) {
+        return reply.stopsAtCut()
+                ? ReaderCut.of(ports.image().get(), key, () -> replica.state().role() == ReplicaState.Role.LEADER)
+                : ReaderCut.NONE;
+    }
+
     @Override
     public void serveFetch(Effect.ServeFetch effect) {
         ReadReply reply = replies.take(effect.replyToken(), ReadReply.class);
         if (reply != null) {
-            log.reads().serve(effect, reply, replica.transactions().markers());
+            log.reads().serve(effect, reply, replica.transactions().markers(), cutFor(reply));
         }
     }
 
@@ -94,7 +101,7 @@ abstract sealed class HostEffects implements EffectHandler permits PartitionHost
     public void lookUpTime(Effect.LookUpTime effect) {
         OffsetReply reply = replies.take(effect.replyToken(), OffsetReply.class);
         if (reply != null) {
-            log.reads().lookUp(effect, reply);
+            log.reads().lookUp(effect, reply, cutFor(reply));
         }
     }
 
@@ -126,7 +133,7 @@ abstract sealed class HostEffects implements EffectHandler permits PartitionHost
     public void answerOffset(Effect.AnswerOffset effect) {
         OffsetReply reply = replies.take(effect.replyToken(), OffsetReply.class);
         if (reply != null) {
-            reply.found(effect.offset(), -1, effect.leaderEpoch());
+            log.reads().answer(effect, reply, cutFor(reply));
         }
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
-import io.tidemark.engine.log.LargestTimestamp;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.OffsetOutOfRangeException;
 import io.tidemark.engine.log.PartitionLog;
@@ -17,14 +16,19 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Serves reads of a partition's log. Recent data is read on the shard thread, which owns this object. Data that may
  * need disk I/O is read on a log thread, and the response is sent from the shard thread.
  */
 final class HostReads {
+    private static final Logger LOG = LoggerFactory.getLogger(HostReads.class);
+
     /** The most recently appended bytes, between this many and twice as many, are assumed to be in memory. */
     private static final long HOT_BYTES = 16L << 20;
 
@@ -34,6 +38,9 @@ final class HostReads {
     private final PartitionShard shard;
     private final QueuedReads coldReads;
     private final Supplier<ProducerFold> folds;
+    private final Executor logThreads;
+    private final VisibleEnd visibleEnd;
+    private final AtomicBoolean searching = new AtomicBoolean();
     private final RecentBatches recent = new RecentBatches();
     private long appendedBytes;
     private long hotFromOffset;
@@ -52,6 +59,8 @@ final class HostReads {
         this.shard = shard;
         this.coldReads = new QueuedReads(coldReads);
         this.folds = folds;
+        this.logThreads = coldReads;
+        this.visibleEnd = new VisibleEnd(log, cuts);
         this.hotFromOffset = log.logEndOffset();
         this.nextHotFromOffset = hotFromOffset;
     }
@@ -97,29 +106,40 @@ final class HostReads {
         serve(effect, reply, MarkerIndex.EMPTY);
     }
 
-    /** Reads the log and responds to the fetch. */
+    /** Reads a log without a cut and responds to the fetch. */
     void serve(Effect.ServeFetch effect, ReadReply reply, MarkerIndex index) {
+        serve(effect, reply, index, ReaderCut.NONE);
+    }
+
+    /** Reads the log and responds to the fetch. */
+    void serve(Effect.ServeFetch effect, ReadReply reply, MarkerIndex index, ReaderCut cut) {
         reply.beforeRead(log);
-        if (isCold(effect)) {
+        if (isCold(effect) || isSearchCold(cut, effect.highWatermark())) {
             int cutsBefore = cuts.count();
-            coldReads.submit(reply, () -> readCold(effect, reply, index, cutsBefore));
+            coldReads.submit(reply, () -> readCold(effect, reply, index, cut, cutsBefore));
         } else {
-            serveHere(effect, reply, index);
+            serveHere(effect, reply, index, cut);
         }
     }
 
     /** @param outcomes null if the slice has no transactional batch and no marker */
-    private record Read(LogSlice slice, @Nullable Outcomes outcomes) {}
+    private record Read(
+            Effect.ServeFetch limits,
+            LogSlice slice,
+            @Nullable Outcomes outcomes) {}
 
     private Read read(Effect.ServeFetch effect, ReadReply reply, MarkerIndex index, Outcomes.Reader reader)
             throws IOException {
+        if (effect.maxBytes() <= 0) {
+            return new Read(effect, EmptySlice.at(effect.fetchOffset()), null);
+        }
         boolean isPlain = index.endOffset() <= effect.fetchOffset();
         MarkerRuns needed = isPlain ? null : reply.neededMarkers(index);
         while (true) {
             long compactedBefore = needed == null ? 0 : log.compactedEndOffset();
             LogSlice slice = reader.read(effect.fetchOffset(), effect.maxBytes(), effect.upperOffset());
             if (needed == null) {
-                return new Read(slice, isPlain ? null : Outcomes.NONE);
+                return new Read(effect, slice, isPlain ? null : Outcomes.NONE);
             }
             boolean isTaken = false;
             try {
@@ -127,7 +147,7 @@ final class HostReads {
                 // Once compaction has passed the batches, their markers may expire before they are looked up.
                 isTaken = log.compactedEndOffset() == compactedBefore;
                 if (isTaken) {
-                    return new Read(slice, outcomes);
+                    return new Read(effect, slice, outcomes);
                 }
             } finally {
                 if (!isTaken) {
@@ -143,12 +163,15 @@ final class HostReads {
                 && effect.fetchOffset() < effect.upperOffset();
     }
 
-    private void serveHere(Effect.ServeFetch effect, ReadReply reply, MarkerIndex index) {
+    private boolean isSearchCold(ReaderCut cut, long upperOffset) {
+        VisibleEnd.End known = visibleEnd.known(cut, upperOffset);
+        return !known.isExact() && known.offset() < hotFromOffset;
+    }
+
+    private void serveHere(Effect.ServeFetch effect, ReadReply reply, MarkerIndex index, ReaderCut cut) {
         Read read;
         try {
-            read = effect.maxBytes() <= 0
-                    ? new Read(EmptySlice.at(effect.fetchOffset()), null)
-                    : read(effect, reply, index, this::readHot);
+            read = read(visibleEnd.limit(effect, cut), reply, index, this::readHot);
         } catch (OffsetOutOfRangeException outside) {
             answerOutOfRange(outOfRange(effect), reply);
             return;
@@ -165,10 +188,10 @@ final class HostReads {
     }
 
     /** Runs on a log thread. */
-    private void readCold(Effect.ServeFetch effect, ReadReply reply, MarkerIndex index, int cutsBefore) {
+    private void readCold(Effect.ServeFetch effect, ReadReply reply, MarkerIndex index, ReaderCut cut, int cutsBefore) {
         Read read;
         try {
-            read = read(effect, reply, index, log::readVerified);
+            read = read(visibleEnd.limit(effect, cut), reply, index, log::readVerified);
         } catch (OffsetOutOfRangeException outside) {
             foldForRestart(outOfRange(effect), reply, cutsBefore);
             return;
@@ -193,9 +216,9 @@ final class HostReads {
     private void answer(Effect.ServeFetch effect, ReadReply reply, Read read) {
         try {
             if (read.outcomes == null) {
-                reply.served(effect, read.slice);
+                reply.served(read.limits, read.slice);
             } else {
-                reply.served(effect, read.slice, read.outcomes);
+                reply.served(read.limits, read.slice, read.outcomes);
             }
         } catch (UncheckedIOException unreadable) {
             faults.refuse(unreadable, reply, effect.leaderEpoch());
@@ -237,30 +260,66 @@ final class HostReads {
     }
 
     /** Looks up the timestamp and responds, both on a log thread. */
-    void lookUp(Effect.LookUpTime effect, OffsetReply reply) {
-        coldReads.submit(reply, () -> lookUpNow(effect, reply));
+    void lookUp(Effect.LookUpTime effect, OffsetReply reply, ReaderCut cut) {
+        coldReads.submit(
+                reply,
+                () -> atVisibleEnd(cut, effect.upperOffset(), effect.leaderEpoch(), reply, end -> {
+                    TimestampedOffset found = new TimeLookup(log, cut.visibility(), end).find(effect.timestampMs());
+                    return found == null ? new TimestampedOffset(-1, -1) : found;
+                }));
     }
 
-    private void lookUpNow(Effect.LookUpTime effect, OffsetReply reply) {
+    /** Responds with the offset, or with the start of the first batch below it that the cut withholds. */
+    void answer(Effect.AnswerOffset effect, OffsetReply reply, ReaderCut cut) {
+        Runnable answer = () ->
+                atVisibleEnd(cut, effect.offset(), effect.leaderEpoch(), reply, end -> new TimestampedOffset(-1, end));
+        if (isSearchCold(cut, effect.offset())) {
+            coldReads.submit(reply, answer);
+        } else {
+            answer.run();
+        }
+    }
+
+    @FunctionalInterface
+    private interface Lookup {
+        TimestampedOffset below(long endOffset) throws IOException;
+    }
+
+    private void atVisibleEnd(ReaderCut cut, long upperOffset, int leaderEpoch, OffsetReply reply, Lookup lookup) {
         TimestampedOffset found;
         try {
-            found = effect.timestampMs() == Effect.LookUpTime.LARGEST
-                    ? largestTimestamp(effect.upperOffset())
-                    : log.offsetForTime(effect.timestampMs(), effect.upperOffset());
+            VisibleEnd.End end = visibleEnd.find(cut, upperOffset);
+            found = end.isExact() ? lookup.below(end.offset()) : null;
         } catch (IOException | RuntimeException | InternalError fault) {
-            faults.refuse(fault, reply, effect.leaderEpoch());
+            faults.refuse(fault, reply, leaderEpoch);
             return;
         }
         if (found == null) {
-            reply.found(-1, -1, effect.leaderEpoch());
+            reply.rejected(faults.rejection(ReplicaError.OFFSET_NOT_AVAILABLE, leaderEpoch));
         } else {
-            reply.found(found.offset(), found.timestampMs(), effect.leaderEpoch());
+            reply.found(found.offset(), found.timestampMs(), leaderEpoch);
         }
     }
 
-    /** If no record has a timestamp, Kafka returns the first one. */
-    private @Nullable TimestampedOffset largestTimestamp(long upperOffset) throws IOException {
-        TimestampedOffset largest = LargestTimestamp.of(log, upperOffset);
-        return largest == null ? log.offsetForTime(-1, upperOffset) : largest;
+    /** An end that readers can reach, for monitoring. A search that needs the disk runs on a log thread, for a later call. */
+    long reachableEnd(ReaderCut cut, long upperOffset) {
+        if (!isSearchCold(cut, upperOffset)) {
+            search(cut, upperOffset);
+        } else if (searching.compareAndSet(false, true)) {
+            logThreads.execute(() -> {
+                search(cut, upperOffset);
+                searching.set(false);
+            });
+        }
+        return visibleEnd.known(cut, upperOffset).offset();
+    }
+
+    private void search(ReaderCut cut, long upperOffset) {
+        try {
+            visibleEnd.find(cut, upperOffset);
+        } catch (IOException | RuntimeException | InternalError fault) {
+            // Fetches and the scrubber report a log that cannot be read.
+            LOG.debug("Failed to search a log for its first withheld batch", fault);
+        }
     }
 }

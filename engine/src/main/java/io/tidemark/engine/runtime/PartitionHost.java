@@ -313,7 +313,16 @@ public final class PartitionHost extends HostEffects {
                 log.sizeBytes(),
                 sinceWeakWriteMs,
                 offlineReason,
-                replica.transactions().lastStableOffset());
+                reachableEnd(replica.transactions().lastStableOffset()));
+    }
+
+    /** Lowers an end to the first batch that a mirror's cut withholds. */
+    long reachableEnd(long upperOffset) {
+        return offlineReason == null ? log.reads().reachableEnd(storedCut(), upperOffset) : upperOffset;
+    }
+
+    ReaderCut storedCut() {
+        return ReaderCut.of(ports.image().get(), key, () -> true);
     }
 
     /** Why the partition is offline here; null while it is not. */

@@ -4,6 +4,7 @@ package io.tidemark.engine.runtime;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.observe.ReplicaSamples;
 import io.tidemark.engine.replication.ReplicaState;
+import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,9 +19,23 @@ public final class ReplicaSurvey {
     private final PartitionDirectory directory;
     private final Clock clock;
 
-    /** A partition that this broker leads. Callers may only read from the log. */
+    /**
+     * A partition that this broker leads. Callers may only read from the log.
+     *
+     * @param highWatermark as consumers see it, which excludes what a mirror's cut withholds
+     */
     public record LedLog(
-            PartitionKey key, int leaderEpoch, long logStartOffset, long highWatermark, PartitionLog log) {}
+            PartitionKey key,
+            int leaderEpoch,
+            long logStartOffset,
+            long highWatermark,
+            PartitionLog log,
+            MirrorCuts.Visibility visibility) {
+        /** A partition that hides no batch. */
+        public LedLog(PartitionKey key, int leaderEpoch, long logStartOffset, long highWatermark, PartitionLog log) {
+            this(key, leaderEpoch, logStartOffset, highWatermark, log, MirrorCuts.Visibility.ALL);
+        }
+    }
 
     /** Holds no state of its own. */
     public ReplicaSurvey(PartitionDirectory directory, Clock clock) {
@@ -48,7 +63,12 @@ public final class ReplicaSurvey {
                 collect(host -> keys.contains(host.key()) && host.state().role() == ReplicaState.Role.LEADER, host -> {
                     ReplicaState state = host.state();
                     return new LedLog(
-                            host.key(), state.leaderEpoch(), state.logStartOffset(), state.highWatermark(), host.log());
+                            host.key(),
+                            state.leaderEpoch(),
+                            state.logStartOffset(),
+                            host.reachableEnd(state.highWatermark()),
+                            host.log(),
+                            host.storedCut().visibility());
                 });
         return directory.isLeaseValid() ? led : List.of();
     }

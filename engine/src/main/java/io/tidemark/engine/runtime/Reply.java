@@ -8,4 +8,9 @@ package io.tidemark.engine.runtime;
 public interface Reply {
     /** The request was not carried out, or its outcome is not known. */
     void rejected(Rejection rejection);
+
+    /** Whether the log ends, for this request, before the first batch that a mirror's cut withholds. */
+    default boolean stopsAtCut() {
+        return false;
+    }
 }

@@ -147,9 +147,10 @@ class MirrorFollowerTest {
         fetch.close();
         FetchedPartition read = response.join().getPartitions(0);
         assertThat(read.getError()).isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
-        assertThat(read.getHighWatermark()).isEqualTo(2);
-        return Batches.split(ByteBuffer.wrap(read.getBatches().toByteArray())).stream()
+        List<Long> offsets = Batches.split(ByteBuffer.wrap(read.getBatches().toByteArray())).stream()
                 .map(RecordBatch::baseOffset)
                 .toList();
+        assertThat(List.of(read.getHighWatermark(), read.getLastStableOffset())).containsOnly((long) offsets.size());
+        return offsets;
     }
 }

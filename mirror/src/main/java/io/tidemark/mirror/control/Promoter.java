@@ -17,14 +17,10 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
-import io.tidemark.record.Batches;
-import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.ImportResponse;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.PartitionFork;
-import io.tidemark.wire.FieldBytes;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +36,6 @@ final class Promoter implements Runnable {
     private static final int SEAL_WAIT_MS = 200;
     private static final int RETRY_MS = 20;
     private static final int CHUNK = 500;
-    private static final int READ_BYTES = 1 << 20;
 
     private final TargetCluster target;
 
@@ -102,15 +97,15 @@ final class Promoter implements Runnable {
         long offset = MirrorCuts.visibility(image, key).cutFromOffset();
         try {
             while (topic != null && offset < fork.getOffset() && !fork.hasVoidOffset()) {
-                FetchedPartition read = target.read(topic, key.partition(), offset, READ_BYTES);
-                List<ByteBuffer> batches = Batches.split(FieldBytes.inPlace(read.getBatches()));
-                if (read.getLogStartOffset() > offset) {
-                    offset = read.getLogStartOffset();
-                } else if (read.hasLastStableOffset() && read.getLastStableOffset() < read.getHighWatermark()) {
-                    fork.setVoidOffset(read.getLastStableOffset());
+                FetchedPartition read = target.read(topic, key.partition(), offset, 1);
+                long readableOffset = Math.max(read.getLogStartOffset(), read.getLastStableOffset());
+                if (readableOffset > offset) {
+                    offset = readableOffset;
                 } else {
-                    Links.require(!batches.isEmpty(), "offset " + offset + " is not readable yet");
-                    offset = RecordBatch.endOffset(batches.get(batches.size() - 1));
+                    Links.require(
+                            readableOffset == offset && offset < read.getHighWatermark(),
+                            "offset " + offset + " is not readable yet");
+                    fork.setVoidOffset(offset);
                 }
             }
             return Optional.of(fork.build());

@@ -84,7 +84,8 @@ public final class ClusterRequests {
         snapshot.partitions().stream()
                 .filter(replica ->
                         request.getTopicsCount() == 0 || request.getTopicsList().contains(replica.topic()))
-                .forEach(replica -> response.addReplicas(Descriptions.of(replica)));
+                .forEach(replica -> response.addReplicas(
+                        Descriptions.of(replica, backend.metadata().image())));
         return response.build();
     }
 

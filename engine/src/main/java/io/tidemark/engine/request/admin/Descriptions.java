@@ -7,8 +7,10 @@ import io.tidemark.engine.request.WireIds;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;
 import io.tidemark.metadata.image.Endpoint;
+import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -80,7 +82,10 @@ final class Descriptions {
                 .build();
     }
 
-    static ReplicaDescription of(PartitionSnapshot snapshot) {
+    static ReplicaDescription of(PartitionSnapshot snapshot, ClusterImage image) {
+        // Consumers of a mirror stop at its cut, at every isolation level.
+        boolean isCut = MirrorCuts.visibility(image, new PartitionKey(snapshot.topicId(), snapshot.partition()))
+                .isCut();
         ReplicaState state = snapshot.state();
         ReplicaDescription.Builder description = ReplicaDescription.newBuilder()
                 .setTopic(snapshot.topic())
@@ -90,7 +95,8 @@ final class Descriptions {
                 .setLogStartOffset(state.logStartOffset())
                 .setLogEndOffset(state.logEndOffset())
                 .setLastStableOffset(snapshot.lastStableOffset())
-                .setHighWatermark(state.highWatermark());
+                .setHighWatermark(
+                        isCut ? Math.min(snapshot.lastStableOffset(), state.highWatermark()) : state.highWatermark());
         String offline = snapshot.offline();
         if (offline != null) {
             description.setOffline(offline);
