@@ -19,6 +19,8 @@ final class CutProgress {
 
     private final CommitsAhead ahead = new CommitsAhead();
     private final HeldTrims trims = new HeldTrims();
+    private final TornCuts torn;
+    private final boolean isTimed;
     private final long startedMs;
     private boolean isPositioned;
 
@@ -41,7 +43,11 @@ final class CutProgress {
 
     private long nextMs;
 
-    CutProgress(MirrorPartitionRecordOrBuilder row, long wallMs) {
+    /** Only a {@code timed} source can have commit times. */
+    CutProgress(Checkpoint checkpoint, boolean timed, long wallMs) {
+        MirrorPartitionRecordOrBuilder row = checkpoint.row();
+        torn = new TornCuts(checkpoint);
+        isTimed = timed;
         hasTransactions = row.hasCutFromOffset();
         fromOffset = hasTransactions ? row.getCutFromOffset() : -1;
         startedMs = wallMs;
@@ -59,10 +65,7 @@ final class CutProgress {
         }
         for (ByteBuffer batch : history == null ? List.<ByteBuffer>of() : batches) {
             long commitMs = CommitTimes.of(batch);
-            if (commitMs > Math.max(0, cutMs)) {
-                firstCommitMs = lastCommitMs > Math.max(0, cutMs) ? Math.min(firstCommitMs, commitMs) : commitMs;
-            }
-            lastCommitMs = Math.max(lastCommitMs, commitMs);
+            onCommits(commitMs, commitMs);
         }
         hasTransactions |= lastCommitMs > 0 || (history != null && history.hasTransactions());
         if (hasTransactions && fromOffset < 0 && cutMs >= 0) {
@@ -71,11 +74,47 @@ final class CutProgress {
         }
     }
 
-    /** Takes the source's log start, after {@link #onFetched}. */
-    void onSourceStart(long offset, SourceRead.@Nullable History history, ImportQueue local, Clock clock) {
+    private void onCommits(long firstMs, long lastMs) {
+        if (lastMs > Math.max(0, cutMs)) {
+            firstCommitMs = lastCommitMs > Math.max(0, cutMs) ? Math.min(firstCommitMs, firstMs) : firstMs;
+        }
+        lastCommitMs = Math.max(lastCommitMs, lastMs);
+    }
+
+    /**
+     * The source has deleted the offsets from the end of the copy up to {@code startOffset}. Cuts that the copy has reached stay
+     * right while it keeps its records, so the trim waits like any other. Before the first response, it is unknown whether the
+     * source has transactions.
+     */
+    void onSkipped(long startOffset, ImportQueue local, long copiedUntilMs, long wallMs) {
+        boolean applies = cutMs() >= 0;
+        if (isTimed && cutMs >= 0) {
+            torn.open(applies && copiedUntilMs > 0 ? TornCuts.lastIntactMs(copiedUntilMs) : TornCuts.ALWAYS, cutMs);
+        }
+        if (applies && !local.isEmptyFrom(trims.released())) {
+            onCommits(TornCuts.lastIntactMs(copiedUntilMs), wallMs + CommitTimes.CLOCK_ERROR_MS);
+        } else {
+            trims.release(startOffset);
+        }
+    }
+
+    /**
+     * Takes the source's log start, after {@link #onFetched}. Only a response ends a delay, so that nothing is deleted between the
+     * loss of the source and a failover.
+     */
+    void onSourceStart(
+            long offset,
+            SourceRead.@Nullable History history,
+            ImportQueue local,
+            long copiedUntilMs,
+            boolean writesFail,
+            Clock clock) {
         long seenMs = Math.max(clock.wallMs(), history == null ? 0 : history.completeUntilMs());
         trims.release(cutMs() < 0 ? offset : local.logStartOffset());
-        trims.onSourceStart(offset, seenMs + CommitTimes.CLOCK_ERROR_MS, clock.monotonicMs());
+        trims.onSourceStart(offset, seenMs + CommitTimes.CLOCK_ERROR_MS, clock.monotonicMs(), copiedUntilMs);
+        if (writesFail) {
+            trims.onCannotWrite(clock.monotonicMs(), torn);
+        }
     }
 
     /**
@@ -88,6 +127,10 @@ final class CutProgress {
         } else {
             checkpoint.putUnverified(endOffset);
         }
+    }
+
+    TornCuts torn() {
+        return torn;
     }
 
     HeldTrims trims() {

@@ -17,12 +17,23 @@ final class HeldTrims {
         static final Trim NONE = new Trim(0, 0, 0);
     }
 
-    /** Only a response ends a delay by age, so that nothing is deleted between the loss of the source and a failover. */
-    void onSourceStart(long offset, long wallMs, long nowMs) {
+    /**
+     * A delay also ends once the copy is far past the trim, which bounds the disk space. A plan sees that from the distance between
+     * the copy and the cut. Age alone does not end it, because a copy that lags still needs the records.
+     */
+    void onSourceStart(long offset, long wallMs, long nowMs, long copiedUntilMs) {
         if (offset > latest.offset()) {
             latest = new Trim(offset, wallMs, nowMs);
         }
-        release(nowMs - held.monotonicMs() >= CopyLimits.TRIM_DELAY_MAX_MS ? held.offset() : 0);
+        release(copiedUntilMs - held.wallMs() >= CopyLimits.TRIM_DELAY_MAX_MS ? held.offset() : 0);
+    }
+
+    /** Ends an old delay, which may be what fills the disk, and gives up the cuts that need its records. */
+    void onCannotWrite(long nowMs, TornCuts torn) {
+        if (held.offset() > released && nowMs - held.monotonicMs() >= CopyLimits.TRIM_DELAY_MAX_MS) {
+            torn.includeBefore(held.wallMs());
+            release(held.offset());
+        }
     }
 
     void onCut(long cutMs) {

@@ -33,7 +33,6 @@ final class PartitionCopier {
     private final Divergence divergence;
     private final LocalEnd localEnd;
     private final CutProgress cut;
-    private final TornCuts torn;
     private final Standstill standstill = new Standstill();
     private final EarlierRecords earlier = new EarlierRecords();
     private final Retry source = new Retry(CopyState.STARTING);
@@ -71,8 +70,7 @@ final class PartitionCopier {
         this.checkpoint = new Checkpoint(task, stored, respondedMs);
         this.divergence = new Divergence(task, checkpoint);
         this.queue = new ImportQueue(task);
-        this.cut = new CutProgress(checkpoint.row(), clock.wallMs());
-        this.torn = new TornCuts(checkpoint);
+        this.cut = new CutProgress(checkpoint, timed, clock.wallMs());
         this.recoveryPoint = new RecoveryPoint(checkpoint.row().getCompleteUntilMs());
         this.sourceEndOffset =
                 checkpoint.row().hasSourceEndOffset() ? checkpoint.row().getSourceEndOffset() : -1;
@@ -268,12 +266,12 @@ final class PartitionCopier {
                 || !checkpoint.putEpoch(Checkpoint.NO_EPOCH, from, startOffset, queue.committedOffset())) {
             return;
         }
-        // Records that were gone before the copy began are no loss.
+        // Records that were gone before the copy began are no gap.
         if (checkpoint.row().getStartedMs() > 0 || !queue.isEmptyFrom(sourceStartOffset)) {
             checkpoint.putGap(from, startOffset);
         }
         sourceStartOffset = startOffset;
-        cut.trims().release(startOffset);
+        cut.onSkipped(startOffset, queue, recoveryPoint.completeUntilMs(), clock.wallMs());
         continuity.resumeAfter(null);
         requiredSequence = checkpoint.row().getSequence();
         queue.add(ImportRequest.newBuilder().setEndOffset(startOffset), requiredSequence, answered.buffer());
@@ -300,9 +298,12 @@ final class PartitionCopier {
         earlier.record(checkpoint);
         List<ByteBuffer> accepted = batches.subList(0, accept(batches, history, answered.sentWallMs()));
         cut.onFetched(batches, history, queue.endOffset(), checkpoint, clock.wallMs());
-        cut.onSourceStart(sourceStartOffset, history, queue, clock);
-        if (history != null && cut.cutMs() >= 0) {
-            torn.onFetched(task, records, accepted, queue.endOffset(), recoveryPoint.completeUntilMs(), cut.cutMs());
+        boolean writesFail = !target.message().isEmpty();
+        cut.onSourceStart(sourceStartOffset, history, queue, recoveryPoint.completeUntilMs(), writesFail, clock);
+        if (history != null) {
+            cut.torn()
+                    .onFetched(
+                            task, records, accepted, queue.endOffset(), recoveryPoint.completeUntilMs(), cut.cutMs());
         }
         if (checkpoint.row().getSequence() != sequence) {
             requiredSequence = checkpoint.row().getSequence();

@@ -3,33 +3,44 @@ package io.tidemark.mirror.copy;
 
 import io.tidemark.mirror.source.SourceRead;
 import io.tidemark.record.CommitTimes;
-import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.MirrorCutRange;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 
 /**
- * Records the cuts that could tear a transaction once the source's compaction has overtaken a copy. A removed record is missing
- * from its transaction until the cut includes its replacement. The replacements and their markers lie below the source's high
- * watermark, so the range ends when the copy has that.
+ * Records the cuts that could tear a transaction once the source has removed records that a copy needs. A compacted record is
+ * missing from its transaction until the cut includes its replacement, and a deleted one until the cut includes the transactions
+ * that consumed it. Both had committed when the removal was seen, so the range ends at a source time that is known to be later.
  */
 final class TornCuts {
+    /** The start of a range that includes every earlier cut, and a link that has none yet. */
+    static final long ALWAYS = -1;
+
     private static final long OPEN = Long.MAX_VALUE;
 
     private final Checkpoint checkpoint;
 
-    /** Where an open range ends; -1 until the source responds to this leader. */
+    /** The source's high watermark after the removal; -1 until the source responds to this leader. */
     private long endOffset = -1;
+
+    /** The first completeness time from that offset on, which may date from before the removal; 0 until there is one. */
+    private long staleMs;
 
     TornCuts(Checkpoint checkpoint) {
         this.checkpoint = checkpoint;
+    }
+
+    /** The last cut that needs nothing beyond a copy which is complete until a time. */
+    static long lastIntactMs(long copiedUntilMs) {
+        return Math.max(0, copiedUntilMs - CommitTimes.CLOCK_ERROR_MS);
     }
 
     /**
      * Takes the accepted batches of a response with a history, before they are queued.
      *
      * @param copiedUntilMs the copy is complete until then without them
+     * @param cutMs negative unless the link's cut applies to the partition
      */
     void onFetched(
             CopyTask task,
@@ -39,25 +50,42 @@ final class TornCuts {
             long copiedUntilMs,
             long cutMs) {
         SourceRead.History history = Objects.requireNonNull(records.history());
-        MirrorCutRange stored = checkpoint.row().getTornCuts();
-        MirrorCutRange.Builder range = stored.toBuilder();
-        if (!batches.isEmpty() && isOvertaken(task, history, offset)) {
+        if (cutMs >= 0 && !batches.isEmpty() && isOvertaken(task, history, offset)) {
             // No cut withholds a batch without its commit time.
-            long afterMs = batches.stream().anyMatch(CommitTimes::mayBeLost)
-                    ? -1
-                    : Math.max(0, copiedUntilMs - CommitTimes.CLOCK_ERROR_MS);
-            range.setAfterMs(cutMs < stored.getBeforeMs() ? Math.min(afterMs, stored.getAfterMs()) : afterMs)
-                    .setBeforeMs(OPEN);
-            endOffset = Math.max(endOffset, records.highWatermark());
-        } else if (endOffset < 0) {
-            endOffset = records.highWatermark();
+            open(batches.stream().anyMatch(CommitTimes::mayBeLost) ? ALWAYS : lastIntactMs(copiedUntilMs), cutMs);
         }
-        long reachedOffset = batches.isEmpty() ? offset : RecordBatch.endOffset(batches.get(batches.size() - 1));
-        if (range.getBeforeMs() == OPEN && reachedOffset >= endOffset && history.completeUntilMs() > 0) {
-            range.setBeforeMs(history.completeUntilMs() + 1 + CommitTimes.CLOCK_ERROR_MS);
+        endOffset = endOffset < 0 ? records.highWatermark() : endOffset;
+        MirrorCutRange range = checkpoint.row().getTornCuts();
+        if (range.getBeforeMs() != OPEN || offset < endOffset) {
+            return;
         }
-        if (!range.build().equals(stored)) {
-            checkpoint.putTornCuts(range.build());
+        if (staleMs == 0) {
+            staleMs = history.completeUntilMs();
+        } else if (history.completeUntilMs() > staleMs) {
+            put(range.getAfterMs(), history.completeUntilMs() + 1 + CommitTimes.CLOCK_ERROR_MS);
+        }
+    }
+
+    /** Begins a range, or continues one that the cut has not passed. */
+    void open(long afterMs, long cutMs) {
+        MirrorCutRange stored = checkpoint.row().getTornCuts();
+        put(cutMs < stored.getBeforeMs() ? Math.min(afterMs, stored.getAfterMs()) : afterMs, OPEN);
+        endOffset = -1;
+        staleMs = 0;
+    }
+
+    /** Includes all cuts before a time. */
+    void includeBefore(long timeMs) {
+        put(ALWAYS, Math.max(timeMs, checkpoint.row().getTornCuts().getBeforeMs()));
+    }
+
+    private void put(long afterMs, long beforeMs) {
+        MirrorCutRange range = MirrorCutRange.newBuilder()
+                .setAfterMs(afterMs)
+                .setBeforeMs(beforeMs)
+                .build();
+        if (!range.equals(checkpoint.row().getTornCuts())) {
+            checkpoint.putTornCuts(range);
         }
     }
 

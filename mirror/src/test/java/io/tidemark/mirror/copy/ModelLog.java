@@ -31,6 +31,7 @@ final class ModelLog {
     /** Whether the responding leader finds every position beyond its log end. */
     boolean endsEarlier;
 
+    boolean isFull;
     long end;
     long compactedEnd;
     /** Batches below it lack records, even while the pass that removed them is still running. */
@@ -133,6 +134,11 @@ final class ModelLog {
         } else if (request.hasExpectedEndOffset() && request.getExpectedEndOffset() != end) {
             return ImportResponse.newBuilder()
                     .setError(ErrorCode.ERROR_CODE_UNEXPECTED_LOG_END)
+                    .build();
+        }
+        if (isFull && !added.isEmpty()) {
+            return ImportResponse.newBuilder()
+                    .setError(ErrorCode.ERROR_CODE_DISK_FULL)
                     .build();
         }
         batches.addAll(added);
