@@ -12,6 +12,7 @@ import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.format.Change;
 import io.tidemark.backup.format.Index;
 import io.tidemark.backup.format.RepositoryState;
+import io.tidemark.backup.source.TopicIds;
 import io.tidemark.client.admin.DrillTopics;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -109,6 +110,11 @@ public final class Capture {
                 || listing.values().stream()
                         .map(TopicSettings::name)
                         .anyMatch(name -> !filter.test(name) && !DrillTopics.isDrillTopic(name));
+        pending.unselectedTopics = listing.entrySet().stream()
+                .filter(topic -> !filter.test(topic.getValue().name())
+                        && catalog.topic(topic.getKey()).isEmpty())
+                .map(topic -> TopicIds.bytes(topic.getKey()))
+                .collect(Collectors.toSet());
         listedMs = Math.max(listedMs, during.firstMs());
     }
 

@@ -253,7 +253,8 @@ public final class PartitionCapture {
                             .anyMatch(version -> version.settings().isCompacted());
             dateNewHistory(draft, records);
             List<ArrivedBatch> batches = draft.append(records, compacted, nowMs);
-            draft.noteTransactions(batches, topic.name().equals(TopicSettings.GROUP_OFFSETS), nowMs);
+            draft.noteTransactions(
+                    batches, topic.name().equals(TopicSettings.GROUP_OFFSETS), pending.unselectedTopics, nowMs);
             if (!batches.isEmpty()) {
                 draft.noteFilter(pending.leavesOutTopics);
                 output.store(timeline.id(), batches);

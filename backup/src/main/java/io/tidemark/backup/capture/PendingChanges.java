@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.capture;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.format.Index;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -18,6 +20,9 @@ final class PendingChanges {
 
     /** Whether the filter left out a topic of the last listing, or the group offsets are hidden. */
     boolean leavesOutTopics;
+
+    /** The ids of the topics of the last listing that are not backed up. */
+    Set<ByteString> unselectedTopics = Set.of();
 
     /** Counts the reads that failed. The cluster cannot have been rolled back without one. */
     long failedReads;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.capture;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.Gap;
 import io.tidemark.backup.catalog.Timeline;
@@ -15,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A timeline that is being extended. */
@@ -160,18 +162,20 @@ final class TimelineDraft {
     }
 
     /** Takes the result of {@link #append}. Pending offsets may still commit with an earlier time, so they hold the timeline back. */
-    void noteTransactions(List<ArrivedBatch> batches, boolean areGroupOffsets, long nowMs) {
+    void noteTransactions(
+            List<ArrivedBatch> batches, boolean areGroupOffsets, Set<ByteString> unselectedTopics, long nowMs) {
         for (ArrivedBatch arrived : batches) {
             // A mirror raises the arrival times of delayed records. A restore reports those as approximate.
             boolean exact = RecordBatch.baseOffset(arrived.batch()) >= approximateEndOffset;
             noteCommit(CommitTimes.of(arrived.batch()), exact ? arrived.arrivalMs() : 0);
             noteIfMisdated(CommitTimes.of(arrived.batch()), arrived.arrivalMs(), nowMs);
             if (areGroupOffsets) {
-                offsets.read(arrived.batch(), arrived.arrivalMs(), (key, value) -> {
-                    long commitMs = value == null ? 0 : value.getTransactionCommitMs();
-                    noteCommit(commitMs, arrived.arrivalMs());
-                    noteIfMisdated(commitMs, arrived.arrivalMs(), nowMs);
-                });
+                offsets.read(
+                        arrived.batch(), arrived.arrivalMs(), new SelectedOffsets(unselectedTopics, (key, value) -> {
+                            long commitMs = value == null ? 0 : value.getTransactionCommitMs();
+                            noteCommit(commitMs, arrived.arrivalMs());
+                            noteIfMisdated(commitMs, arrived.arrivalMs(), nowMs);
+                        }));
             }
         }
         if (offsets.decidedUntilMs() != Long.MAX_VALUE) {

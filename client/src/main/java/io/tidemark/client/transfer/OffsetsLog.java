@@ -29,6 +29,11 @@ public final class OffsetsLog {
     public interface Listener {
         /** A commit, or with a null value a deletion. */
         void onOffset(GroupOffsetKey key, @Nullable GroupOffsetValue value);
+
+        /** All offsets that a transaction has sent to a group so far, or null at its end. Returns whether to track it. */
+        default boolean onPending(GroupProducerKey key, @Nullable GroupPendingValue value) {
+            return true;
+        }
     }
 
     /** Continues after the batches that left these {@link #pending} transactions. */
@@ -51,13 +56,14 @@ public final class OffsetsLog {
             GroupRecordKey key = GroupRecordKey.parseFrom(keyBytes);
             if (key.hasOffset()) {
                 listener.onOffset(key.getOffset(), value == null ? null : GroupOffsetValue.parseFrom(value));
-            } else if (key.hasPending() && value == null) {
-                pendingSinceMs.remove(nameOf(key.getPending()));
-            } else if (key.hasPending() && value != null) {
-                // Compaction may have removed the transaction's first record.
-                long sinceMs =
-                        Math.min(arrivalMs, GroupPendingValue.parseFrom(value).getSinceMs());
-                pendingSinceMs.put(nameOf(key.getPending()), sinceMs);
+            } else if (key.hasPending()) {
+                GroupPendingValue pending = value == null ? null : GroupPendingValue.parseFrom(value);
+                if (listener.onPending(key.getPending(), pending) && pending != null) {
+                    // Compaction may have removed the transaction's first record.
+                    pendingSinceMs.put(nameOf(key.getPending()), Math.min(arrivalMs, pending.getSinceMs()));
+                } else {
+                    pendingSinceMs.remove(nameOf(key.getPending()));
+                }
             }
         } catch (InvalidProtocolBufferException malformed) {
             // A restore reports it. It must not keep the other groups from being copied.
