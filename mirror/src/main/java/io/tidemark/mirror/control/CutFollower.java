@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.control;
 
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_UPDATE_VERSION;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_NOT_AUTHORIZED;
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_STOPPED;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.client.TopicPartition;
+import io.tidemark.engine.runtime.OffsetsTopic;
+import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
@@ -17,22 +20,24 @@ import io.tidemark.mirror.source.SourceOffset;
 import io.tidemark.mirror.sync.Cuts;
 import io.tidemark.mirror.sync.GroupSync;
 import io.tidemark.mirror.sync.LinkException;
-import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.OffsetsAtCut;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.v1.GroupOffsetKey;
 import io.tidemark.v1.GroupOffsetValue;
 import io.tidemark.v1.MirrorCut;
+import io.tidemark.v1.MirrorCutHold;
 import io.tidemark.v1.MirrorCutOffset;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.OffsetToCommit;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -156,16 +161,44 @@ final class CutFollower implements AutoCloseable {
         }
     }
 
-    /** Moves the cut as far as the copies allow, if the link needs one. */
+    /** Moves the cut as far as the copies allow, if the link needs one, and publishes what else holds it back. */
     synchronized void advance(MirrorLink link) {
         String name = link.getSpec().getName();
         if (link.getPaused() || !MirrorCuts.isNeeded(target.image(), name)) {
             return;
         }
-        MirrorDescription mirror = descriptions.describe(target.image(), link);
+        List<MirrorCutHold> holds = new ArrayList<>();
+        try {
+            advance(link, holds);
+        } catch (RuntimeException failure) {
+            if (!(failure instanceof LinkException refused && refused.error() == ERROR_CODE_INVALID_UPDATE_VERSION)) {
+                holds.add(CutHolds.of(name, "the last attempt to move the cut failed: " + failure.getMessage()));
+            }
+            throw failure;
+        } finally {
+            descriptions.publish(this, name, holds);
+        }
+    }
+
+    private void advance(MirrorLink link, List<MirrorCutHold> holds) {
+        String name = link.getSpec().getName();
+        ClusterImage image = target.image();
+        MirrorDescription mirror = descriptions.describe(image, link);
         long wallMs = target.broker().clock().wallMs();
         long copiedMs = Cuts.copiedUntilMs(mirror, wallMs);
-        long timeMs = Math.min(copiedMs, readOffsets(link, copiedMs));
+        // A selected topic that is not among these keeps the cut from moving at all.
+        Set<ByteString> topics = Links.topicsOf(image, link).stream()
+                .map(topic -> topic.status().getOrigins(0).getTopicId())
+                .collect(Collectors.toSet());
+        OffsetsProgress progress = readOffsets(link, topics, copiedMs);
+        if (progress == null) {
+            holds.add(
+                    CutHolds.of(OffsetsTopic.NAME, "reading the source's group offsets has failed, and starts again"));
+            return;
+        }
+        holds.addAll(progress.holds(wallMs - CutHolds.NOTICE_MS));
+        long timeMs = Math.min(copiedMs, progress.untilMs());
+        String unread = progress.problem();
         OffsetsAtCut offsets = reading == null ? new OffsetsAtCut(0) : reading.offsets();
         Map<GroupOffsetKey, GroupOffsetValue> due = offsets.dueBy(timeMs);
         storeProblem(link);
@@ -174,27 +207,32 @@ final class CutFollower implements AutoCloseable {
         boolean isAwaited = !due.isEmpty()
                 || stored.getTimeMs() != committedMs
                 || Cuts.isTornAt(mirror, stored.getTimeMs(), wallMs)
-                || !problem.equals(stored.getOffsetsProblem())
+                || (unread.isEmpty() && !problem.equals(stored.getOffsetsProblem()))
                 || mirror.getPartitionsList().stream().anyMatch(MirrorPartitionStatus::getBeyondCut);
-        if (!isAwaited
-                || timeMs <= stored.getTimeMs()
-                || !offsets.canMoveTo(timeMs)
-                || Cuts.isTornAt(mirror, timeMs, wallMs)) {
+        if (!isAwaited || timeMs <= stored.getTimeMs() || Cuts.isTornAt(mirror, timeMs, wallMs)) {
+            return;
+        } else if (!offsets.canMoveTo(timeMs)) {
+            holds.add(
+                    CutHolds.of(
+                            OffsetsTopic.NAME,
+                            "the group offsets of earlier times are no longer known; the cut moves once all partitions have caught up"));
             return;
         }
         TopicSync sync = TopicSync.of(target.image(), link, source.topics());
         Links.requireSource(link, source.clusterId());
-        if (Cuts.coversSource(mirror, sync)) {
-            move(
-                    link,
-                    MirrorCut.newBuilder()
-                            .setName(name)
-                            .setTimeMs(timeMs)
-                            .addAllOffsets(changes(stored, due, sync, mirror))
-                            .setOffsetsProblem(problem)
-                            .build(),
-                    offsets);
+        if (!Cuts.coversSource(mirror, sync)) {
+            holds.addAll(CutHolds.ofUncopied(sync));
+            return;
         }
+        move(
+                link,
+                MirrorCut.newBuilder()
+                        .setName(name)
+                        .setTimeMs(timeMs)
+                        .addAllOffsets(changes(stored, due, sync, mirror))
+                        .setOffsetsProblem(problem.isEmpty() ? unread : problem)
+                        .build(),
+                offsets);
     }
 
     /** Offsets are polled from now on, and pass a cut that cannot move. A failover's plan must know that. */
@@ -274,28 +312,31 @@ final class CutFollower implements AutoCloseable {
         return List.copyOf(byKey.values());
     }
 
-    /** Returns the commit time up to which the offsets are known. A cut does not wait for offsets that cannot be read at all. */
-    private long readOffsets(MirrorLink link, long timeMs) {
+    /** A cut does not wait for offsets that cannot be read at all. Null after a failure that the next attempt may overcome. */
+    private @Nullable OffsetsProgress readOffsets(MirrorLink link, Set<ByteString> topics, long timeMs) {
+        OffsetsProgress none = new OffsetsProgress(Map.of(), topics, timeMs);
         long nowMs = target.broker().clock().monotonicMs();
         if (link.getSpec().getSkipGroups() || nowMs < retryMs) {
-            return Long.MAX_VALUE;
+            return none;
         }
         Reading current = reading != null && reading.spec().equals(link.getSpec()) ? reading : open(link);
         try {
-            long untilMs = current.reader().readUntil(timeMs, READ_BUDGET_MS);
+            OffsetsProgress progress = current.reader().readUntil(topics, timeMs, READ_BUDGET_MS);
             if (current.offsets().isFull()) {
-                return giveUp(
-                        "the source has too many group offsets to follow; narrow the mirror's group filter", nowMs);
+                giveUp("the source has too many group offsets to follow; narrow the mirror's group filter", nowMs);
+                return none;
             }
             problem = "";
             loaded = current.reader().isLoaded() ? current.offsets() : null;
-            return untilMs;
+            return progress;
         } catch (LinkException failure) {
+            if (failure.error() == ERROR_CODE_NOT_AUTHORIZED) {
+                giveUp(String.valueOf(failure.getMessage()), nowMs);
+                return none;
+            }
             reading = null;
             loaded = null;
-            return failure.error() == ERROR_CODE_NOT_AUTHORIZED
-                    ? giveUp(String.valueOf(failure.getMessage()), nowMs)
-                    : 0;
+            return null;
         }
     }
 
@@ -304,22 +345,21 @@ final class CutFollower implements AutoCloseable {
         OffsetsAtCut offsets = new OffsetsAtCut(
                 MirrorCuts.of(target.image(), link.getSpec().getName()).getTimeMs());
         loaded = null;
-        reading = new Reading(
-                link.getSpec(), new OffsetsReader(control, new LinkFilter(link)::selectsGroup, offsets), offsets);
+        reading = new Reading(link.getSpec(), new OffsetsReader(control, link, offsets), offsets);
         return reading;
     }
 
-    private long giveUp(String cause, long nowMs) {
+    private void giveUp(String cause, long nowMs) {
         reading = null;
         loaded = null;
         problem = cause;
         retryMs = nowMs + PROBLEM_RETRY_MS;
-        return Long.MAX_VALUE;
     }
 
     /** Releases the offsets and the connections. */
     @Override
     public synchronized void close() {
+        descriptions.withdraw(this);
         reading = null;
         loaded = null;
         if (control != null) {

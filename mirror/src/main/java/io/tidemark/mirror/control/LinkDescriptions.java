@@ -14,6 +14,7 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_PROMOTING;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -22,6 +23,8 @@ import io.tidemark.mirror.copy.CopyState;
 import io.tidemark.mirror.copy.CopyStatus;
 import io.tidemark.mirror.sync.Cuts;
 import io.tidemark.mirror.sync.Links;
+import io.tidemark.v1.DescribeMirrorRequest;
+import io.tidemark.v1.MirrorCutHold;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionRecord;
@@ -34,12 +37,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** Describes links from the image and from the leaders of their partitions. Thread-safe. */
 final class LinkDescriptions {
     private final TargetCluster target;
     private final Supplier<CompletableFuture<List<CopyStatus>>> copiers;
+
+    /** One entry for each link that this broker coordinates. */
+    private final Map<CutFollower, Holds> holds = new ConcurrentHashMap<>();
+
+    private record Holds(String linkName, List<MirrorCutHold> causes) {}
 
     LinkDescriptions(TargetCluster target, Supplier<CompletableFuture<List<CopyStatus>>> copiers) {
         this.target = target;
@@ -59,11 +68,45 @@ final class LinkDescriptions {
                 .build();
     }
 
+    /** Replaces what a coordinator has found to hold back a link's cut, apart from the copies. */
+    void publish(CutFollower follower, String linkName, List<MirrorCutHold> causes) {
+        holds.put(follower, new Holds(linkName, List.copyOf(causes)));
+    }
+
+    void withdraw(CutFollower follower) {
+        holds.remove(follower);
+    }
+
     /** Blocks until every leader has responded or timed out. */
     MirrorDescription describe(ClusterImage image, MirrorLink link) {
-        Map<TopicPartition, MirrorPartitionStatus> reported =
-                MirrorLinks.isFollowing(link) ? askLeaders(image, link) : Map.of();
+        return describe(image, link, false);
+    }
+
+    /** Also finds what holds back the cut, and where it stops consumers. */
+    MirrorDescription explain(ClusterImage image, MirrorLink link) {
+        String name = link.getSpec().getName();
+        if (!MirrorLinks.isFollowing(link) || !MirrorCuts.isNeeded(image, name)) {
+            return describe(image, link);
+        }
+        MirrorDescription mirror = describe(image, link, true);
+        MirrorDescription.Builder explained = mirror.toBuilder().clearCutHolds();
+        if (link.getPaused()) {
+            return explained
+                    .addCutHolds(CutHolds.of(name, "the mirror is paused; resume it"))
+                    .build();
+        }
+        long cutMs = MirrorCuts.of(image, name).getTimeMs();
+        return explained
+                .addAllCutHolds(
+                        CutHolds.ofCopies(mirror, cutMs, target.broker().clock().wallMs()))
+                .addAllCutHolds(mirror.getCutHoldsList())
+                .build();
+    }
+
+    private MirrorDescription describe(ClusterImage image, MirrorLink link, boolean explainsCut) {
         MirrorDescription.Builder description = summary(image, link).toBuilder();
+        Map<TopicPartition, MirrorPartitionStatus> reported =
+                MirrorLinks.isFollowing(link) ? askLeaders(image, description, explainsCut) : Map.of();
         for (TopicImage topic : Links.topicsOf(image, link)) {
             for (int number = 0; number < topic.partitions().size(); number++) {
                 MirrorPartitionStatus status = reported.get(new TopicPartition(topic.name(), number));
@@ -73,9 +116,16 @@ final class LinkDescriptions {
         return description.build();
     }
 
-    private Map<TopicPartition, MirrorPartitionStatus> askLeaders(ClusterImage image, MirrorLink link) {
-        String name = link.getSpec().getName();
-        Map<Integer, CompletableFuture<List<MirrorPartitionStatus>>> calls = new TreeMap<>();
+    /** To explain the cut, it also asks the coordinator, and adds that one's holds to the description. */
+    private Map<TopicPartition, MirrorPartitionStatus> askLeaders(
+            ClusterImage image, MirrorDescription.Builder description, boolean explainsCut) {
+        MirrorLink link = description.getLink();
+        DescribeMirrorRequest request = DescribeMirrorRequest.newBuilder()
+                .setName(link.getSpec().getName())
+                .setLocal(true)
+                .setExplainCut(explainsCut)
+                .build();
+        Map<Integer, CompletableFuture<MirrorDescription>> calls = new TreeMap<>();
         Map<TopicPartition, Integer> leaders = new HashMap<>();
         for (TopicImage topic : Links.topicsOf(image, link)) {
             for (int number = 0; number < topic.partitions().size(); number++) {
@@ -83,16 +133,18 @@ final class LinkDescriptions {
                         image.brokers().get(topic.partitions().get(number).leader());
                 if (leader != null) {
                     leaders.put(new TopicPartition(topic.name(), number), leader.brokerId());
-                    calls.computeIfAbsent(
-                            leader.brokerId(),
-                            id -> id == target.broker().identity().brokerId()
-                                    ? local(name)
-                                    : target.statusesAt(leader, name));
+                    calls.computeIfAbsent(leader.brokerId(), id -> ask(leader, request));
                 }
             }
         }
+        BrokerImage coordinator = explainsCut ? image.brokers().get(description.getCoordinatorId()) : null;
+        if (coordinator != null) {
+            description.addAllCutHolds(
+                    Tasks.await(calls.computeIfAbsent(coordinator.brokerId(), id -> ask(coordinator, request)))
+                            .getCutHoldsList());
+        }
         Map<TopicPartition, MirrorPartitionStatus> reported = new HashMap<>();
-        calls.forEach((brokerId, call) -> Tasks.await(call).forEach(status -> {
+        calls.forEach((brokerId, call) -> Tasks.await(call).getPartitionsList().forEach(status -> {
             TopicPartition partition = new TopicPartition(status.getTopic(), status.getPartition());
             if (brokerId.equals(leaders.get(partition))
                     && Uuids.of(status.getTopicId()).equals(image.topicIds().get(status.getTopic()))) {
@@ -102,8 +154,27 @@ final class LinkDescriptions {
         return reported;
     }
 
-    /** The partitions that this broker copies. Does not block. */
-    CompletableFuture<List<MirrorPartitionStatus>> local(String linkName) {
+    private CompletableFuture<MirrorDescription> ask(BrokerImage broker, DescribeMirrorRequest request) {
+        return broker.brokerId() == target.broker().identity().brokerId()
+                ? local(request)
+                : target.describeAt(broker, request);
+    }
+
+    /** What this broker knows of a link. Does not block. */
+    CompletableFuture<MirrorDescription> local(DescribeMirrorRequest request) {
+        return copied(request.getName()).thenCompose(partitions -> {
+            MirrorDescription.Builder local = MirrorDescription.newBuilder().addAllPartitions(partitions);
+            if (!request.getExplainCut()) {
+                return CompletableFuture.completedFuture(local.build());
+            }
+            holds.values().stream()
+                    .filter(each -> each.linkName().equals(request.getName()))
+                    .forEach(each -> local.addAllCutHolds(each.causes()));
+            return ReadableEnds.addTo(local.build(), target.broker().dataPath());
+        });
+    }
+
+    private CompletableFuture<List<MirrorPartitionStatus>> copied(String linkName) {
         return copiers.get().exceptionally(timeout -> List.of()).thenApply(statuses -> {
             ClusterImage image = target.image();
             long wallMs = target.broker().clock().wallMs();

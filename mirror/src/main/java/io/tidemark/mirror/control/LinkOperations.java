@@ -137,7 +137,7 @@ final class LinkOperations {
 
     private MirrorDescription describe(String name) {
         ClusterImage image = target.image();
-        return descriptions.describe(image, find(image, name));
+        return descriptions.explain(image, find(image, name));
     }
 
     MirrorDescription alter(AlterMirrorRequest request) {

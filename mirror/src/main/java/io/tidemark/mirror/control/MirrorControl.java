@@ -17,8 +17,9 @@ import io.tidemark.mirror.copy.CopyStatus;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.LinkStep;
+import io.tidemark.v1.DescribeMirrorRequest;
 import io.tidemark.v1.ErrorCode;
-import io.tidemark.v1.MirrorPartitionStatus;
+import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.ReverseMirrorRequest;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -100,8 +101,8 @@ public final class MirrorControl implements AutoCloseable {
                 .toList();
     }
 
-    CompletableFuture<List<MirrorPartitionStatus>> localStatuses(String linkName) {
-        return descriptions.local(linkName);
+    CompletableFuture<MirrorDescription> describeLocally(DescribeMirrorRequest request) {
+        return descriptions.local(request);
     }
 
     /** Runs an operation on a pool, and turns expected failures into responses. */

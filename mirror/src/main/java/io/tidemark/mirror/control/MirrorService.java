@@ -68,7 +68,7 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
                 request,
                 observer,
                 Permission.CLUSTER_DESCRIBE,
-                () -> request.getLocal() ? local(request.getName()) : link(false, links -> links.describe(request)));
+                () -> request.getLocal() ? local(request) : link(false, links -> links.describe(request)));
     }
 
     @Override
@@ -107,9 +107,9 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
     }
 
     /** Uses no pool: brokers that describe a link at the same time wait for each other's local part. */
-    private CompletableFuture<MirrorResponse> local(String name) {
-        return control.get().localStatuses(name).thenApply(partitions -> MirrorResponse.newBuilder()
-                .setMirror(MirrorDescription.newBuilder().addAllPartitions(partitions))
+    private CompletableFuture<MirrorResponse> local(DescribeMirrorRequest request) {
+        return control.get().describeLocally(request).thenApply(mirror -> MirrorResponse.newBuilder()
+                .setMirror(mirror)
                 .build());
     }
 

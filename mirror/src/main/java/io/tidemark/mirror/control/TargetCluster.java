@@ -43,8 +43,8 @@ import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchServiceGrpc;
 import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.GroupServiceGrpc;
+import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
-import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorServiceGrpc;
 import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.OffsetToCommit;
@@ -135,14 +135,10 @@ final class TargetCluster implements AutoCloseable {
     }
 
     /** The partitions that another broker copies; none if it does not respond. */
-    CompletableFuture<List<MirrorPartitionStatus>> statusesAt(BrokerImage other, String linkName) {
-        DescribeMirrorRequest request = DescribeMirrorRequest.newBuilder()
-                .setName(linkName)
-                .setLocal(true)
-                .build();
+    CompletableFuture<MirrorDescription> describeAt(BrokerImage other, DescribeMirrorRequest request) {
         return call(other, Lane.CONTROL, MirrorServiceGrpc.getDescribeMirrorMethod(), request, STATUS_TIMEOUT_MS)
-                .thenApply(response -> response.getMirror().getPartitionsList())
-                .exceptionally(failure -> List.of());
+                .thenApply(response -> response.getMirror())
+                .exceptionally(failure -> MirrorDescription.getDefaultInstance());
     }
 
     /** Reads stored batches, at least one, from a partition's leader. An offset that is out of range is no failure. */

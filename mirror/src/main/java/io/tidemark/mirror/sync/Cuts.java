@@ -9,6 +9,7 @@ import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_NAME_CLASH;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorCuts;
+import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.mirror.copy.CopyLimits;
@@ -23,6 +24,7 @@ import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.MirrorVoid;
 import io.tidemark.v1.OffsetToCommit;
+import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicStatus;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,9 @@ public final class Cuts {
 
     private static final String TORN = "A transaction can be torn: ";
 
+    /** Begins the warnings that make a failover fail. A link stores their text, so a repeated request has the same outcome. */
+    private static final String AT_RISK = "Transactions are at risk. ";
+
     private Cuts() {}
 
     /**
@@ -52,7 +57,7 @@ public final class Cuts {
         return isTornAt(mirror, timeMs, wallMs) ? 0 : timeMs;
     }
 
-    /** Whether the cut must skip a time, because the source has compacted part of a transaction before it was copied. */
+    /** Whether the cut must skip a time, because the source has removed part of a transaction before it was copied. */
     public static boolean isTornAt(MirrorDescription mirror, long timeMs, long wallMs) {
         return awaited(mirror, wallMs).anyMatch(partition -> isTornAt(partition, timeMs));
     }
@@ -62,7 +67,8 @@ public final class Cuts {
                 && timeMs < partition.getTornCuts().getBeforeMs();
     }
 
-    private static Stream<MirrorPartitionStatus> awaited(MirrorDescription mirror, long wallMs) {
+    /** The partitions that the cut waits for. */
+    public static Stream<MirrorPartitionStatus> awaited(MirrorDescription mirror, long wallMs) {
         return mirror.getPartitionsList().stream()
                 .filter(partition -> !isBypassed(mirror.getLink(), partition, wallMs));
     }
@@ -151,7 +157,7 @@ public final class Cuts {
         MirrorSpec spec = link.getSpec();
         boolean isCut = MirrorCuts.isNeeded(image, spec.getName());
         if (failover && isChained(image, link)) {
-            explainChain(plan);
+            explainChain(isCut ? AT_RISK : "", plan);
         }
         if (!Links.controlsSource(link)) {
             if (failover) {
@@ -173,7 +179,7 @@ public final class Cuts {
                 .filter(subject -> !subject.equals("ACLs"))
                 .toList();
         if (!uncopied.isEmpty()) {
-            plan.addWarnings(TORN + "the mirror could not copy " + named(uncopied) + ".");
+            plan.addWarnings((failover ? AT_RISK : "") + TORN + "the mirror could not copy " + named(uncopied) + ".");
         }
         List<String> trimmed = partitions(mirror, partition -> partition.getGapsCount() > 0);
         if (!trimmed.isEmpty()) {
@@ -189,8 +195,8 @@ public final class Cuts {
         } else if (isCut) {
             explainCut(image, mirror, plan);
         } else {
-            plan.addWarnings(
-                    TORN + "this cluster needs feature level " + FeatureLevel.TRANSACTIONS + " to keep them whole.");
+            plan.addWarnings(AT_RISK + TORN + "this cluster needs feature level " + FeatureLevel.TRANSACTIONS
+                    + " to keep them whole.");
         }
     }
 
@@ -203,38 +209,64 @@ public final class Cuts {
                 partition -> cut.getTimeMs() > 0
                         && partition.getCopiedUntilMs() - CommitTimes.CLOCK_ERROR_MS < cut.getTimeMs());
         if (!behind.isEmpty()) {
-            plan.addWarnings(
-                    TORN + "the copy of " + named(behind) + " is behind the others, or its progress is unknown.");
+            plan.addWarnings(AT_RISK + TORN + "the copy of " + named(behind)
+                    + " is behind the others, or its progress is unknown.");
         }
-        List<String> compacted = partitions(mirror, partition -> isTornAt(partition, cut.getTimeMs()));
-        if (!compacted.isEmpty()) {
-            plan.addWarnings(TORN + "the source compacted records of " + named(compacted)
-                    + " before they were copied, and the mirror has not caught up since.");
+        List<String> awaitingResync = awaitingResync(image, mirror.getLink());
+        if (!awaitingResync.isEmpty()) {
+            plan.addWarnings(AT_RISK + TORN + "the new copy of " + named(awaitingResync) + " has not begun.");
+        }
+        List<String> removed = partitions(mirror, partition -> isTornAt(partition, cut.getTimeMs()));
+        if (!removed.isEmpty()) {
+            plan.addWarnings(AT_RISK + TORN + "the source deleted or compacted records of " + named(removed)
+                    + " that the cut needs, and the mirror has not caught up since.");
         }
         List<String> misdated = partitions(mirror, MirrorPartitionStatus::getCommitsMisdated);
         if (!misdated.isEmpty()) {
-            plan.addWarnings("Applications can skip input: transactions in " + named(misdated)
+            plan.addWarnings(AT_RISK + "Applications can skip input: transactions in " + named(misdated)
                     + " committed while a clock was more than a day ahead. They are dropped, and later ones are kept.");
         }
         if (mirror.getPartitionsList().stream().anyMatch(MirrorPartitionStatus::getBeyondCut)
                 && mirror.getPartitionsList().stream()
                         .anyMatch(partition ->
                                 partition.getCopiedUntilMs() - cut.getTimeMs() >= CopyLimits.TRIM_DELAY_MAX_MS)) {
-            plan.addWarnings("Applications that delete their input, such as Kafka Streams, can lose that of the dropped"
+            plan.addWarnings(AT_RISK
+                    + "Applications that delete their input, such as Kafka Streams, can lose that of the dropped"
                     + " transactions: the mirror has not waited this long with the source's trims.");
         }
         if (!cut.getOffsetsProblem().isEmpty()) {
-            plan.addWarnings(offsetsWarning(cut.getOffsetsProblem()));
+            plan.addWarnings(AT_RISK + offsetsWarning(cut.getOffsetsProblem()));
         }
     }
 
+    /** Whether the warnings of a failover say that the link has no cut that is known to be right. */
+    static boolean isAtRisk(List<String> warnings) {
+        return warnings.stream().anyMatch(warning -> warning.startsWith(AT_RISK));
+    }
+
+    /** The selected source topics of which only a copy is left that a resync has renamed. */
+    private static List<String> awaitingResync(ClusterImage image, MirrorLink link) {
+        Set<String> copied = Links.topicsOf(image, link).stream()
+                .map(topic -> topic.status().getOrigins(0).getTopic())
+                .collect(Collectors.toSet());
+        return image.topics().values().stream()
+                .filter(topic -> !topic.isDeleted() && topic.status().getOwner().equals(MirrorLinks.DIVERGED_OWNER))
+                .flatMap(topic -> topic.status().getOriginsList().stream().limit(1))
+                .filter(origin -> origin.getClusterId().equals(link.getSourceClusterId()))
+                .map(TopicOrigin::getTopic)
+                .filter(name -> !copied.contains(name))
+                .filter(new LinkFilter(link)::selectsTopic)
+                .distinct()
+                .toList();
+    }
+
     /** The first source may be Kafka, so this does not depend on whether the link has met commit times. */
-    private static void explainChain(MirrorPlan.Builder plan) {
+    private static void explainChain(String risk, MirrorPlan.Builder plan) {
         String cause = "the source is or was itself a mirror";
         plan.addWarnings("More records can be missing than the recovery point suggests: " + cause
                 + ", and the delay of its own link is not counted.");
         plan.addWarnings(TORN + cause + ", and its own link may have been paused, catching up or copying from Kafka.");
-        plan.addWarnings(offsetsWarning(cause));
+        plan.addWarnings(risk + offsetsWarning(cause));
     }
 
     private static List<String> partitions(MirrorDescription mirror, Predicate<MirrorPartitionStatus> condition) {

@@ -64,6 +64,7 @@ public final class SwitchDecision {
             case MIRROR_SWITCH_ABORT -> abort(image);
             default -> throw new LinkException("the kind of switch is missing or unknown");
         }
+        plan.setTransactionsAtRisk(Cuts.isAtRisk(plan.getWarningsList()));
     }
 
     /** The steps and risks. */
