@@ -210,6 +210,10 @@ final class DrillFailover implements Callable<Integer> {
         if (Math.max(result.recoveryPointMs(), linkMs) > recoveryPointMaxMs) {
             problems.add("the recovery point exceeds " + recoveryPointMaxMs + " ms");
         }
+        if (recoveryPointMaxMs != Long.MAX_VALUE && link.mirror().getChained()) {
+            problems.add("the recovery point of mirror " + linkName
+                    + " cannot be confirmed, because its source is or was itself a mirror");
+        }
         if (linkMs < 0 && link.mirror().getPartitionsCount() > 0) {
             problems.add("mirror " + linkName + " has no recovery point yet");
         }

@@ -24,7 +24,10 @@ record LinkStatus(
         List<Problem> problems,
         List<String> topics,
         List<Partition> partitions,
-        List<Tail> tails) {
+        List<Tail> tails,
+        List<CutHold> cutHeldBy) {
+
+    record CutHold(String subject, String message) {}
 
     record Problem(String kind, String subject, String message) {}
 
@@ -41,7 +44,8 @@ record LinkStatus(
             @Nullable Long lagRecords,
             @Nullable Long recoveryPointMs,
             @Nullable Long forkOffset,
-            List<Gap> gaps) {
+            List<Gap> gaps,
+            @Nullable Long readableEndOffset) {
         static Partition of(MirrorPartitionStatus status) {
             return new Partition(
                     status.getTopic(),
@@ -56,7 +60,15 @@ record LinkStatus(
                     status.hasForkOffset() ? known(status.getForkOffset()) : null,
                     status.getGapsList().stream()
                             .map(gap -> new Gap(gap.getStartOffset(), gap.getEndOffset()))
-                            .toList());
+                            .toList(),
+                    readableEnd(status));
+        }
+
+        private static @Nullable Long readableEnd(MirrorPartitionStatus status) {
+            if (!status.getBeyondCut()) {
+                return known(status.getEndOffset());
+            }
+            return status.hasReadableEndOffset() ? known(status.getReadableEndOffset()) : null;
         }
 
         String label() {
@@ -104,7 +116,10 @@ record LinkStatus(
                         .toList(),
                 List.copyOf(mirror.getTopicsList()),
                 mirror.getPartitionsList().stream().map(Partition::of).toList(),
-                Tail.of(mirror.getLink().getTailsList()));
+                Tail.of(mirror.getLink().getTailsList()),
+                mirror.getCutHoldsList().stream()
+                        .map(hold -> new CutHold(hold.getSubject(), hold.getMessage()))
+                        .toList());
     }
 
     private static @Nullable Long known(long value) {

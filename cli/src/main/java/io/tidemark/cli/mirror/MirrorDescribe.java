@@ -23,7 +23,8 @@ final class MirrorDescribe extends LinkCommand {
             names = "--max-recovery-point",
             paramLabel = "DURATION",
             converter = Units.SecondsAsMillis.class,
-            description = "Exit with 3 unless the link is healthy and its recovery point is at most this old.")
+            description =
+                    "Exit with 3 unless the link is healthy and its recovery point is at most this old. A chain of mirrors never passes.")
     private @Nullable Long limitMs;
 
     MirrorDescribe(Session session) {
@@ -37,6 +38,12 @@ final class MirrorDescribe extends LinkCommand {
             terminal.json(link);
         } else {
             MirrorText.describe(terminal, link, output.isWide());
+        }
+        if (limitMs != null && link.chained()) {
+            terminal.warn(
+                    "Cannot confirm the recovery point: the source is or was itself a mirror, and the delay of its own"
+                            + " link is not counted. Check each link of the chain, or mirror from the cluster that takes the writes.");
+            return ExitCode.UNHEALTHY;
         }
         Long ageMs = link.recoveryPointMs();
         return limitMs == null || (link.healthy() && ageMs != null && ageMs <= limitMs)

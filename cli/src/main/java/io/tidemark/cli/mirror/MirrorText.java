@@ -112,6 +112,7 @@ final class MirrorText {
                     "Recovery point",
                     age + (link.lagRecords() == null ? "" : ", lag " + link.lagRecords() + " at the last contact"));
         }
+        link.cutHeldBy().forEach(hold -> field(terminal, "Cut held by", hold.subject() + ": " + hold.message()));
     }
 
     private static void partitions(Terminal terminal, List<Partition> partitions) {
@@ -119,7 +120,8 @@ final class MirrorText {
             return;
         }
         terminal.line("");
-        Table table = new Table("PARTITION", "STATE", "END", "SOURCE-END", "LAG", "RECOVERY-POINT", "FORK");
+        Table table =
+                new Table("PARTITION", "STATE", "END", "SOURCE-END", "LAG", "RECOVERY-POINT", "FORK", "READABLE-END");
         // An outage gives every partition the same message.
         Map<String, List<String>> notes = new LinkedHashMap<>();
         for (Partition row : partitions) {
@@ -130,7 +132,8 @@ final class MirrorText {
                     cell(row.sourceEndOffset()),
                     cell(row.lagRecords()),
                     seconds(row.recoveryPointMs()),
-                    cell(row.forkOffset()));
+                    cell(row.forkOffset()),
+                    cell(row.readableEndOffset()));
             Stream<String> gaps = row.gaps().stream()
                     .map(gap -> "the source deleted offsets " + gap.startOffset() + " to " + (gap.endOffset() - 1)
                             + " before they were copied");

@@ -44,7 +44,8 @@ abstract class SwitchCommand extends LinkCommand {
             List<LinkStatus.Tail> tails,
             LinkStatus before,
             @Nullable LinkStatus after,
-            @Nullable Long elapsedMs) {}
+            @Nullable Long elapsedMs,
+            boolean transactionsAtRisk) {}
 
     /** The kind of switch and its options. */
     abstract SwitchMirrorRequest.Builder request();
@@ -92,15 +93,20 @@ abstract class SwitchCommand extends LinkCommand {
                 MirrorText.tails(terminal, LinkStatus.of(after).tails());
             }
         }
-        return exitCode(request.getKind(), after.getLink());
+        return exitCode(request.getKind(), plan, after.getLink());
     }
 
     /** Says what a completed switch has left out. */
-    private int exitCode(MirrorSwitch kind, MirrorLink link) {
+    private int exitCode(MirrorSwitch kind, MirrorPlan plan, MirrorLink link) {
         if (kind == MirrorSwitch.MIRROR_SWITCH_FAILOVER && link.getUncommittedGroupsCount() > 0) {
             terminal.warn("The last offsets of these groups, and perhaps of others, were not committed: "
                     + String.join(", ", link.getUncommittedGroupsList())
                     + ". Check them with 'tidemark group describe' before you start their applications.");
+            return ExitCode.UNHEALTHY;
+        }
+        if (plan.getTransactionsAtRisk()) {
+            terminal.warn("The topics accept writes, but transactions are at risk; see the plan's warnings."
+                    + " Reconcile your applications' input and output before you start them.");
             return ExitCode.UNHEALTHY;
         }
         if (kind == MirrorSwitch.MIRROR_SWITCH_SWITCHOVER && link.getTailsCount() > 0) {
@@ -120,6 +126,7 @@ abstract class SwitchCommand extends LinkCommand {
                 LinkStatus.Tail.of(plan.getTailsList()),
                 LinkStatus.of(plan.getMirror()),
                 after,
-                elapsedMs);
+                elapsedMs,
+                plan.getTransactionsAtRisk());
     }
 }

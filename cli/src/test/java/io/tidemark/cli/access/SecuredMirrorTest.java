@@ -117,7 +117,7 @@ class SecuredMirrorTest {
             west.await("mirror failover dr --dry-run -o json", plan -> plan.contains("needs Read on"));
             west.await("group list", groups -> groups.contains("billing"));
             west.await("consume orders --from earliest", "a\n"::equals);
-            west.admin("mirror failover dr --yes");
+            assertThat(west.run("admin", 3, "mirror failover dr --yes")).contains("at risk", "needs Read on");
             assertThat(west.admin("consume orders --from earliest")).isEqualTo("a\n");
         }
     }
