@@ -210,6 +210,10 @@ final class DrillFailover implements Callable<Integer> {
         if (Math.max(result.recoveryPointMs(), linkMs) > recoveryPointMaxMs) {
             problems.add("the recovery point exceeds " + recoveryPointMaxMs + " ms");
         }
+        if (recoveryPointMaxMs != Long.MAX_VALUE && link.mirror().getChained()) {
+            problems.add("the recovery point of mirror " + linkName
+                    + " cannot be confirmed, because its source is or was itself a mirror");
+        }
         if (link.mirror().getPartitionsCount() == 0) {
             problems.add("mirror " + linkName + " copies no topic; check its patterns with 'tidemark mirror describe'");
         } else if (linkMs < 0) {

@@ -248,7 +248,7 @@ final class FetchCall {
             startPass(maxBytes());
             return;
         }
-        LogSlice slice = MappedReads.getUnchecked(() -> read.visiblePart(stored, limits.fetchOffset()));
+        LogSlice slice = MappedReads.getUnchecked(() -> read.visiblePart(stored, limits));
         int sizeBytes = overQuota ? 0 : slice.sizeBytes();
         boolean counting = phase == Phase.PARKED && request.getMinBytes() > 1;
         boolean fits = foundBytes == 0 || foundBytes + sizeBytes <= passBytes;
@@ -442,6 +442,11 @@ final class FetchCall {
         void cancel() {
             cancelled = true;
             shard.deliver(read.key(), (host, nowMs) -> host.cancel(this));
+        }
+
+        @Override
+        public boolean stopsAtCut() {
+            return read.stopsAtCut();
         }
 
         @Override
