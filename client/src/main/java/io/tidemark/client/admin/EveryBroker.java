@@ -33,7 +33,9 @@ record EveryBroker(AnyNodeCalls anyNode, Connections connections, int timeoutMs)
                                 "describe the cluster",
                                 AdminServiceGrpc.getDescribeClusterMethod(),
                                 DescribeClusterRequest.getDefaultInstance(),
-                                answer -> ErrorCode.ERROR_CODE_UNSPECIFIED),
+                                answer -> answer.getStarting() || answer.getBrokersCount() == 0
+                                        ? ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE
+                                        : ErrorCode.ERROR_CODE_UNSPECIFIED),
                         timeoutMs)
                 .value();
         // A fenced broker leads nothing, and so coordinates nothing.

@@ -106,8 +106,12 @@ public final class ClusterSource implements AutoCloseable {
         DescribeClusterResponse cluster = admin().describeCluster();
         brokers.update(cluster);
         if (last == null || !last.cluster().equals(cluster) || MonotonicClock.nowMs() >= lastExpiryMs) {
-            // A node that started without a quorum knows no brokers, and cannot list topics.
-            last = Topology.of(cluster, cluster.getBrokersCount() == 0 ? List.of() : admin().describeTopics(List.of()));
+            // A node that started without a quorum cannot list topics.
+            last = Topology.of(
+                    cluster,
+                    cluster.getStarting() || cluster.getBrokersCount() == 0
+                            ? List.of()
+                            : admin().describeTopics(List.of()));
             lastExpiryMs = MonotonicClock.nowMs() + TOPICS_AGE_MS;
         }
         return last;

@@ -191,7 +191,8 @@ public final class GroupHost implements ImageListener {
             }));
         });
         if (!isTaken) {
-            reply.accept(List.of());
+            reply.accept(
+                    List.of(new GroupReply.Failed(GroupError.COORDINATOR_NOT_AVAILABLE, "the broker is stopping")));
         }
     }
 

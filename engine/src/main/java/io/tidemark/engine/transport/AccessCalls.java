@@ -15,11 +15,14 @@ import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.ChangeQuorumResponse;
 import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.GroupServiceGrpc;
 import io.tidemark.v1.NodeServiceGrpc;
 import io.tidemark.v1.SecurityServiceGrpc;
+import io.tidemark.v1.TransactionServiceGrpc;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -32,6 +35,12 @@ import org.jspecify.annotations.Nullable;
 final class AccessCalls implements ServerInterceptor {
     private static final Set<String> OUTSIDE_REQUEST_LAYER =
             Set.of(ControllerServiceGrpc.SERVICE_NAME, NodeServiceGrpc.SERVICE_NAME);
+
+    /** Their responses would be incomplete or outdated while the node loads its metadata, and would not show it. */
+    private static final Set<String> LISTINGS = Set.of(
+            GroupServiceGrpc.getListGroupsMethod().getFullMethodName(),
+            TransactionServiceGrpc.getListTransactionsMethod().getFullMethodName(),
+            AdminServiceGrpc.getDescribeConfigsMethod().getFullMethodName());
 
     private final Authorizer authorizer;
 
@@ -64,6 +73,11 @@ final class AccessCalls implements ServerInterceptor {
         if (authorizer.defers(context) || (!authorizer.isReady() && usesSecurityTables(method))) {
             return Status.UNAVAILABLE
                     .withDescription("this node has not loaded the current ACLs yet; retry")
+                    .asRuntimeException();
+        }
+        if (!authorizer.isReady() && LISTINGS.contains(name)) {
+            return Status.UNAVAILABLE
+                    .withDescription("this node has not loaded the current metadata from its quorum yet; retry")
                     .asRuntimeException();
         }
         Permission required = Objects.requireNonNullElse(RpcPermissions.of(name), Permission.CLUSTER_ACTION);

@@ -222,6 +222,10 @@ class ControlPermissionsTest {
     }
 
     private AdminBackend backend() {
+        return backend(authorizer);
+    }
+
+    static AdminBackend backend(Authorizer authorizer) {
         return new AdminBackend(
                 new ReadOnlyMetadata(image()),
                 new ImageProgress(),

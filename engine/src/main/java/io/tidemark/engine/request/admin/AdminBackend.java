@@ -84,6 +84,11 @@ public record AdminBackend(
                 Integer.MAX_VALUE);
     }
 
+    /** Whether the image may lack changes from before this node started. A listing would then make things look deleted. */
+    boolean isStarting() {
+        return !authorizer.isReady() || metadata.image().clusterId().isEmpty();
+    }
+
     int minInsyncReplicas() {
         return nodeDefault(TopicConfigs.MIN_IN_SYNC_REPLICAS);
     }

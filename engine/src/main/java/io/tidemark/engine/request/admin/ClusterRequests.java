@@ -54,11 +54,13 @@ public final class ClusterRequests {
 
     /** Describes the brokers and the controller. Needs no ACL, because every client routes its requests with it. */
     public DescribeClusterResponse describeCluster(RequestContext context, DescribeClusterRequest request) {
+        boolean isStarting = backend.isStarting();
         ClusterImage image = backend.metadata().image();
         DescribeClusterResponse.Builder response = DescribeClusterResponse.newBuilder()
                 .setClusterId(backend.clusterId())
                 .setControllerId(backend.metadata().controllerId())
                 .setMetadataIndex(image.index())
+                .setStarting(isStarting)
                 .setMaxMessageBytes(Integer.parseInt(image.clusterConfigs()
                         .getOrDefault("max.message.bytes", String.valueOf(backend.maxMessageBytes()))));
         for (BrokerImage broker : image.brokers().values()) {

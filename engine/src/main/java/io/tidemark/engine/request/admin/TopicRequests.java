@@ -217,12 +217,12 @@ public final class TopicRequests {
 
     /** Lists the live or the restorable topics that the caller may describe. */
     public ListTopicsResponse listTopics(RequestContext context, ListTopicsRequest request) {
-        ClusterImage image = backend.metadata().image();
-        if (image.clusterId().isEmpty()) {
+        if (backend.isStarting()) {
             return ListTopicsResponse.newBuilder()
                     .setError(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE)
                     .build();
         }
+        ClusterImage image = backend.metadata().image();
         Stream<TopicImage> listed = request.getDeleted()
                 ? TopicChanges.deleted(image).stream()
                 : image.topicIds().values().stream()
@@ -237,13 +237,12 @@ public final class TopicRequests {
     /** Describes the named topics, or all that the caller may describe. */
     public DescribeTopicsResponse describeTopics(RequestContext context, DescribeTopicsRequest request) {
         ControlLimits.check(request.getNamesCount(), ControlLimits.ENTRIES_MAX, "topics");
-        ClusterImage image = backend.metadata().image();
-        if (request.getNamesCount() == 0 && image.clusterId().isEmpty()) {
-            // The node has no metadata yet. An empty list would say that every topic was deleted.
+        if (request.getNamesCount() == 0 && backend.isStarting()) {
             return DescribeTopicsResponse.newBuilder()
                     .addTopics(Descriptions.notKnownYet(""))
                     .build();
         }
+        ClusterImage image = backend.metadata().image();
         List<String> names = request.getNamesCount() > 0
                 ? request.getNamesList()
                 : image.topicIds().keySet().stream()
