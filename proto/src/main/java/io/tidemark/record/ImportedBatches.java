@@ -10,8 +10,10 @@ import org.jspecify.annotations.Nullable;
  * carry a log append time, a delete horizon or any timestamp. They only have to be readable.
  */
 public final class ImportedBatches {
+    private static final int GROWTH_BYTES = 512 << 10;
+
     /** The largest {@code max.message.bytes}, with room for a batch that grew when it was compacted. */
-    public static final int MAX_BYTES = (16 << 20) + (512 << 10);
+    public static final int MAX_BYTES = (16 << 20) + GROWTH_BYTES;
 
     /** Codec, log append time and delete horizon. */
     private static final int ALLOWED_ATTRIBUTES = 0x4F;
@@ -19,6 +21,11 @@ public final class ImportedBatches {
     private static final long OFFSET_MAX = Long.MAX_VALUE / 2;
 
     private ImportedBatches() {}
+
+    /** The largest batch that the logs of a node with this {@code message.max.bytes} hold, with the same room as {@link #MAX_BYTES}. */
+    public static int maxBytes(int nodeMaxMessageBytes) {
+        return Math.max(MAX_BYTES, nodeMaxMessageBytes + GROWTH_BYTES);
+    }
 
     /** The first fault of one batch; null for none. It may exceed {@link #MAX_BYTES} if the decompressed limit does. */
     public static @Nullable BatchFault validate(ByteBuffer batch, int decompressedMaxBytes) {

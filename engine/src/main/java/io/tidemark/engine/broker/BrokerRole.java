@@ -188,7 +188,7 @@ final class BrokerRole {
                         List.of(
                                 new ProduceService(shared, settings, context.producerIds(), parts.clock()),
                                 new FetchService(shared),
-                                new TransferService(shared),
+                                new TransferService(shared, config.maxMessageBytes()),
                                 samples().service(),
                                 transactions.service(),
                                 new GroupService(context.groups()),

@@ -291,7 +291,8 @@ public final class NodeConfig {
                 .collect(Collectors.toUnmodifiableMap(pair -> pair.getKey().name(), pair -> text(pair.getValue())));
     }
 
-    int maxMessageBytes() {
+    /** The value of {@code message.max.bytes}. */
+    public int maxMessageBytes() {
         return (int) number(ConfigKey.MESSAGE_MAX_BYTES);
     }
 

@@ -46,7 +46,8 @@ final class ImportCall implements ProduceReply {
         this.answer = answer;
     }
 
-    void start(ImportRequest request, ImportDeletion deletion, Executor validation) {
+    /** {@code batchMaxBytes} limits a batch both as it is stored and decompressed. */
+    void start(ImportRequest request, ImportDeletion deletion, Executor validation, int batchMaxBytes) {
         ByteBuffer batches = FieldBytes.inPlace(request.getBatches());
         int count = Math.max(ImportLayout.count(batches), request.getArrivalTimesMsCount());
         if (request.getTimeoutMs() < 0 || request.getTimeoutMs() > ProduceRequests.TIMEOUT_LIMIT_MS) {
@@ -55,7 +56,7 @@ final class ImportCall implements ProduceReply {
             refuse(Refusal.invalid("an import may have at most " + ImportLayout.BATCHES_MAX + " batches; split it"));
         } else if (holdOrRefuse(request, count)) {
             try {
-                validation.execute(() -> validate(request, deletion, batches));
+                validation.execute(() -> validate(request, deletion, batches, batchMaxBytes));
             } catch (RejectedExecutionException stopping) {
                 refuse(Refusal.overloaded("the node is shutting down"));
             }
@@ -86,11 +87,11 @@ final class ImportCall implements ProduceReply {
                 FieldBytes.inPlace(request.getTopicId()).array().length);
     }
 
-    private void validate(ImportRequest request, ImportDeletion deletion, ByteBuffer batches) {
+    private void validate(ImportRequest request, ImportDeletion deletion, ByteBuffer batches, int batchMaxBytes) {
         long requestBytes = lease.bytes();
         List<StampedBatch> run;
         try {
-            run = ImportLayout.of(request, batches, path.memory().limits().decompressedBytes(), this::reserve);
+            run = ImportLayout.of(request, batches, batchMaxBytes, this::reserve);
         } catch (RejectedExecutionException noMemory) {
             refuse(path.overloaded(NO_MEMORY));
             return;

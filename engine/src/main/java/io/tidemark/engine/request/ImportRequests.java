@@ -4,6 +4,7 @@ package io.tidemark.engine.request;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.record.ImportedBatches;
 import io.tidemark.v1.ImportRequest;
 import io.tidemark.v1.ImportResponse;
 import io.tidemark.v1.TopicState;
@@ -16,6 +17,7 @@ public final class ImportRequests {
     private final DataPath path;
     private final TopicAccess topics;
     private final Executor validation;
+    private final int batchMaxBytes;
 
     /** Validates on the caller's thread, so that the imports of one thread reach their partition in order. */
     public ImportRequests(DataPath path) {
@@ -24,6 +26,13 @@ public final class ImportRequests {
 
     /** Validates on other threads, for callers that must not decompress many batches. */
     public ImportRequests(DataPath path, Executor validation) {
+        this(path, validation, 0);
+    }
+
+    /** Also takes every batch that a node with this {@code message.max.bytes} stores, which may have compressed it itself. */
+    public ImportRequests(DataPath path, Executor validation, int nodeMaxMessageBytes) {
+        this.batchMaxBytes =
+                Math.max(path.memory().limits().decompressedBytes(), ImportedBatches.maxBytes(nodeMaxMessageBytes));
         this.path = path;
         this.topics = path.topics();
         this.validation = validation;
@@ -60,7 +69,8 @@ public final class ImportRequests {
         }
         ImportDeletion deletion = new ImportDeletion(path.authorizer(), context, topic.name(), request);
         Consumer<ImportResponse> paced = paced(context, request.getBatches().size(), answer);
-        new ImportCall(path, key, context, paced.andThen(deletion::audit)).start(request, deletion, validation);
+        new ImportCall(path, key, context, paced.andThen(deletion::audit))
+                .start(request, deletion, validation, batchMaxBytes);
     }
 
     /** A mirror topic takes no writes, and ending that state needs Alter on the cluster. Its owner is no secret. */

@@ -14,7 +14,12 @@ public final class TransferService extends TransferServiceGrpc.TransferServiceIm
 
     /** With the budgets of a node. */
     public TransferService(DataPath path) {
-        this.imports = new ImportRequests(path, path.decoding());
+        this(path, 0);
+    }
+
+    /** With the budgets and the {@code message.max.bytes} of a node. */
+    public TransferService(DataPath path, int nodeMaxMessageBytes) {
+        this.imports = new ImportRequests(path, path.decoding(), nodeMaxMessageBytes);
     }
 
     @Override

@@ -16,10 +16,10 @@ final class Buffers {
         return usedBytes;
     }
 
-    /** A buffer with one reference; null if there is no room. */
+    /** A buffer with one reference; null if there is no room. Any batch has to pass, so none needs more than half the capacity. */
     @Nullable
     Buffer reserve(long bytes) {
-        if (usedBytes + bytes > capacityBytes) {
+        if (usedBytes + Math.min(bytes, capacityBytes / 2) > capacityBytes) {
             return null;
         }
         Buffer buffer = new Buffer();

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.copy;
 
+import io.tidemark.record.BatchRecords;
+import io.tidemark.record.ImportedBatches;
+
 /**
  * The sizes that bound one broker's copying, for all links together.
  *
@@ -12,13 +15,26 @@ public record CopyLimits(long bufferBytes, int batchMaxBytes, int chunkBytes) {
     /** A trim waits no longer for the cut. A full disk stops the cut, and trims are what frees it. */
     public static final long TRIM_DELAY_MAX_MS = 300_000;
 
-    private static final int BATCH_LIMIT_BYTES = 16 << 20;
+    private static final int FETCH_LIMIT_BYTES = 16 << 20;
 
     /** The limits for a JVM. Responses pass through direct memory before they reach the heap. */
     public static CopyLimits of(long heapBytes, long directBytes) {
+        return of(heapBytes, directBytes, 0);
+    }
+
+    /** The same for a node with this {@code message.max.bytes}. However small its heap, it copies what it would accept. */
+    public static CopyLimits of(long heapBytes, long directBytes, int nodeMaxMessageBytes) {
         long bufferBytes = Math.min(heapBytes / 8, directBytes / 4);
-        int batchMaxBytes = (int) Math.min(BATCH_LIMIT_BYTES, bufferBytes / 2);
-        return new CopyLimits(bufferBytes, batchMaxBytes, Math.min(1 << 20, batchMaxBytes));
+        int affordableBytes = (int) Math.min(BatchRecords.DECOMPRESSED_MAX_BYTES, bufferBytes / 2);
+        return new CopyLimits(
+                bufferBytes,
+                Math.max(affordableBytes, ImportedBatches.maxBytes(nodeMaxMessageBytes)),
+                Math.min(1 << 20, affordableBytes));
+    }
+
+    /** The most that a fetch reserves, unless it is for one batch that has proved to be larger. */
+    int fetchMaxBytes() {
+        return (int) Math.min(Math.min(FETCH_LIMIT_BYTES, batchMaxBytes), bufferBytes / 2);
     }
 
     /** Imports in flight use the broker's produce budget, most of which stays with its clients. */

@@ -92,7 +92,7 @@ final class FetchLane {
         if (elapsedMs > SLOW_MS) {
             windowBytes = Math.max(limits.chunkBytes() / 16, windowBytes / 2);
         } else if (elapsedMs < QUICK_MS && bytes > windowBytes / 8) {
-            windowBytes = Math.min(limits.batchMaxBytes(), 2 * windowBytes);
+            windowBytes = Math.min(limits.fetchMaxBytes(), 2 * windowBytes);
         }
     }
 }

@@ -250,8 +250,7 @@ final class PartitionCopier {
         reject(
                 source,
                 offset,
-                "it exceeds this broker's limit of " + limits.batchMaxBytes()
-                        + " bytes (a sixteenth of its heap, at most 16 MiB)");
+                "it exceeds this broker's limit of " + limits.batchMaxBytes() + " bytes; raise its message.max.bytes");
     }
 
     private void reject(Retry side, long offset, String reason) {
@@ -346,7 +345,7 @@ final class PartitionCopier {
                     RecordBatch.leaderEpoch(batch), offset, endOffset, queue.committedOffset())) {
                 return i;
             }
-            largestBatchBytes = Math.max(largestBatchBytes, batch.remaining());
+            largestBatchBytes = Math.min(limits.fetchMaxBytes(), Math.max(largestBatchBytes, batch.remaining()));
             offset = endOffset;
         }
         return batches.size();

@@ -59,9 +59,10 @@ public final class Copiers implements AutoCloseable {
 
     private CopyLoop newLoop() {
         MemoryLimits memory = broker.dataPath().memory().limits();
+        int maxMessageBytes = broker.config().maxMessageBytes();
         // Validation decompresses. It needs no order, because a partition has one import in flight.
         ImportRequests imports =
-                new ImportRequests(broker.dataPath(), broker.dataPath().decoding());
+                new ImportRequests(broker.dataPath(), broker.dataPath().decoding(), maxMessageBytes);
         SourceCredentials credentials = new SourceCredentials(broker.config().mirrorCredentialsDirectory());
         CopyPorts ports = new BrokerPorts(
                 imports,
@@ -70,7 +71,8 @@ public final class Copiers implements AutoCloseable {
                 source -> new GuardedSource(source, credentials, closer),
                 inbox::add,
                 closer);
-        return new CopyLoop(ports, CopyLimits.of(memory.heapBytes(), memory.directBytes()), broker.clock());
+        return new CopyLoop(
+                ports, CopyLimits.of(memory.heapBytes(), memory.directBytes(), maxMessageBytes), broker.clock());
     }
 
     /** Follows the links and leaderships of an image. Does not block. */
