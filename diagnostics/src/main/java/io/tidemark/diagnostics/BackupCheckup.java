@@ -22,7 +22,6 @@ import java.util.Set;
 /** Checks the results that backups and restore drills have recorded, and what restores have left to do. */
 final class BackupCheckup {
     static final String GROUP_OFFSETS = ReservedNames.OFFSETS_TOPIC;
-    static final Set<String> INTERNAL_TOPICS = Set.of(GROUP_OFFSETS, ReservedNames.TRANSACTION_TOPIC);
 
     /** The limit of {@code BackupStatus.other_locations}. */
     private static final int OTHER_LOCATIONS_MAX = 7;
@@ -38,7 +37,7 @@ final class BackupCheckup {
     }
 
     List<Finding> run(TopicDescription topic) {
-        if (!backups.getSupported() || INTERNAL_TOPICS.contains(topic.getName())) {
+        if (!backups.getSupported() || ReservedNames.isInternalTopic(topic.getName())) {
             return List.of();
         }
         Resource resource = Resource.topic(topic.getName());
@@ -69,7 +68,9 @@ final class BackupCheckup {
 
     /** A restore from a backup whose user cannot read the topic of group offsets loses every consumer's position. */
     Optional<Finding> groups(TopicDescription topic, TopicDescription groupOffsets) {
-        if (INTERNAL_TOPICS.contains(topic.getName()) || !isRecent(topic) || sharesRepository(topic, groupOffsets)) {
+        if (ReservedNames.isInternalTopic(topic.getName())
+                || !isRecent(topic)
+                || sharesRepository(topic, groupOffsets)) {
             return Optional.empty();
         }
         return Optional.of(new Finding(

@@ -48,7 +48,7 @@ public final class Diagnostics {
 
     /** A node that started without a quorum cannot list topics, which must not hide the findings about the quorum. */
     private List<TopicDescription> describe(QuorumHealth quorum, DescribeClusterResponse cluster, List<String> topics) {
-        return quorum.isDown() && topics.isEmpty() && cluster.getBrokersCount() == 0
+        return quorum.isDown() && (cluster.getStarting() || (topics.isEmpty() && cluster.getBrokersCount() == 0))
                 ? List.of()
                 : admin.describeTopics(topics);
     }
@@ -117,7 +117,7 @@ public final class Diagnostics {
         Map<Resource, List<Finding>> byResource = findings.stream().collect(Collectors.groupingBy(Finding::resource));
         ReplicaSafety replicas = new ReplicaSafety(racks, quorum);
         List<TopicSafety> safety = described.stream()
-                .filter(topic -> !topics.isEmpty() || !BackupCheckup.INTERNAL_TOPICS.contains(topic.getName()))
+                .filter(topic -> !topics.isEmpty() || !ReservedNames.isInternalTopic(topic.getName()))
                 .sorted(Comparator.comparing(TopicDescription::getName))
                 .map(topic -> new Checklist(
                                 topic,

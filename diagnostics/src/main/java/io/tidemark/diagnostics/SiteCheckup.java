@@ -66,7 +66,7 @@ final class SiteCheckup {
     }
 
     List<Finding> run(TopicDescription topic) {
-        if (!recorded.getSupported() || topic.getName().startsWith("__")) {
+        if (!recorded.getSupported() || ReservedNames.isInternalTopic(topic.getName())) {
             return List.of();
         }
         Finding finding = topic.getStatus().getState() == TopicState.TOPIC_STATE_MIRROR

@@ -69,7 +69,8 @@ final class TransactionCheckup {
                     Durability needed = own;
                     for (TopicDescription topic : topics) {
                         Durability other = Durability.of(topic, configs.apply(topic));
-                        if (!topic.getName().startsWith("__") && !own.max(other).equals(own)) {
+                        if (!ReservedNames.isInternalTopic(topic.getName())
+                                && !own.max(other).equals(own)) {
                             safer.add(topic.getName());
                             needed = needed.max(other);
                         }

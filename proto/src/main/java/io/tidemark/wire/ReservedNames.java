@@ -16,4 +16,9 @@ public final class ReservedNames {
     public static final String TRANSACTION_TOPIC = "__transaction_state";
 
     private ReservedNames() {}
+
+    /** Whether brokers keep the name for a topic of their own. Any other topic is ordinary, however its name begins. */
+    public static boolean isInternalTopic(String name) {
+        return name.equals(OFFSETS_TOPIC) || name.equals(TRANSACTION_TOPIC);
+    }
 }

@@ -11,8 +11,10 @@ import io.tidemark.backup.source.BackupSource;
 import io.tidemark.backup.source.ClusterSource;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.StoreException;
+import io.tidemark.client.admin.DrillTopics;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.text.internal.Names;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +90,7 @@ public final class Backup implements AutoCloseable {
         Map<UUID, TopicSettings> topics = outages.outlast(source::topics);
         boolean hidesGroups = outages.outlast(() -> source.isHidden(TopicSettings.GROUP_OFFSETS));
         checkSelection(topics.values(), hidesGroups, continuously);
+        reportExclusions(topics.values());
         ClusterReport report =
                 outages.outlast(() -> new ClusterReport(source, store.location(), topics.keySet(), options.listener));
         ObjectStore retrying = new RetryingStore(store, outages);
@@ -147,6 +150,20 @@ public final class Backup implements AutoCloseable {
             options.listener.onOmission("Group offsets are not backed up: that needs Read on the topic "
                     + TopicSettings.GROUP_OFFSETS + ". Grant it, or pass --allow-hidden-groups.");
         }
+    }
+
+    private void reportExclusions(Collection<TopicSettings> topics) {
+        List<String> unselected = topics.stream()
+                .map(TopicSettings::name)
+                .filter(name -> !options.selects(name)
+                        && !name.equals(TopicSettings.GROUP_OFFSETS)
+                        && !DrillTopics.isDrillTopic(name))
+                .toList();
+        if (!unselected.isEmpty()) {
+            options.listener.onExclusion(
+                    "Topics that the filter does not select are not backed up: " + Names.brief(unselected) + ".");
+        }
+        source.exclusions().forEach(options.listener::onExclusion);
     }
 
     private Repository open(ObjectStore store, String clusterId, ClusterReport report, boolean continuously) {

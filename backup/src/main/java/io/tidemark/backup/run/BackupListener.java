@@ -12,6 +12,9 @@ public interface BackupListener {
     /** Something needs the operator's attention. The backup continues. */
     default void onWarning(String message) {}
 
+    /** The cluster has something that this backup is not meant to hold, or cannot see. Reported when a run starts. */
+    default void onExclusion(String message) {}
+
     /** Something that was asked for is not backed up. The backup continues. */
     default void onOmission(String message) {
         onWarning(message);

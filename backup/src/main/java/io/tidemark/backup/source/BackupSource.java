@@ -112,6 +112,11 @@ public interface BackupSource extends AutoCloseable {
         return false;
     }
 
+    /** One sentence for each kind of thing that the cluster has and that no backup by this user holds, such as passwords. */
+    default List<String> exclusions() {
+        return List.of();
+    }
+
     /** All ACLs, in a stable order; nothing if the source does not support them. */
     default Optional<List<Acl>> acls() {
         return Optional.empty();

@@ -181,6 +181,11 @@ public final class ClusterSource implements BackupSource {
     }
 
     @Override
+    public List<String> exclusions() {
+        return Exclusions.of(admin);
+    }
+
+    @Override
     public Optional<List<Acl>> acls() {
         try {
             return Optional.of(admin.security().describeAcls());

@@ -33,6 +33,7 @@ import io.tidemark.v1.OffsetToCommit;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
+import io.tidemark.wire.ReservedNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -146,8 +147,7 @@ final class SimLinkSync {
 
     private Stream<TopicImage> sourceTopics() {
         return source.quorum().image().topics().values().stream()
-                .filter(topic ->
-                        topic.status().getOwner().isEmpty() && !topic.name().startsWith("__"));
+                .filter(topic -> topic.status().getOwner().isEmpty() && !ReservedNames.isInternalTopic(topic.name()));
     }
 
     private void create(SimBroker broker, TopicImage topic, long linkVersion) {

@@ -185,6 +185,11 @@ final class BackupRun implements Callable<Integer> {
         }
 
         @Override
+        public void onExclusion(String message) {
+            session.terminal().news(message);
+        }
+
+        @Override
         public void onOmission(String message) {
             omitted = true;
             onWarning(message);

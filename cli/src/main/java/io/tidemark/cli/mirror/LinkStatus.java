@@ -22,11 +22,14 @@ record LinkStatus(
         String error,
         String waitingFor,
         List<Problem> problems,
+        List<Omission> omissions,
         List<String> topics,
         List<Partition> partitions,
         List<Tail> tails) {
 
     record Problem(String kind, String subject, String message) {}
+
+    record Omission(String subject, String message) {}
 
     record Gap(long startOffset, long endOffset) {}
 
@@ -101,6 +104,9 @@ record LinkStatus(
                                 MirrorText.label(problem.getKind(), "MIRROR_PROBLEM_KIND_"),
                                 problem.getSubject(),
                                 problem.getMessage()))
+                        .toList(),
+                mirror.getReport().getOmissionsList().stream()
+                        .map(omission -> new Omission(omission.getSubject(), omission.getMessage()))
                         .toList(),
                 List.copyOf(mirror.getTopicsList()),
                 mirror.getPartitionsList().stream().map(Partition::of).toList(),

@@ -56,6 +56,8 @@ final class MirrorText {
         field(terminal, "Waiting for", link.waitingFor());
         field(terminal, "Error", link.error());
         link.problems().forEach(problem -> field(terminal, "Problem", problem.subject() + ": " + problem.message()));
+        link.omissions()
+                .forEach(omission -> field(terminal, "Left out", omission.subject() + ": " + omission.message()));
         partitions(terminal, link.partitions());
         tails(terminal, link.tails());
     }
@@ -70,7 +72,7 @@ final class MirrorText {
         recoveryPoint(terminal, link);
         partitions(terminal, link.partitions());
         tails(terminal, Tail.of(plan.getTailsList()));
-        plan.getWarningsList().forEach(terminal::warn);
+        plan.getWarningsList().forEach(warning -> terminal.warn(Printable.inline(warning)));
     }
 
     static void tails(Terminal terminal, List<Tail> tails) {

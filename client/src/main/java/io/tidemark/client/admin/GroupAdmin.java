@@ -38,6 +38,11 @@ public interface GroupAdmin extends AutoCloseable {
         throw new UnsupportedOperationException("this implementation cannot detect hidden groups");
     }
 
+    /** As {@link #hidesActiveGroups}, for groups without members too. Brokers of release 0.3.0 reveal only those with members. */
+    default boolean hidesGroups() {
+        return hidesActiveGroups();
+    }
+
     /** A group with its members and committed offsets. */
     DescribeGroupResponse describeGroup(String groupId);
 

@@ -83,6 +83,11 @@ final class GrpcGroupAdmin implements GroupAdmin {
         return listings(false).stream().anyMatch(ListGroupsResponse::getHidesActiveGroups);
     }
 
+    @Override
+    public boolean hidesGroups() {
+        return listings(false).stream().anyMatch(listing -> listing.getHidesGroups() || listing.getHidesActiveGroups());
+    }
+
     private List<ListGroupsResponse> listings(boolean withDigests) {
         return new EveryBroker(anyNode, connections, timeoutMs)
                 .ask(

@@ -4,9 +4,10 @@ package io.tidemark.client.consumer;
 import io.tidemark.client.metadata.AnyNodeCalls;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.v1.AdminServiceGrpc;
-import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ListTopicsRequest;
+import io.tidemark.v1.ListTopicsResponse;
 import io.tidemark.v1.TopicListing;
+import io.tidemark.wire.ReservedNames;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -37,12 +38,11 @@ final class TopicPattern implements Supplier<SortedSet<String>> {
                                     "list topics",
                                     AdminServiceGrpc.getListTopicsMethod(),
                                     ListTopicsRequest.getDefaultInstance(),
-                                    answer -> ErrorCode.ERROR_CODE_UNSPECIFIED),
+                                    ListTopicsResponse::getError),
                             TIMEOUT_MS)
                     .value()
                     .getTopicsList()) {
-                // Topics of the cluster itself begin with two underscores.
-                if (!topic.getName().startsWith("__")
+                if (!ReservedNames.isInternalTopic(topic.getName())
                         && pattern.matcher(topic.getName()).matches()) {
                     found.add(topic.getName());
                 }

@@ -5,6 +5,7 @@ import io.tidemark.client.TopicPartition;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
+import io.tidemark.wire.ReservedNames;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -22,7 +23,7 @@ public record Topology(DescribeClusterResponse cluster, SortedMap<String, TopicD
     }
 
     public static boolean isInternal(String topic) {
-        return topic.startsWith("__");
+        return ReservedNames.isInternalTopic(topic);
     }
 
     /** The topics whose names match, in order, with internal topics last. */

@@ -14,6 +14,7 @@ import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.LeaderHint;
+import io.tidemark.wire.ReservedNames;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -54,7 +55,7 @@ public final class TopicAccess {
 
     /** Whether the name is reserved for a topic that the brokers maintain themselves. */
     public static boolean isInternal(String topic) {
-        return topic.equals(OffsetsTopic.NAME) || topic.equals(TransactionTopic.NAME);
+        return ReservedNames.isInternalTopic(topic);
     }
 
     /** Whether the brokers maintain this topic. A user's topic from before transactions stays the user's until it is removed. */

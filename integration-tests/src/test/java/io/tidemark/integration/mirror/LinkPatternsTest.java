@@ -304,7 +304,7 @@ class LinkPatternsTest {
                         "name must have",
                         east.spec("a b"),
                         "prefix",
-                        east.spec("x").setPrefix("__"),
+                        east.spec("x").setPrefix("a b"),
                         "throttle",
                         east.spec("x").setThrottleBytesPerS(-1),
                         "replication factor",

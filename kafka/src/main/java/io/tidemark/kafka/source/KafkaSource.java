@@ -7,6 +7,8 @@ import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.SourceOffset;
 import io.tidemark.mirror.source.SourceTopic;
+import io.tidemark.mirror.source.internal.InspectedSource;
+import io.tidemark.mirror.source.internal.Inventory;
 import io.tidemark.v1.Acl;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +35,7 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a Kafka cluster's metadata with its admin client. */
-final class KafkaSource implements MirrorSource {
+final class KafkaSource implements MirrorSource, InspectedSource {
     private final Map<String, Object> config;
     private @Nullable Admin admin;
     private boolean closed;
@@ -57,9 +59,8 @@ final class KafkaSource implements MirrorSource {
 
     @Override
     public List<SourceTopic> topics() {
-        List<String> names = get(admin().listTopics().names()).stream()
-                .filter(name -> !name.startsWith("__"))
-                .toList();
+        // The client leaves out the topics that the brokers flag as internal.
+        List<String> names = List.copyOf(get(admin().listTopics().names()));
         return get(admin().describeTopics(names).allTopicNames()).values().stream()
                 .map(KafkaSource::topic)
                 .sorted(Comparator.comparing(SourceTopic::name))
@@ -104,9 +105,9 @@ final class KafkaSource implements MirrorSource {
 
     @Override
     public List<String> groups() {
-        // Brokers before 4.0 cannot filter by group type. Connect workers and share groups have no offsets to copy.
+        // Brokers before 4.0 cannot filter by group type.
         return get(admin().listGroups().all()).stream()
-                .filter(group -> List.of("", "consumer", "streams").contains(group.protocol()))
+                .filter(KafkaInventory::mayHaveOffsets)
                 .map(GroupListing::groupId)
                 .sorted()
                 .toList();
@@ -149,8 +150,13 @@ final class KafkaSource implements MirrorSource {
                 .toList();
     }
 
+    @Override
+    public Inventory inventory() {
+        return new KafkaInventory(this).read();
+    }
+
     /** Created on first use, because the client fails if no host name resolves. */
-    private synchronized Admin admin() {
+    synchronized Admin admin() {
         if (closed) {
             throw new SourceException("the connection to Kafka is closed", null);
         }
@@ -164,7 +170,7 @@ final class KafkaSource implements MirrorSource {
         }
     }
 
-    private <T> T get(KafkaFuture<T> result) {
+    <T> T get(KafkaFuture<T> result) {
         try {
             return result.get();
         } catch (ExecutionException failure) {

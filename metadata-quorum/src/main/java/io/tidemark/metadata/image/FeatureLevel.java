@@ -77,8 +77,11 @@ public final class FeatureLevel {
     /** Idle transactional ids are packed when memory is short, and no longer expire early. */
     public static final int PACKED_TRANSACTIONAL_IDS = 10;
 
+    /** Links copy topics whose names begin with two underscores, and their reports name what they leave out. */
+    public static final int MIRROR_OMISSIONS = 11;
+
     /** The highest level that this software supports. */
-    public static final int LATEST = PACKED_TRANSACTIONAL_IDS;
+    public static final int LATEST = MIRROR_OMISSIONS;
 
     private FeatureLevel() {}
 

@@ -125,6 +125,9 @@ final class LinkCoordinator implements Runnable {
                         .setMessage(shorten(each.getMessage()))
                         .build())
                 .toList();
+        if (report.getOmissionsCount() == 0 && !report.getError().isEmpty()) {
+            report.addAllOmissions(stored.getOmissionsList());
+        }
         MirrorReport next = report.clearProblems().addAllProblems(problems).build();
         if (next.equals(stored) || !link.equals(image.rows(MirrorLinks.TABLE).get(name))) {
             return;

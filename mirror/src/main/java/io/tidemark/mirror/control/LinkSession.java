@@ -71,6 +71,7 @@ final class LinkSession implements AutoCloseable {
     private final CutFollower cut;
     private final GroupFollower groups;
     private final AclFollower acls;
+    private final OmissionSurvey omissions;
     private final Receipts receipts;
     private @Nullable SourceControl control;
 
@@ -82,6 +83,7 @@ final class LinkSession implements AutoCloseable {
         this.address = target.sourceOf(link);
         this.source = MirrorSource.open(address);
         this.acls = new AclFollower(target, source);
+        this.omissions = new OmissionSurvey(target, source);
         this.topics = new TopicFollower(target, source, pool);
         this.cut = new CutFollower(target, descriptions, source, address, refreshPool);
         this.groups = new GroupFollower(target, source, cut, groupPool, refreshPool);
@@ -98,6 +100,7 @@ final class LinkSession implements AutoCloseable {
 
     /** Runs one step, and adds its findings to the report. */
     void run(LinkStep step, MirrorLink link, MirrorReport.Builder report) {
+        omissions.addTo(report, link);
         switch (step) {
             case FOLLOW -> follow(link, report);
             case DRAIN -> report.setWaitingFor(drain(link, report));
@@ -125,6 +128,8 @@ final class LinkSession implements AutoCloseable {
         if (!groups.awaitsCut()) {
             acls.sync(link, sync.followed(), groups.followed(), report);
         }
+        omissions.refresh(link, topics.omittedConfigs());
+        omissions.addTo(report, link);
         if (Links.controlsSource(link)) {
             var sourceTopics =
                     sync.followed().stream().map(TopicSync.Pair::source).toList();

@@ -15,6 +15,7 @@ import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.Reversal;
 import io.tidemark.mirror.sync.SwitchoverCheck;
 import io.tidemark.mirror.sync.TopicSync;
+import io.tidemark.text.internal.Names;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPlan;
 import io.tidemark.v1.ReverseMirrorRequest;
@@ -88,10 +89,30 @@ final class SourceCheck {
                         .build();
     }
 
-    /** The link's report may be older than the source's newest topics. */
+    /** The link's report may be older than the source's newest topics, and than its newest omissions. */
     private void requireMirrored(MirrorSource source) {
-        SwitchoverCheck.require(SwitchoverCheck.ofProblems(
-                TopicSync.of(image, link, source.topics()).problems()));
+        TopicSync sync = TopicSync.of(image, link, source.topics());
+        SwitchoverCheck.require(SwitchoverCheck.ofProblems(sync.problems()));
+        OmissionSurvey.now(image, link, source, sync)
+                .forEach(omission -> plan.addWarnings(omission.getSubject() + ": " + omission.getMessage()));
+    }
+
+    /** Release 0.3.0 and its predecessors neither follow nor rename a topic whose name begins with two underscores. */
+    private void checkUnderscores(SourceControl control, SwitchedTopics topics, ReverseMirrorRequest preview) {
+        List<String> names = topics.affected().stream()
+                .map(TopicDescription::getName)
+                .filter(name -> name.startsWith("__"))
+                .toList();
+        if (names.isEmpty() || control.featureLevel() >= FeatureLevel.MIRROR_OMISSIONS) {
+            return;
+        }
+        String need = Names.brief(names) + " needs feature level " + FeatureLevel.MIRROR_OMISSIONS
+                + " on the source; upgrade its nodes and run `tidemark features upgrade` there";
+        Links.require(
+                preview.getTopicsList().stream()
+                        .noneMatch(topic -> topic.getNewName().startsWith("__")),
+                "reversing the link for " + need);
+        plan.addWarnings("The reversed link may not follow every topic. Following " + need + ".");
     }
 
     private void checkReversal(SourceControl control, SwitchedTopics topics) {
@@ -114,6 +135,7 @@ final class SourceCheck {
         Links.require(
                 Reversal.sizeBoundBytes(image, link, preview) < CommandParts.ENTRY_MAX_BYTES,
                 "the mirror has too many topics to reverse in one metadata entry; use several mirrors with fewer topics each");
+        checkUnderscores(control, topics, preview);
         if (failback) {
             plan.addAllTails(preview.getLink().getTailsList())
                     .addAllWarnings(preview.getLink().getFullCopiesList());

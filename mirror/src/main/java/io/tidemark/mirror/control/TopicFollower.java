@@ -15,21 +15,25 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceTopic;
+import io.tidemark.mirror.source.internal.InspectedSource;
 import io.tidemark.mirror.sync.ConfigSync;
 import io.tidemark.mirror.sync.HoldSync;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.TopicSync;
+import io.tidemark.mirror.sync.internal.Omissions;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
+import io.tidemark.v1.MirrorProblemKind;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.TopicAlteration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
@@ -45,6 +49,8 @@ final class TopicFollower {
     private final MirrorSource source;
     private final ExecutorService pool;
     private final Map<String, List<MirrorProblem>> configProblems = new TreeMap<>();
+    private final Map<String, List<String>> omittedConfigs = new TreeMap<>();
+    private Set<MirrorProblem> confirmedLosses = Set.of();
     private int rotation;
 
     TopicFollower(TargetCluster target, MirrorSource source, ExecutorService pool) {
@@ -60,9 +66,15 @@ final class TopicFollower {
         if (!dropped.isEmpty()) {
             target.submit(Links.change(link).addAllTopics(dropped));
         }
-        List<SourceTopic> topics = source.topics();
-        Links.requireSource(link, source.clusterId());
+        List<SourceTopic> topics = list(link);
         TopicSync sync = TopicSync.of(target.image(), link, topics);
+        if (!confirmedLosses.containsAll(losses(sync)) && source instanceof InspectedSource inspected) {
+            // A node that lags must not make a topic look deleted or recreated.
+            inspected.catchUp();
+            topics = list(link);
+            sync = TopicSync.of(target.image(), link, topics);
+        }
+        confirmedLosses = losses(sync);
         report.addAllProblems(sync.problems());
         HoldSync.change(link, sync).ifPresent(change -> {
             target.submit(change);
@@ -98,12 +110,25 @@ final class TopicFollower {
         return sync.isComplete() ? sync : TopicSync.of(target.image(), link, topics);
     }
 
+    private List<SourceTopic> list(MirrorLink link) {
+        List<SourceTopic> topics = source.topics();
+        Links.requireSource(link, source.clusterId());
+        return topics;
+    }
+
+    private static Set<MirrorProblem> losses(TopicSync sync) {
+        return sync.problems().stream()
+                .filter(problem -> problem.getKind() == MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_DELETED
+                        || problem.getKind() == MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_RECREATED)
+                .collect(Collectors.toSet());
+    }
+
     private ClusterCommand creation(MirrorLink link, String name, SourceTopic topic) {
         CreateTopicRequest request = CreateTopicRequest.newBuilder()
                 .setName(name)
                 .setPartitionCount(topic.partitions())
                 .setReplicationFactor(link.getSpec().getReplicationFactor())
-                .putAllConfigs(configsOf(topic).accepted())
+                .putAllConfigs(configsOf(source.configs(topic.name())).accepted())
                 .build();
         return new TopicStateCommands.Create(
                 new TopicStateRequests(target.broker().admin()).withDefaults(request, UUID.randomUUID()),
@@ -111,8 +136,8 @@ final class TopicFollower {
                 link.getVersion());
     }
 
-    private ConfigSync configsOf(SourceTopic topic) {
-        return ConfigSync.of(source.configs(topic.name()), target.image().featureLevel());
+    private ConfigSync configsOf(Map<String, String> effective) {
+        return ConfigSync.of(effective, target.image().featureLevel());
     }
 
     /** Updates the configs of the next chunk of topics, or of all before a switchover. */
@@ -121,20 +146,30 @@ final class TopicFollower {
         boolean all = chunks.isEmpty() || link.getPhase() == MIRROR_PHASE_DRAINING;
         for (List<TopicSync.Pair> chunk :
                 all ? chunks : List.of(chunks.get(Math.floorMod(rotation++, chunks.size())))) {
-            List<ConfigSync> configs = Tasks.map(pool, chunk, pair -> configsOf(pair.source()));
+            List<Map<String, String>> effective =
+                    Tasks.map(pool, chunk, pair -> source.configs(pair.source().name()));
+            List<ConfigSync> configs = effective.stream().map(this::configsOf).toList();
             if (IntStream.range(0, chunk.size())
                     .anyMatch(
                             i -> !configs.get(i).changesOf(chunk.get(i).local()).isEmpty())) {
                 requireUnchanged(source, chunk);
             }
             for (int i = 0; i < chunk.size(); i++) {
-                update(link, chunk.get(i).local(), configs.get(i));
+                TopicImage local = chunk.get(i).local();
+                update(link, local, configs.get(i));
+                omittedConfigs.put(local.name(), Omissions.configs(effective.get(i), target.image(), local.topicId()));
             }
         }
         configProblems
                 .keySet()
                 .retainAll(followed.stream().map(pair -> pair.local().name()).collect(Collectors.toSet()));
         configProblems.values().forEach(report::addAllProblems);
+        omittedConfigs.keySet().retainAll(configProblems.keySet());
+    }
+
+    /** The names of the configs that the copies do not get, as far as {@link #syncConfigs} has read them. */
+    Set<String> omittedConfigs() {
+        return omittedConfigs.values().stream().flatMap(List::stream).collect(Collectors.toSet());
     }
 
     /** Configs and group offsets are read by topic name, so the names must still have their ids afterwards. */

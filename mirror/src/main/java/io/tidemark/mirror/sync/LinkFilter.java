@@ -4,12 +4,12 @@ package io.tidemark.mirror.sync;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
 
+import io.tidemark.client.admin.DrillTopics;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.TopicAlteration;
-import io.tidemark.wire.ReservedNames;
 import java.util.List;
 
 /** The topics and groups of its source that a link selects. */
@@ -72,7 +72,6 @@ public final class LinkFilter {
 
     /** A drill names its scratch topic and its own link alike. */
     private boolean isOfAnotherDrill(String plain) {
-        return plain.startsWith(ReservedNames.DRILL_PREFIX)
-                && !plain.equals(link.getSpec().getName());
+        return DrillTopics.isDrillTopic(plain) && !plain.equals(link.getSpec().getName());
     }
 }

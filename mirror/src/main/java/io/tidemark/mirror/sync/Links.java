@@ -48,8 +48,8 @@ public final class Links {
         require(!spec.getSource().isBlank(), "the source is missing; give HOST:PORT or kafka://HOST:PORT");
         String prefix = spec.getPrefix();
         require(
-                prefix.isEmpty() || (NAME.matcher(prefix).matches() && !prefix.startsWith("__")),
-                "a prefix may have up to 100 letters, digits, '.', '_' or '-', and must not start with \"__\"");
+                prefix.isEmpty() || NAME.matcher(prefix).matches(),
+                "a prefix may have up to 100 letters, digits, '.', '_' or '-'");
         require(spec.getThrottleBytesPerS() >= 0, "the throttle must not be negative; 0 means no limit");
         require(spec.getReplicationFactor() >= 0, "the replication factor must not be negative; 0 means the default");
         require(

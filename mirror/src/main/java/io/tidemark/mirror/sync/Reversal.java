@@ -22,6 +22,7 @@ import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicStatus;
+import io.tidemark.wire.ReservedNames;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -250,7 +251,9 @@ public final class Reversal {
             if (alteration.getTruncateInEpochsCount() > 0) {
                 Links.requireOperations(image, "an incremental failback");
             }
-            Links.require(!alteration.getNewName().startsWith("__"), "names that start with \"__\" are reserved");
+            Links.require(
+                    !ReservedNames.isInternalTopic(alteration.getNewName()),
+                    alteration.getNewName() + " is reserved for an internal topic");
         }
         return Links.replace(present, wanted.toBuilder().clearCreatedVersion())
                 .setName(name)

@@ -20,6 +20,7 @@ import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_RESYNC;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
 
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
@@ -34,6 +35,7 @@ import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.SwitchMirrorRequest;
 import io.tidemark.v1.TopicAlteration;
+import io.tidemark.wire.ReservedNames;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -42,6 +44,7 @@ import java.util.TreeSet;
 /** Validates a requested switch, explains it, and derives the command that starts it. */
 public final class SwitchDecision {
     private static final int KEPT_WARNINGS_MAX = 30;
+    private static final int PROBLEMS_LISTED_MAX = 100;
 
     private final MirrorDescription mirror;
     private final MirrorLink link;
@@ -199,6 +202,12 @@ public final class SwitchDecision {
                     "Producers that still reach the source can write there until it is read-only. Redirect or stop them.");
         }
         plan.addAllWarnings(transactions.getWarningsList());
+        if (MirrorLinks.isFollowing(link) && image.featureLevel() < FeatureLevel.MIRROR_OMISSIONS) {
+            plan.addWarnings(
+                    "Users, quotas and whatever else the link does not copy are listed only from feature level "
+                            + FeatureLevel.MIRROR_OMISSIONS + ".");
+        }
+        mirror.getReport().getOmissionsList().forEach(this::warnOf);
         warnOfProblems();
         enter(MIRROR_PHASE_FAILING_OVER);
         // The response may be lost, and a repeated request could not derive them again.
@@ -250,7 +259,7 @@ public final class SwitchDecision {
             String name = topic.name();
             if (!topic.isDeleted()
                     && topic.status().getOriginsCount() == 0
-                    && !name.startsWith("__")
+                    && !ReservedNames.isInternalTopic(name)
                     && name.startsWith(prefix)
                     && filter.selectsTopic(link.getSourcePrefix() + name.substring(prefix.length()))) {
                 others.add(name);
@@ -314,14 +323,20 @@ public final class SwitchDecision {
     }
 
     private void warnOfProblems() {
-        mirror.getReport()
-                .getProblemsList()
-                .forEach(problem -> plan.addWarnings(problem.getSubject() + ": " + problem.getMessage()));
+        mirror.getReport().getProblemsList().forEach(this::warnOf);
+        if (mirror.getReport().getProblemsCount() >= PROBLEMS_LISTED_MAX) {
+            plan.addWarnings(
+                    "A mirror lists only its first " + PROBLEMS_LISTED_MAX + " problems, so it may have more.");
+        }
         mirror.getPartitionsList().stream()
                 .filter(partition -> partition.getState() == MIRROR_PARTITION_STATE_COPYING
                         && !partition.getMessage().isEmpty())
                 .forEach(partition -> plan.addWarnings(
                         partition.getTopic() + "-" + partition.getPartition() + ": " + partition.getMessage()));
+    }
+
+    private void warnOf(MirrorProblem problem) {
+        plan.addWarnings(problem.getSubject() + ": " + problem.getMessage());
     }
 
     private void enter(MirrorPhase phase) {

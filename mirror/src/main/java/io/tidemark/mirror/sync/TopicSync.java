@@ -16,6 +16,7 @@ import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicStatus;
+import io.tidemark.wire.ReservedNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -80,11 +81,13 @@ public record TopicSync(
 
     private void place(ClusterImage image, MirrorLink link, String name, SourceTopic source) {
         TopicImage local = image.topic(name);
-        if (name.startsWith("__")) {
-            problems.add(Links.problem(
-                    MIRROR_PROBLEM_KIND_NAME_CLASH,
-                    name,
-                    "names that start with \"__\" are reserved; use another prefix"));
+        // A name that only collides with an internal topic's would keep the brokers from creating that topic.
+        if (ReservedNames.isInternalTopic(name.replace('.', '_'))) {
+            problems.add(
+                    Links.problem(
+                            MIRROR_PROBLEM_KIND_NAME_CLASH,
+                            name,
+                            "not mirrored, because this cluster reserves the name for an internal topic; exclude the topic, or use a prefix"));
         } else if (local == null) {
             missing.put(name, source);
         } else if (local.state() == TOPIC_STATE_READ_ONLY && isCopyOf(link, local, source)) {

@@ -9,13 +9,18 @@ import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.engine.request.WireIds;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.SourceOffset;
 import io.tidemark.mirror.source.SourceTopic;
+import io.tidemark.mirror.source.internal.InspectedSource;
+import io.tidemark.mirror.source.internal.Inventory;
+import io.tidemark.security.QuotaEntity;
 import io.tidemark.v1.Acl;
+import io.tidemark.v1.AuthorizationMode;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupListing;
@@ -23,22 +28,29 @@ import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
+import io.tidemark.v1.UserDescription;
+import io.tidemark.v1.WhoAmIResponse;
+import io.tidemark.wire.ReservedNames;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Reads a Tidemark cluster's metadata with the admin clients. */
-final class TidemarkSource implements MirrorSource {
-    private static final String INTERNAL_PREFIX = "__";
-
+final class TidemarkSource implements MirrorSource, InspectedSource {
     private final ClientConfig config;
     private final Admin admin;
     private final GroupAdmin groups;
     private final KnownOffsets known = new KnownOffsets();
+    private volatile boolean hasTransactions;
+
+    /** What the source has refused to list. It is not asked again, because it would audit each denial. */
+    private final Set<String> denied = ConcurrentHashMap.newKeySet();
 
     TidemarkSource(ClientConfig config) {
         this.config = config;
@@ -66,12 +78,28 @@ final class TidemarkSource implements MirrorSource {
                 ? switchedLinkOwners()
                 : List.of();
         return topics.stream()
-                .filter(topic -> !topic.getName().startsWith(INTERNAL_PREFIX))
-                .filter(topic -> topic.getStatus().getState() != TopicState.TOPIC_STATE_RESTORING)
-                .filter(topic -> !isDiverged(topic.getStatus()))
+                .filter(topic -> !isInternal(topic.getName()) && !isUnlisted(topic.getStatus()))
                 .map(topic -> topic(topic, switched))
                 .sorted(Comparator.comparing(SourceTopic::name))
                 .toList();
+    }
+
+    /** Before transactions existed, the name of their topic was a user's. */
+    private boolean isInternal(String topic) {
+        if (topic.equals(ReservedNames.TRANSACTION_TOPIC) && !hasTransactions) {
+            try {
+                hasTransactions = admin.describeQuorum().getFeatureLevel() >= FeatureLevel.TRANSACTIONS;
+                return hasTransactions;
+            } catch (TidemarkException unknown) {
+                // The other topics are still followed without a quorum, or without Describe on the cluster.
+                hasTransactions = unknown.code() == ErrorCode.ERROR_CODE_NOT_AUTHORIZED;
+            }
+        }
+        return ReservedNames.isInternalTopic(topic);
+    }
+
+    private static boolean isUnlisted(TopicStatus status) {
+        return status.getState() == TopicState.TOPIC_STATE_RESTORING || isDiverged(status);
     }
 
     private static boolean isDiverged(TopicStatus status) {
@@ -167,6 +195,73 @@ final class TidemarkSource implements MirrorSource {
     @Override
     public List<Acl> acls() {
         return call(admin.security()::describeAcls);
+    }
+
+    @Override
+    public void catchUp() {
+        // This empty change returns once the node's image is up to date.
+        try {
+            admin.alterTopics(List.of());
+        } catch (TidemarkException failure) {
+            // A user without Describe on the cluster can still copy topics.
+            if (failure.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
+                throw unavailable(failure);
+            }
+        }
+    }
+
+    @Override
+    public Inventory inventory() {
+        Map<String, String> notes = new TreeMap<>();
+        String hidden = call(this::hidden);
+        if (!hidden.isEmpty()) {
+            notes.put(Inventory.HIDDEN, hidden);
+        }
+        return new Inventory(
+                call(() -> admin.describeTopics(List.of())).stream()
+                        .filter(topic -> isUnlisted(topic.getStatus()))
+                        .map(TopicDescription::getName)
+                        .toList(),
+                Map.of(),
+                list("Users", "Describe", () -> admin.security().describeUsers(List.of()), notes).stream()
+                        .map(UserDescription::getName)
+                        .toList(),
+                list("Quotas", "DescribeConfigs", admin.security()::describeAllQuotas, notes).stream()
+                        .map(quota -> QuotaEntity.of(quota).toString())
+                        .toList(),
+                list("ACLs", "Describe", admin.security()::describeAcls, notes),
+                notes);
+    }
+
+    /** What ACLs hide from the link; empty if nothing. */
+    private String hidden() {
+        WhoAmIResponse user = admin.security().whoAmI();
+        if (user.getSuperUser() || user.getAuthorization() != AuthorizationMode.AUTHORIZATION_MODE_ENFORCE) {
+            return "";
+        } else if (!user.hasHidesTopics()) {
+            return Inventory.MAY_HIDE;
+        }
+        boolean hidesGroups = groups.hidesGroups();
+        String kinds = user.getHidesTopics() ? (hidesGroups ? "topics and groups" : "topics") : "groups";
+        return user.getHidesTopics() || hidesGroups
+                ? "the source has " + kinds + " that " + user.getPrincipal()
+                        + " may not describe, and they are not copied even if the filters select them"
+                : "";
+    }
+
+    private <T> List<T> list(String subject, String operation, Supplier<List<T>> request, Map<String, String> notes) {
+        try {
+            if (!denied.contains(subject)) {
+                return request.get();
+            }
+        } catch (TidemarkException failure) {
+            if (failure.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
+                throw unavailable(failure);
+            }
+            denied.add(subject);
+        }
+        notes.put(subject, Inventory.denied(operation));
+        return List.of();
     }
 
     private static <T> T call(Supplier<T> request) {

@@ -8,6 +8,7 @@ import io.tidemark.chaos.workload.Outcome;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.wire.ReservedNames;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +80,7 @@ public final class TransactionJournal {
             for (int number = 0;
                     number < topic.partitions().size()
                             && !topic.isDeleted()
-                            && !topic.name().startsWith("__");
+                            && !ReservedNames.isInternalTopic(topic.name());
                     number++) {
                 keys.add(topic.name().equals(LEDGER) ? 0 : keys.size(), new PartitionKey(topic.topicId(), number));
             }

@@ -12,6 +12,7 @@ import io.tidemark.engine.runtime.TransactionTopic;
 import io.tidemark.metadata.command.ClusterCommand.CreateTopic;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.wire.ReservedNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -113,7 +114,7 @@ public final class TransactionOperator {
         }
         TopicImage topic = prng.pick(all);
         Fault.Kind kind = prng.chance(0.6) ? Fault.Kind.LEAD : Fault.Kind.MOVE;
-        if (!topic.name().startsWith("__") && prng.chance(0.6)) {
+        if (!ReservedNames.isInternalTopic(topic.name()) && prng.chance(0.6)) {
             boolean mayUndelete = !topic.name().equals(TransactionJournal.LEDGER) && prng.chance(0.3);
             kind = mayUndelete ? Fault.Kind.MAINTENANCE : Fault.Kind.DELETE;
         }

@@ -13,6 +13,7 @@ import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.engine.runtime.PartitionHost;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.wire.ReservedNames;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -39,7 +40,7 @@ public final class TransactionModel {
     CommittedPartition partition(PartitionKey key) {
         TopicImage topic =
                 stage.config().transactions() ? stage.quorum().image().topics().get(key.topicId()) : null;
-        if (topic == null || topic.name().startsWith("__") || !stage.isIntact(key)) {
+        if (topic == null || ReservedNames.isInternalTopic(topic.name()) || !stage.isIntact(key)) {
             return null;
         }
         return partitions

@@ -6,6 +6,7 @@ import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.TopicAccess;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.SecurityCommands;
@@ -62,8 +63,13 @@ public final class SecurityRequests {
 
     /** Describes the caller. */
     public WhoAmIResponse whoAmI(RequestContext context, WhoAmIRequest request) {
-        return WhoAmIResponse.newBuilder()
-                .setPrincipal(context.principal().toString())
+        WhoAmIResponse.Builder response = WhoAmIResponse.newBuilder();
+        if (authorizer.isReady() && authorizer.allows(context, Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER)) {
+            response.setHidesTopics(backend.metadata().image().topicIds().keySet().stream()
+                    .anyMatch(name -> !TopicAccess.isInternal(name)
+                            && !authorizer.allows(context, Permission.TOPIC_DESCRIBE, name)));
+        }
+        return response.setPrincipal(context.principal().toString())
                 .setHost(context.host())
                 .setSuperUser(authorizer.isSuperUser(context))
                 .setAuthorization(authorizer.mode())

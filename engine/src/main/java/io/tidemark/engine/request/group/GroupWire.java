@@ -339,9 +339,10 @@ final class GroupWire {
             }
         }
         long active = countActive(groups);
-        groups.removeIf(group -> !authorizer.allows(context, Permission.GROUP_DESCRIBE, group.getGroupId()));
-        response.setHidesActiveGroups(countActive(groups) < active
-                && authorizer.allows(context, Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER));
+        if (groups.removeIf(group -> !authorizer.allows(context, Permission.GROUP_DESCRIBE, group.getGroupId()))
+                && authorizer.allows(context, Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER)) {
+            response.setHidesGroups(true).setHidesActiveGroups(countActive(groups) < active);
+        }
         groups.sort(Comparator.comparing(GroupListing::getGroupId));
         return response.addAllGroups(groups).build();
     }

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.control;
+
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.mirror.source.MirrorSource;
+import io.tidemark.mirror.source.SourceException;
+import io.tidemark.mirror.source.internal.InspectedSource;
+import io.tidemark.mirror.source.internal.Inventory;
+import io.tidemark.mirror.sync.LinkException;
+import io.tidemark.mirror.sync.Links;
+import io.tidemark.mirror.sync.TopicSync;
+import io.tidemark.mirror.sync.internal.Omissions;
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorProblem;
+import io.tidemark.v1.MirrorReport;
+import io.tidemark.v1.MirrorSpec;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks a source from time to time for what a link leaves out. Calls block. One thread at a time. */
+final class OmissionSurvey {
+    private static final Logger LOG = LoggerFactory.getLogger(OmissionSurvey.class);
+
+    /** A survey takes several requests, and a changed result takes a metadata entry. */
+    private static final int SYNCS_PER_SURVEY = 10;
+
+    private static final long PAUSE_MAX_MS = 10_000;
+
+    /** Each takes a round trip, while the operator waits for the plan. */
+    private static final int CONFIG_READS_MAX = 20;
+
+    private final TargetCluster target;
+    private final MirrorSource source;
+    private @Nullable List<MirrorProblem> latest;
+    private @Nullable MirrorSpec surveyed;
+    private long dueMs;
+
+    OmissionSurvey(TargetCluster target, MirrorSource source) {
+        this.target = target;
+        this.source = source;
+    }
+
+    /** Surveys the source if that is due. */
+    void refresh(MirrorLink link, Collection<String> omittedConfigs) {
+        if (!isStored(target.image())
+                || (link.getSpec().equals(surveyed) && target.broker().clock().monotonicMs() < dueMs)) {
+            return;
+        }
+        latest = survey(target.image(), link, source, omittedConfigs, known(link));
+        surveyed = link.getSpec();
+        dueMs = target.broker().clock().monotonicMs()
+                + Math.min(PAUSE_MAX_MS, (long) SYNCS_PER_SURVEY * Links.syncIntervalMs(link.getSpec()));
+    }
+
+    /** Puts the last result into a report. A step that fails keeps it, because a failover needs it when the source is gone. */
+    void addTo(MirrorReport.Builder report, MirrorLink link) {
+        if (MirrorLinks.isFollowing(link) && isStored(target.image())) {
+            report.clearOmissions().addAllOmissions(known(link));
+        }
+    }
+
+    private List<MirrorProblem> known(MirrorLink link) {
+        return Objects.requireNonNullElseGet(latest, () -> stored(target.image(), link));
+    }
+
+    /** The omissions as of now, for the plan of a switchover. Configs come from the report, or else from the first topics. */
+    static List<MirrorProblem> now(ClusterImage image, MirrorLink link, MirrorSource source, TopicSync sync) {
+        List<MirrorProblem> stored = stored(image, link);
+        List<MirrorProblem> configs = stored.stream()
+                .filter(each -> each.getSubject().equals(Omissions.CONFIGS))
+                .toList();
+        List<String> read = sync.followed().stream()
+                .limit(configs.isEmpty() ? CONFIG_READS_MAX : 0)
+                .flatMap(pair ->
+                        Omissions.configs(
+                                source.configs(pair.source().name()),
+                                image,
+                                pair.local().topicId())
+                                .stream())
+                .toList();
+        return Stream.concat(survey(image, link, source, read, stored).stream(), configs.stream())
+                .distinct()
+                .toList();
+    }
+
+    private static List<MirrorProblem> survey(
+            ClusterImage image,
+            MirrorLink link,
+            MirrorSource source,
+            Collection<String> omittedConfigs,
+            List<MirrorProblem> earlier) {
+        try {
+            Inventory inventory = source instanceof InspectedSource inspected ? inspected.inventory() : Inventory.NONE;
+            return Omissions.of(image, link, source.topics(), source.groups(), inventory, omittedConfigs);
+        } catch (SourceException | LinkException failure) {
+            LOG.debug(
+                    "Failed to check what mirror {} leaves out", link.getSpec().getName(), failure);
+            MirrorProblem unchecked = Omissions.entry(
+                    "Omissions", "the last check failed, so the source may have more that is not copied");
+            return Stream.concat(earlier.stream(), Stream.of(unchecked))
+                    .distinct()
+                    .toList();
+        }
+    }
+
+    private static List<MirrorProblem> stored(ClusterImage image, MirrorLink link) {
+        return image.rows(MirrorLinks.REPORTS)
+                .getOrDefault(link.getSpec().getName(), MirrorReport.getDefaultInstance())
+                .getOmissionsList();
+    }
+
+    private static boolean isStored(ClusterImage image) {
+        return image.featureLevel() >= FeatureLevel.MIRROR_OMISSIONS;
+    }
+}

@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.source.internal;
+
+/** The calls of the built-in sources that a link can do without. They block and fail as those of the source port do. */
+public interface InspectedSource {
+    /** Reads what the source has besides its listed topics and groups. What its user may not read is named in the notes. */
+    Inventory inventory();
+
+    /** Returns once the node that lists the topics has every change that the source has acknowledged, as far as it can be asked to. */
+    default void catchUp() {}
+}
