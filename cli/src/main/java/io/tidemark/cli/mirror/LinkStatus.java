@@ -22,6 +22,7 @@ record LinkStatus(
         String error,
         String waitingFor,
         List<Problem> problems,
+        List<Omission> omissions,
         List<String> topics,
         List<Partition> partitions,
         List<Tail> tails,
@@ -30,6 +31,8 @@ record LinkStatus(
     record CutHold(String subject, String message) {}
 
     record Problem(String kind, String subject, String message) {}
+
+    record Omission(String subject, String message) {}
 
     record Gap(long startOffset, long endOffset) {}
 
@@ -113,6 +116,9 @@ record LinkStatus(
                                 MirrorText.label(problem.getKind(), "MIRROR_PROBLEM_KIND_"),
                                 problem.getSubject(),
                                 problem.getMessage()))
+                        .toList(),
+                mirror.getReport().getOmissionsList().stream()
+                        .map(omission -> new Omission(omission.getSubject(), omission.getMessage()))
                         .toList(),
                 List.copyOf(mirror.getTopicsList()),
                 mirror.getPartitionsList().stream().map(Partition::of).toList(),

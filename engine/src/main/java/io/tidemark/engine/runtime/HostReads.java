@@ -320,7 +320,7 @@ final class HostReads {
     private void search(ReaderCut cut, long upperOffset) {
         try {
             visibleEnd.find(cut, upperOffset);
-        } catch (IOException | RuntimeException | InternalError fault) {
+        } catch (IOException | RuntimeException fault) {
             // Fetches and the scrubber report a log that cannot be read.
             LOG.debug("Failed to search a log for its first withheld batch", fault);
         }
