@@ -5,6 +5,7 @@ import io.tidemark.mirror.source.BatchSource;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.source.SourceProvider;
+import java.util.Map;
 
 /** Opens {@code kafka://} sources. No Kafka class is loaded until one is opened. */
 public final class KafkaSourceProvider implements SourceProvider {
@@ -21,6 +22,11 @@ public final class KafkaSourceProvider implements SourceProvider {
     @Override
     public BatchSource openBatches(SourceAddress address, String clusterId) {
         return delegate().openBatches(address, clusterId);
+    }
+
+    @Override
+    public Map<String, String> identify(SourceAddress address, String clusterId) {
+        return delegate().identify(address, clusterId);
     }
 
     private static SourceProvider delegate() {

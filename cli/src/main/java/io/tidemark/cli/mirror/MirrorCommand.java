@@ -36,6 +36,7 @@ public final class MirrorCommand {
                 .addSubcommand(new Switches.Abort(session))
                 .addSubcommand(new Switches.Failover(session))
                 .addSubcommand(new Switches.Failback(session))
-                .addSubcommand(new Switches.Resync(session));
+                .addSubcommand(new Switches.Resync(session))
+                .addSubcommand(new MirrorUnfence(session));
     }
 }

@@ -81,7 +81,13 @@ abstract class SwitchCommand extends LinkCommand {
                 .toList();
         if (output.isJson()) {
             terminal.json(report(
-                    operation, plan.toBuilder().addAllWarnings(fullCopies).build(), LinkStatus.of(after), elapsedMs));
+                    operation,
+                    plan.toBuilder()
+                            .addAllWarnings(fullCopies)
+                            .addAllWarnings(after.getLink().getReversalProblemsList())
+                            .build(),
+                    LinkStatus.of(after),
+                    elapsedMs));
         } else {
             terminal.line("");
             terminal.line(
@@ -103,11 +109,16 @@ abstract class SwitchCommand extends LinkCommand {
                     + ". Check them with 'tidemark group describe' before you start their applications.");
             return ExitCode.UNHEALTHY;
         }
-        if (kind == MirrorSwitch.MIRROR_SWITCH_SWITCHOVER && link.getTailsCount() > 0) {
+        boolean leftRecords = kind == MirrorSwitch.MIRROR_SWITCH_SWITCHOVER && link.getTailsCount() > 0;
+        if (leftRecords) {
             terminal.warn("The old source took writes during the switchover. The listed records were not moved.");
-            return ExitCode.UNHEALTHY;
         }
-        return ExitCode.OK;
+        if (link.getReversalProblemsCount() > 0) {
+            terminal.warn("When the switch ended, the reversed link did not copy these topics, so they had no standby."
+                    + " Check 'tidemark mirror describe " + name + "' on the old source.");
+            link.getReversalProblemsList().forEach(terminal::warn);
+        }
+        return leftRecords || link.getReversalProblemsCount() > 0 ? ExitCode.UNHEALTHY : ExitCode.OK;
     }
 
     private static Report report(

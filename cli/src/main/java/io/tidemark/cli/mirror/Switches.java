@@ -133,8 +133,11 @@ final class Switches {
 
         @Override
         String nextStep(MirrorDescription after) {
+            // The configured name may lead to this cluster by now.
+            List<String> brokers = after.getLink().getSourceBrokersList();
             return "Writes stay on this cluster. To move them back once the old source has caught up, run:\n  tidemark mirror switchover "
-                    + name + " --bootstrap-server " + after.getLink().getSpec().getSource();
+                    + name + " --bootstrap-server "
+                    + (brokers.isEmpty() ? after.getLink().getSpec().getSource() : String.join(",", brokers));
         }
     }
 

@@ -9,6 +9,7 @@ import io.tidemark.engine.request.admin.AdminRequests;
 import io.tidemark.engine.request.admin.TopicRequests;
 import io.tidemark.metadata.control.TopicName;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.internal.OwnedNames;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
@@ -64,9 +65,19 @@ final class AutoCreation {
         }
         return CompletableFuture.allOf(
                 missing.filter(name -> backend.authorizer().check(context, Permission.TOPIC_CREATE, name) == null)
+                        .filter(name -> !isOwned(image, context, name))
                         .limit(Math.max(0, IN_FLIGHT_MAX - inFlight.size()))
                         .map(name -> create(context, name))
                         .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** The topic stays unknown, which clients retry, so a consumer on a standby finds the copy when it appears. */
+    private boolean isOwned(ClusterImage image, RequestContext context, String name) {
+        String refusal = OwnedNames.automaticRefusal(image, name);
+        if (refusal != null && reported.isFirst(name)) {
+            LOG.warn("Not creating topic {} for the Kafka client at {}: {}", name, context.peer(), refusal);
+        }
+        return refusal != null;
     }
 
     /** Whether a missing topic would be created if the caller were allowed to. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.protocol.Errors;
@@ -36,11 +37,17 @@ final class KafkaRoutes {
         this.clusterId = clusterId;
     }
 
+    static CompletableFuture<String> clusterId(KafkaNetwork network, NodeAddress node) {
+        return network.send(node, new MetadataRequest.Builder(List.of(), false), RESPONSE_MAX_BYTES, TIMEOUT_MS)
+                .thenApply(response -> ((MetadataResponse) response).clusterId());
+    }
+
     SourceRoutes lookUp(Set<String> topics) {
         List<NodeAddress> nodes = new ArrayList<>(live);
         Collections.rotate(nodes, turn++);
         nodes.addAll(bootstrap);
         String problem = "";
+        SourceRoutes foreign = null;
         for (NodeAddress node : new LinkedHashSet<>(nodes)) {
             try {
                 var response = (MetadataResponse) network.send(
@@ -53,7 +60,7 @@ final class KafkaRoutes {
                     return routes(response, topics);
                 }
                 live = live.stream().filter(known -> !known.equals(node)).toList();
-                return SourceRoutes.wrongCluster(clusterId, response.clusterId());
+                foreign = SourceRoutes.wrongCluster(clusterId, response.clusterId());
             } catch (ExecutionException failure) {
                 problem =
                         Objects.requireNonNullElse(failure.getCause(), failure).getMessage();
@@ -61,6 +68,9 @@ final class KafkaRoutes {
                 Thread.currentThread().interrupt();
                 break;
             }
+        }
+        if (foreign != null) {
+            return foreign;
         }
         throw new SourceException("no broker of the source cluster responds: " + problem, null);
     }

@@ -7,6 +7,7 @@ import io.tidemark.mirror.source.BatchSource;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.source.SourceProvider;
+import io.tidemark.mirror.source.internal.SourceServers;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -36,6 +37,13 @@ public final class KafkaSources implements SourceProvider {
     @Override
     public BatchSource openBatches(SourceAddress address, String clusterId) {
         return new KafkaBatches(config(address), servers(address), clusterId);
+    }
+
+    @Override
+    public Map<String, String> identify(SourceAddress address, String clusterId) {
+        try (KafkaNetwork network = new KafkaNetwork(config(address))) {
+            return SourceServers.identify(address, clusterId, node -> KafkaRoutes.clusterId(network, node));
+        }
     }
 
     private static List<NodeAddress> servers(SourceAddress address) {

@@ -4,6 +4,7 @@ package io.tidemark.metadata.command;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.internal.OwnedNames;
 import io.tidemark.v1.AlterTopics;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.CommandRecord;
@@ -60,7 +61,13 @@ public final class TopicStateCommands {
                             (command, entry) -> entry.setChangeMirror(command.change()),
                             entry -> new ChangeLink(entry.getChangeMirror())))
             .withTables(
-                    MirrorLinks.TABLE, MirrorLinks.REPORTS, MirrorLinks.PARTITIONS, MirrorCuts.TABLE, MirrorCuts.VOIDS);
+                    MirrorLinks.TABLE,
+                    MirrorLinks.REPORTS,
+                    MirrorLinks.PARTITIONS,
+                    MirrorCuts.TABLE,
+                    MirrorCuts.VOIDS,
+                    OwnedNames.KEPT,
+                    OwnedNames.FENCES);
 
     private TopicStateCommands() {}
 

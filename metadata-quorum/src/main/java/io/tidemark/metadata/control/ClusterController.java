@@ -109,7 +109,7 @@ public final class ClusterController {
                             + ", but the cluster is at level " + image.featureLevel()
                             + "; run `tidemark features upgrade` first");
         }
-        return applyRule(draft, command);
+        return NameOwnership.enforce(draft, command, applyRule(draft, command));
     }
 
     static Decision applyRule(ClusterDraft draft, ClusterCommand command) {

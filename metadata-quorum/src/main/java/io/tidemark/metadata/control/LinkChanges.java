@@ -29,6 +29,9 @@ final class LinkChanges {
 
     static Decision decide(ClusterDraft cluster, TopicStateCommands.ChangeLink command) {
         ChangeMirror change = command.change();
+        if (change.hasNameFence() && NameOwnership.isSupported(cluster)) {
+            return NameOwnership.fence(cluster, change.getNameFence());
+        }
         String name = change.getName();
         MirrorLink before = cluster.rows(MirrorLinks.TABLE).get(name);
         if (change.getExpectedVersion() != (before == null ? 0 : before.getVersion())) {
@@ -61,6 +64,7 @@ final class LinkChanges {
             cluster.remove(MirrorLinks.REPORTS, name);
         }
         CutChanges.onLinkChange(cluster, before, change);
+        NameOwnership.onLinkChange(cluster, change);
         List<TopicAlteration> alterations = new ArrayList<>(change.getTopicsList());
         Set<UUID> listed =
                 alterations.stream().map(each -> Uuids.of(each.getTopicId())).collect(Collectors.toSet());

@@ -77,8 +77,11 @@ public final class FeatureLevel {
     /** Idle transactional ids are packed when memory is short, and no longer expire early. */
     public static final int PACKED_TRANSACTIONAL_IDS = 10;
 
+    /** The quorum refuses topics under the names that a mirror link copies or has taken over. */
+    public static final int OWNED_NAMES = 11;
+
     /** The highest level that this software supports. */
-    public static final int LATEST = PACKED_TRANSACTIONAL_IDS;
+    public static final int LATEST = OWNED_NAMES;
 
     private FeatureLevel() {}
 

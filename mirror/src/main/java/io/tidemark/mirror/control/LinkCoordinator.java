@@ -37,6 +37,9 @@ final class LinkCoordinator implements Runnable {
     private @Nullable LinkSession session;
     private long seenVersion;
 
+    /** Whether the session's servers led to the source at the last search, and no step has failed since. */
+    private boolean located;
+
     LinkCoordinator(TargetCluster target, LinkDescriptions descriptions, String name) {
         this.target = target;
         this.descriptions = descriptions;
@@ -96,6 +99,11 @@ final class LinkCoordinator implements Runnable {
                 return false;
             }
             LOG.debug("Step {} of mirror {} failed", step, name, failure);
+            located = false;
+            if (step == LinkStep.WATCH) {
+                // A fenced source may be gone permanently.
+                return true;
+            }
             String context =
                     switch (step) {
                         case FENCE -> "the source is not read-only yet: ";
@@ -147,9 +155,17 @@ final class LinkCoordinator implements Runnable {
     }
 
     private LinkSession connect(MirrorLink link) {
-        if (session == null || !session.serves(link)) {
+        if (session != null && !session.serves(link)) {
             disconnect();
-            session = new LinkSession(target, descriptions, link);
+        }
+        if (session != null && located) {
+            return session;
+        }
+        SourceSearch search = SourceSearch.run(target, link);
+        located = search.found();
+        if (session == null || search.outdates(session.search())) {
+            disconnect();
+            session = new LinkSession(target, descriptions, link, search);
         }
         return session;
     }

@@ -19,6 +19,7 @@ import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
+import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.mirror.sync.Cuts;
 import io.tidemark.mirror.sync.LinkEdit;
 import io.tidemark.mirror.sync.LinkException;
@@ -60,10 +61,12 @@ final class LinkOperations {
 
     private final TargetCluster target;
     private final LinkDescriptions descriptions;
+    private final NameFences fences;
 
     LinkOperations(TargetCluster target, LinkDescriptions descriptions) {
         this.target = target;
         this.descriptions = descriptions;
+        this.fences = new NameFences(target);
     }
 
     MirrorDescription create(MirrorSpec spec) {
@@ -106,10 +109,14 @@ final class LinkOperations {
                     .addAllSourceBrokers(
                             source.brokers().stream().limit(Links.BROKERS_MAX).toList())
                     .build();
-            List<MirrorProblem> clashes = TopicSync.of(image, link, source.topics()).problems().stream()
+            List<SourceTopic> topics = source.topics();
+            List<MirrorProblem> clashes = TopicSync.of(image, link, topics).problems().stream()
                     .limit(LinkCoordinator.PROBLEMS_MAX)
                     .toList();
-            target.submit(Links.change(link)
+            // The first names are stored with the link, and the first synchronization stores the rest.
+            target.submit(KeptNames.changes(image, link, topics).stream()
+                    .findFirst()
+                    .orElse(Links.change(link))
                     .setLink(link)
                     .setReport(MirrorReport.newBuilder().addAllProblems(clashes)));
         }
@@ -141,6 +148,13 @@ final class LinkOperations {
     }
 
     MirrorDescription alter(AlterMirrorRequest request) {
+        if (request.hasNameFence()) {
+            fences.accept(request.getNameFence());
+            return MirrorDescription.getDefaultInstance();
+        } else if (request.getLiftNameFences()) {
+            fences.lift(request.getName());
+            return MirrorDescription.getDefaultInstance();
+        }
         ClusterImage image = target.image();
         MirrorLink link = find(image, request.getName());
         if (request.hasSplit()) {
@@ -152,7 +166,10 @@ final class LinkOperations {
         ChangeMirror.Builder change = new LinkEdit(image, link).alter(request);
         if (request.hasSource()) {
             try (MirrorSource source = MirrorSource.open(target.resolve(request.getSource(), link.getSpec()))) {
+                List<String> brokers =
+                        source.brokers().stream().limit(Links.BROKERS_MAX).toList();
                 Links.requireSource(change.getLink(), source.clusterId());
+                change.getLinkBuilder().addAllSourceBrokers(brokers);
             }
         }
         target.submit(change);
@@ -176,6 +193,7 @@ final class LinkOperations {
         MirrorDescription before = summary(name);
         Cuts.requireDeletable(target.image(), before.getLink());
         target.submit(Links.change(before.getLink()).setDelete(true));
+        fences.onDeleted(before.getLink());
         return before;
     }
 

@@ -8,15 +8,14 @@ import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHED_OVER;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHING_OVER;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_UNSPECIFIED;
 
-import io.tidemark.client.TidemarkException;
 import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.internal.OwnedNames;
 import io.tidemark.mirror.source.MirrorSource;
-import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.sync.Drain;
 import io.tidemark.mirror.sync.Fencing;
-import io.tidemark.mirror.sync.LinkException;
+import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.mirror.sync.LinkStep;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.Receipts;
@@ -37,6 +36,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +58,7 @@ final class LinkSession implements AutoCloseable {
     private final TargetCluster target;
     private final LinkDescriptions descriptions;
     private final MirrorLink opened;
-    private final SourceAddress address;
+    private final SourceSearch search;
     private final MirrorSource source;
     private final ExecutorService pool = Tasks.pool("mirror-sync", PARALLEL_CALLS, 2 * TopicFollower.CHUNK);
     /** Separate, so that slow topic and config requests do not hold up group offsets. */
@@ -74,16 +74,16 @@ final class LinkSession implements AutoCloseable {
     private final Receipts receipts;
     private @Nullable SourceControl control;
 
-    LinkSession(TargetCluster target, LinkDescriptions descriptions, MirrorLink link) {
+    LinkSession(TargetCluster target, LinkDescriptions descriptions, MirrorLink link, SourceSearch search) {
         this.target = target;
         this.descriptions = descriptions;
         this.opened = link;
         this.receipts = new Receipts(target.image().clusterId(), link.getSpec().getName());
-        this.address = target.sourceOf(link);
-        this.source = MirrorSource.open(address);
+        this.search = search;
+        this.source = MirrorSource.open(search.address());
         this.acls = new AclFollower(target, source);
         this.topics = new TopicFollower(target, source, pool);
-        this.cut = new CutFollower(target, descriptions, source, address, refreshPool);
+        this.cut = new CutFollower(target, descriptions, source, search.address(), refreshPool);
         this.groups = new GroupFollower(target, source, cut, groupPool, refreshPool);
         long pauseMs = Math.max(ACTIVE_GROUPS_MS, Links.syncIntervalMs(link.getSpec()) / 5);
         var unused = refresher.scheduleWithFixedDelay(groups::refresh, pauseMs, pauseMs, TimeUnit.MILLISECONDS);
@@ -93,7 +93,11 @@ final class LinkSession implements AutoCloseable {
 
     boolean serves(MirrorLink link) {
         return link.getCreatedVersion() == opened.getCreatedVersion()
-                && target.sourceOf(link).equals(address);
+                && target.serversOf(link).equals(search.servers());
+    }
+
+    SourceSearch search() {
+        return search;
     }
 
     /** Runs one step, and adds its findings to the report. */
@@ -204,6 +208,7 @@ final class LinkSession implements AutoCloseable {
                 return "both clusters to be ready before the source becomes read-only: " + obstacle;
             }
         }
+        control().fenceNames(target, link);
         return control().fence(target, link, switched.affected())
                         && switched.copied().size() == sync.followed().size()
                 ? ""
@@ -219,6 +224,8 @@ final class LinkSession implements AutoCloseable {
     }
 
     private void fence(MirrorLink link) {
+        // First, so that the listing has every topic that can still be writable.
+        control().fenceNames(target, link);
         SwitchedTopics switched = switched(link);
         // Separate requests, so that a refusal for a topic that was never copied does not leave the others writable.
         boolean copiedFenced = control()
@@ -244,17 +251,11 @@ final class LinkSession implements AutoCloseable {
 
     /** A source that takes writes again is treated as after a failover: it is fenced, and a failback keeps its records. */
     private void watch(MirrorLink link) {
-        try {
-            // The first listing is cheap, but may come from a node that is still loading its metadata.
-            if (!hasSecondWriter(link, control().admin().describeTopics(List.of()))
-                    || !hasSecondWriter(link, control().topics(target.image(), link))) {
-                return;
-            }
-        } catch (TidemarkException | LinkException unavailable) {
-            LOG.debug(
-                    "Failed to check the fence of mirror {}; its source may be gone",
-                    link.getSpec().getName(),
-                    unavailable);
+        control().requireSource(link);
+        // The first listing is cheap, but may come from a node that is still loading its metadata.
+        List<TopicDescription> listed = control().admin().describeTopics(List.of());
+        if (!hasSecondWriter(link, listed) || !hasSecondWriter(link, control().topics(target.image(), link))) {
+            fenceNewTopics(link, listed);
             return;
         }
         LOG.warn(
@@ -267,8 +268,29 @@ final class LinkSession implements AutoCloseable {
                         .setSourceFenced(false)
                         .clearFenceVersion()
                         .clearOptions()
+                        .clearReversalProblems()
                         .clearTails()
                         .clearFullCopies()));
+    }
+
+    /** Until it is reversed, a source that cannot refuse the link's names gets each new topic fenced. */
+    private void fenceNewTopics(MirrorLink link, List<TopicDescription> listed) {
+        boolean reversed = link.getPhase() != MIRROR_PHASE_FAILED_OVER
+                && !link.getOptions().getNoReverse();
+        if (reversed || control().fenceNames(target, link)) {
+            return;
+        }
+        LinkFilter filter = new LinkFilter(link);
+        Predicate<TopicDescription> isNew = topic -> !OwnedNames.isExempt(topic.getName())
+                && filter.selectsTopic(topic.getName())
+                && Fencing.isForgotten(target.image().clusterId(), link, topic);
+        if (listed.stream().anyMatch(isNew)) {
+            control()
+                    .fence(
+                            target,
+                            link,
+                            switched(link).uncopied().stream().filter(isNew).toList());
+        }
     }
 
     private boolean hasSecondWriter(MirrorLink link, List<TopicDescription> all) {
@@ -279,6 +301,7 @@ final class LinkSession implements AutoCloseable {
     }
 
     private void unfence(MirrorLink link) {
+        control().liftNameFence(target, link);
         if (control().unfence(target, link, switched(link).affected())) {
             target.submit(
                     Links.replace(link, link.toBuilder().setSourceFenced(false).clearReadOnlyTopics()));
@@ -288,6 +311,7 @@ final class LinkSession implements AutoCloseable {
     /** Returns what the reversal waits for; empty once it is complete. */
     private String reverse(MirrorLink link) {
         ClusterImage image = target.image();
+        control().fenceNames(target, link);
         SwitchedTopics switched = switched(link);
         MirrorLink reversed = control()
                 .counterpart(link)
@@ -309,6 +333,7 @@ final class LinkSession implements AutoCloseable {
             target.submit(Links.change(link));
             reversed = control().reverse(request);
         }
+        List<String> problems = ReversalCheck.await(target, control(), link, reversed);
         MirrorPhase done =
                 link.getPhase() == MIRROR_PHASE_FAILING_BACK ? MIRROR_PHASE_FAILED_BACK : MIRROR_PHASE_SWITCHED_OVER;
         target.submit(Links.replace(
@@ -317,6 +342,7 @@ final class LinkSession implements AutoCloseable {
                         .setPhase(done)
                         .setSourceFenced(true)
                         .setFenceVersion(fenceVersion)
+                        .addAllReversalProblems(problems)
                         .addAllTails(reversed.getTailsList())
                         .addAllFullCopies(reversed.getFullCopiesList())));
         return "";
@@ -324,7 +350,7 @@ final class LinkSession implements AutoCloseable {
 
     private SourceControl control() {
         if (control == null) {
-            control = new SourceControl(address);
+            control = new SourceControl(search.address());
         }
         return control;
     }

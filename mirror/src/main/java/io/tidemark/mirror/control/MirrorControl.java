@@ -45,6 +45,7 @@ public final class MirrorControl implements AutoCloseable {
     private final LinkDescriptions descriptions;
     private final LinkOperations operations;
     private final Promoter promoter;
+    private final SourceVeto veto;
     private final Map<String, LinkCoordinator> coordinators = new HashMap<>();
     private final ExecutorService linkThreads = Executors.newCachedThreadPool(new NamedThreads("mirror-link"));
     private final ExecutorService promotion = Tasks.pool("mirror-promote", 1, 1);
@@ -60,6 +61,8 @@ public final class MirrorControl implements AutoCloseable {
         this.descriptions = new LinkDescriptions(target, copiers);
         this.operations = new LinkOperations(target, descriptions);
         this.promoter = new Promoter(target);
+        this.veto = new SourceVeto(target);
+        broker.admin().veto().set(veto::on);
     }
 
     /** Starts and stops the work that an image assigns to this broker. */
@@ -143,6 +146,7 @@ public final class MirrorControl implements AutoCloseable {
             linkThreads.shutdown();
         }
         List.of(linkThreads, promotion, localRequests, sourceRequests).forEach(Tasks::stop);
+        veto.close();
         target.close();
     }
 }

@@ -9,6 +9,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.remote.CommandParts;
 import io.tidemark.mirror.source.MirrorSource;
+import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.sync.Fencing;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
@@ -42,13 +43,14 @@ final class SourceCheck {
 
     /** Returns the link to store. Throws {@link LinkException} if the switch could not finish. */
     MirrorLink run() {
-        try (MirrorSource source = MirrorSource.open(target.sourceOf(link))) {
+        SourceAddress address = SourceSearch.run(target, link).address();
+        try (MirrorSource source = MirrorSource.open(address)) {
             if (!Links.controlsSource(link)) {
                 Links.requireSource(link, source.clusterId());
                 requireMirrored(source);
                 return link;
             }
-            try (SourceControl control = new SourceControl(target.sourceOf(link))) {
+            try (SourceControl control = new SourceControl(address)) {
                 return check(source, control);
             }
         } catch (TidemarkException failure) {

@@ -20,9 +20,12 @@ import io.tidemark.client.transfer.TransferClient;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.internal.OwnedNames;
 import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.sync.Fencing;
 import io.tidemark.mirror.sync.Links;
+import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.CommittedOffset;
 import io.tidemark.v1.DescribeGroupResponse;
@@ -30,6 +33,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorNameFence;
 import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.TopicAlteration;
@@ -57,10 +61,15 @@ final class SourceControl implements AutoCloseable {
     private static final int CHUNK = 500;
     private static final int READ_ATTEMPTS = 12;
     private static final long READ_PAUSE_MS = 30;
+    private static final long RENEW_MS = 60_000;
 
     private final ClientConfig config;
     private final Admin admin;
     private @Nullable TransferClient transfer;
+    private @Nullable NameFence nameFence;
+
+    /** The outcome of the last request to fence a link's names. */
+    private record NameFence(long version, boolean stored, long renewAtMs) {}
 
     SourceControl(SourceAddress address) {
         Map<String, String> settings = new TreeMap<>(address.settings());
@@ -71,9 +80,13 @@ final class SourceControl implements AutoCloseable {
         this.admin = Admin.create(config);
     }
 
+    void requireSource(MirrorLink link) {
+        Links.requireSource(link, admin.describeCluster().getClusterId());
+    }
+
     /** The source's current topics. */
     List<TopicDescription> topics(ClusterImage image, MirrorLink link) {
-        Links.requireSource(link, admin.describeCluster().getClusterId());
+        requireSource(link);
         // A restarting node knows only some topics. This empty change returns once its image is up to date.
         admin.alterTopics(List.of());
         List<TopicDescription> topics = admin.describeTopics(List.of());
@@ -122,6 +135,58 @@ final class SourceControl implements AutoCloseable {
                     refused.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED,
                     "reversing the link needs Alter on the source cluster; grant it to the mirror's user there");
             return refused.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST ? "" : String.valueOf(refused.getMessage());
+        }
+    }
+
+    /**
+     * Makes the source refuse writable topics under the names that the link selects, and returns whether it does. A source
+     * that is too old or denies the request is asked again after a while.
+     */
+    boolean fenceNames(TargetCluster target, MirrorLink link) {
+        long nowMs = target.broker().clock().monotonicMs();
+        NameFence last = nameFence;
+        if (last == null || last.version() != link.getVersion() || (!last.stored() && nowMs >= last.renewAtMs())) {
+            last = new NameFence(link.getVersion(), sendNameFence(target, link, true), nowMs + RENEW_MS);
+            nameFence = last;
+        }
+        return last.stored();
+    }
+
+    void liftNameFence(TargetCluster target, MirrorLink link) {
+        sendNameFence(target, link, false);
+    }
+
+    private boolean sendNameFence(TargetCluster target, MirrorLink link, boolean active) {
+        requireSource(link);
+        // A drill's link would leave a row behind each time.
+        if (OwnedNames.isExempt(link.getSpec().getName()) || featureLevel() < FeatureLevel.OWNED_NAMES) {
+            return false;
+        }
+        try {
+            admin.mirrors()
+                    .alter(AlterMirrorRequest.newBuilder()
+                            .setName(link.getSpec().getName())
+                            .setNameFence(MirrorNameFence.newBuilder()
+                                    .setClusterId(target.image().clusterId())
+                                    .setLink(link.getSpec().getName())
+                                    .setVersion(link.getVersion())
+                                    .setCreatedVersion(link.getCreatedVersion())
+                                    .setActive(active)
+                                    .setPrefix(link.getSourcePrefix())
+                                    .addAllTopics(link.getSpec().getTopicsList())
+                                    .addAllExcludeTopics(link.getSpec().getExcludeTopicsList()))
+                            .build());
+            return true;
+        } catch (TidemarkException refused) {
+            // The fences of the existing topics need fewer rights, and must not wait for this one.
+            if (refused.code() != ERROR_CODE_NOT_AUTHORIZED && refused.code() != ERROR_CODE_INVALID_REQUEST) {
+                throw refused;
+            }
+            LOG.debug(
+                    "The source of mirror {} refused its name fence",
+                    link.getSpec().getName(),
+                    refused);
+            return false;
         }
     }
 

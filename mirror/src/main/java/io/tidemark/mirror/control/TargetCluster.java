@@ -31,6 +31,7 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.source.SourceCredentials;
+import io.tidemark.mirror.source.internal.SourceServers;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.v1.ChangeMirror;
@@ -77,12 +78,19 @@ final class TargetCluster implements AutoCloseable {
 
     /** A source's address, with this broker's credentials for it. */
     SourceAddress resolve(String source, MirrorSpec spec) {
-        return new SourceCredentials(broker.config().mirrorCredentialsDirectory())
-                .resolve(SourceAddress.parse(source, spec.getClientConfigsMap()));
+        return credentials().resolve(SourceAddress.parse(source, spec.getClientConfigsMap()));
     }
 
-    SourceAddress sourceOf(MirrorLink link) {
-        return resolve(MirrorLinks.sourceOf(link), link.getSpec());
+    /** Every server at which a link's source may be. Some may lead to another cluster; see {@link SourceSearch}. */
+    SourceAddress serversOf(MirrorLink link) {
+        return SourceServers.resolve(
+                credentials(),
+                SourceAddress.parse(MirrorLinks.sourceOf(link), link.getSpec().getClientConfigsMap()),
+                link.getSourceBrokersList());
+    }
+
+    private SourceCredentials credentials() {
+        return new SourceCredentials(broker.config().mirrorCredentialsDirectory());
     }
 
     /** Only a source that the operator has listed may change this cluster's ACLs. */

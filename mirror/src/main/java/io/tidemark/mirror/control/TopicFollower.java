@@ -62,6 +62,7 @@ final class TopicFollower {
         }
         List<SourceTopic> topics = source.topics();
         Links.requireSource(link, source.clusterId());
+        KeptNames.changes(target.image(), link, topics).forEach(target::submit);
         TopicSync sync = TopicSync.of(target.image(), link, topics);
         report.addAllProblems(sync.problems());
         HoldSync.change(link, sync).ifPresent(change -> {

@@ -47,8 +47,13 @@ public record LinkPlan(
     boolean pauses(CopyTask task) {
         return paused || pausedTopics.contains(task.key().topicId());
     }
-    /** A cluster and its address. */
-    public record Source(SourceAddress address, String clusterId) {}
+    /** A cluster and its address, whose servers end with the {@code brokers} that the cluster has advertised. */
+    public record Source(SourceAddress address, String clusterId, List<String> brokers) {
+        /** Without known brokers. */
+        public Source(SourceAddress address, String clusterId) {
+            this(address, clusterId, List.of());
+        }
+    }
 
     /** The plans of all links with a mirror partition that the broker leads. */
     public static List<LinkPlan> of(ClusterImage image, int brokerId) {
@@ -69,7 +74,8 @@ public record LinkPlan(
             if (!tasks.isEmpty()) {
                 Source source = new Source(
                         SourceAddress.parse(MirrorLinks.sourceOf(link), spec.getClientConfigsMap()),
-                        link.getSourceClusterId());
+                        link.getSourceClusterId(),
+                        link.getSourceBrokersList());
                 plans.add(new LinkPlan(
                         spec.getName(),
                         source,

@@ -10,6 +10,7 @@ import io.tidemark.mirror.source.SourceFetch;
 import io.tidemark.mirror.source.SourcePartition;
 import io.tidemark.mirror.source.SourceProvider;
 import io.tidemark.mirror.source.SourceRead;
+import io.tidemark.mirror.source.internal.SourceServers;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -53,7 +54,7 @@ final class GuardedSource implements BatchSource {
         if (opened != null && MonotonicClock.nowMs() < nextCheckMs) {
             return opened;
         }
-        SourceAddress resolved = credentials.resolve(source.address());
+        SourceAddress resolved = SourceServers.resolve(credentials, source.address(), source.brokers());
         if (opened == null || !resolved.equals(address)) {
             BatchSource previous = opened;
             opened = SourceProvider.of(resolved).openBatches(resolved, source.clusterId());

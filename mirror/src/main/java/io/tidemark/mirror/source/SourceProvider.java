@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.source;
 
+import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,6 +25,17 @@ public interface SourceProvider {
      * @throws IllegalArgumentException if the address or a setting is invalid
      */
     BatchSource openBatches(SourceAddress address, String clusterId);
+
+    /**
+     * Asks each of the servers for its cluster's id. Blocks for about two seconds at most.
+     *
+     * @param clusterId the id that is sought; once a server has reported it, slow servers are left out
+     * @return the ids by {@code host:port}, for the servers that have responded
+     * @throws IllegalArgumentException if the address or a setting is invalid
+     */
+    default Map<String, String> identify(SourceAddress address, String clusterId) {
+        return Map.of();
+    }
 
     /**
      * The provider for an address.

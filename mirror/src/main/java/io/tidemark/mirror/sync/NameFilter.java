@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.sync;
 
+import io.tidemark.metadata.image.internal.BoundedMatch;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -8,7 +9,6 @@ import java.util.regex.PatternSyntaxException;
 
 /** Selects names by regular expressions, with a bound on backtracking. An empty list selects every name. */
 public final class NameFilter {
-    private static final int STEPS_MAX = 1_000_000;
     private static final int BLIND_PATHS_MAX = 1_000;
 
     /** A quantifier, unless it clearly follows something that reads a character. */
@@ -39,7 +39,7 @@ public final class NameFilter {
         return pattern;
     }
 
-    /** Estimates from above the paths that the matcher can try without reading a character, which {@link CountedText} cannot count. */
+    /** Estimates from above the paths that the matcher can try without reading a character, which {@link BoundedMatch} cannot count. */
     private static double blindPaths(String expression) {
         double alternatives =
                 (double) BLIND_ALTERNATIVE.matcher(expression).results().count();
@@ -67,42 +67,10 @@ public final class NameFilter {
 
     private static boolean matches(Pattern pattern, String name) {
         try {
-            return pattern.matcher(new CountedText(name)).matches();
+            return BoundedMatch.matches(pattern, name);
         } catch (IllegalStateException | StackOverflowError exhausted) {
             throw new LinkException("the expression \"" + pattern + "\" is too expensive to match against \"" + name
                     + "\"; create the mirror with a simpler one");
-        }
-    }
-
-    private static final class CountedText implements CharSequence {
-        private final String text;
-        private int steps;
-
-        CountedText(String text) {
-            this.text = text;
-        }
-
-        @Override
-        public char charAt(int index) {
-            if (++steps > STEPS_MAX) {
-                throw new IllegalStateException("too much backtracking");
-            }
-            return text.charAt(index);
-        }
-
-        @Override
-        public int length() {
-            return text.length();
-        }
-
-        @Override
-        public CharSequence subSequence(int start, int end) {
-            return text.subSequence(start, end);
-        }
-
-        @Override
-        public String toString() {
-            return text;
         }
     }
 }

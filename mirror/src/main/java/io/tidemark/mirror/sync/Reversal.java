@@ -252,7 +252,8 @@ public final class Reversal {
             }
             Links.require(!alteration.getNewName().startsWith("__"), "names that start with \"__\" are reserved");
         }
-        return Links.replace(present, wanted.toBuilder().clearCreatedVersion())
+        // Stored brokers get this cluster's credentials for the source, so only the source itself may name them.
+        return Links.replace(present, wanted.toBuilder().clearCreatedVersion().clearSourceBrokers())
                 .setName(name)
                 .addAllTopics(request.getTopicsList());
     }

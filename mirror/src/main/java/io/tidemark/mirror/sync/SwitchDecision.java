@@ -334,6 +334,7 @@ public final class SwitchDecision {
                         .clearReadOnlyTopics()
                         .clearTails()
                         .clearFullCopies()
+                        .clearReversalProblems()
                         .clearFailoverWarnings()
                         .clearUncommittedGroups()
                         .setOptions(request.getOptions()))

@@ -51,6 +51,7 @@ final class RouteLookup {
         Collections.rotate(nodes, turn++);
         nodes.addAll(bootstrap);
         String problem = "";
+        SourceRoutes foreign = null;
         for (NodeAddress node : new LinkedHashSet<>(nodes)) {
             try {
                 DescribeClusterResponse cluster = ask(
@@ -62,12 +63,15 @@ final class RouteLookup {
                     }
                 } else if (!cluster.getClusterId().isEmpty()) {
                     live = live.stream().filter(known -> !known.equals(node)).toList();
-                    return SourceRoutes.wrongCluster(clusterId, cluster.getClusterId());
+                    foreign = SourceRoutes.wrongCluster(clusterId, cluster.getClusterId());
                 }
                 problem = node + " is starting";
             } catch (ExecutionException failure) {
                 problem = node + " " + CallFault.of(failure).message();
             }
+        }
+        if (foreign != null) {
+            return foreign;
         }
         throw new SourceException("no node of the source cluster responds: " + problem, null);
     }

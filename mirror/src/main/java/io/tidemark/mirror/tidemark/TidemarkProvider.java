@@ -2,10 +2,17 @@
 package io.tidemark.mirror.tidemark;
 
 import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.metadata.Connections;
+import io.tidemark.client.metadata.Lane;
+import io.tidemark.client.metadata.UnaryCall;
 import io.tidemark.mirror.source.BatchSource;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.source.SourceProvider;
+import io.tidemark.mirror.source.internal.SourceServers;
+import io.tidemark.v1.AdminServiceGrpc;
+import io.tidemark.v1.DescribeClusterRequest;
+import io.tidemark.v1.DescribeClusterResponse;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -24,6 +31,18 @@ public final class TidemarkProvider implements SourceProvider {
     @Override
     public BatchSource openBatches(SourceAddress address, String clusterId) {
         return new TidemarkBatches(config(address), clusterId);
+    }
+
+    @Override
+    public Map<String, String> identify(SourceAddress address, String clusterId) {
+        try (Connections connections = Connections.of(config(address))) {
+            return SourceServers.identify(address, clusterId, node -> UnaryCall.start(
+                            connections.channel(node, Lane.CONTROL),
+                            AdminServiceGrpc.getDescribeClusterMethod(),
+                            DescribeClusterRequest.getDefaultInstance(),
+                            SourceServers.PROBE_TIMEOUT_MS)
+                    .thenApply(DescribeClusterResponse::getClusterId));
+        }
     }
 
     private static ClientConfig config(SourceAddress address) {
