@@ -80,8 +80,11 @@ public final class FeatureLevel {
     /** Links copy topics whose names begin with two underscores, and their reports name what they leave out. */
     public static final int MIRROR_OMISSIONS = 11;
 
+    /** The quorum refuses topics under the names that a mirror link copies or has taken over. */
+    public static final int OWNED_NAMES = 11;
+
     /** The highest level that this software supports. */
-    public static final int LATEST = MIRROR_OMISSIONS;
+    public static final int LATEST = OWNED_NAMES;
 
     private FeatureLevel() {}
 

@@ -75,6 +75,7 @@ final class TopicFollower {
             sync = TopicSync.of(target.image(), link, topics);
         }
         confirmedLosses = losses(sync);
+        KeptNames.changes(target.image(), link, topics).forEach(target::submit);
         report.addAllProblems(sync.problems());
         HoldSync.change(link, sync).ifPresent(change -> {
             target.submit(change);

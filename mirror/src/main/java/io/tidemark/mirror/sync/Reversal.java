@@ -255,7 +255,8 @@ public final class Reversal {
                     !ReservedNames.isInternalTopic(alteration.getNewName()),
                     alteration.getNewName() + " is reserved for an internal topic");
         }
-        return Links.replace(present, wanted.toBuilder().clearCreatedVersion())
+        // Stored brokers get this cluster's credentials for the source, so only the source itself may name them.
+        return Links.replace(present, wanted.toBuilder().clearCreatedVersion().clearSourceBrokers())
                 .setName(name)
                 .addAllTopics(request.getTopicsList());
     }

@@ -350,6 +350,7 @@ public final class SwitchDecision {
                         .clearReadOnlyTopics()
                         .clearTails()
                         .clearFullCopies()
+                        .clearReversalProblems()
                         .clearFailoverWarnings()
                         .clearUncommittedGroups()
                         .setOptions(request.getOptions()))

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the built-in sources offer beyond the source port. Not a public API. */
+/** What the control plane, the copier and the built-in sources share beyond the source port. Not a public API. */
 @NullMarked
 package io.tidemark.mirror.source.internal;
 
