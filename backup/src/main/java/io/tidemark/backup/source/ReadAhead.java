@@ -193,12 +193,11 @@ final class ReadAhead implements AutoCloseable {
             fetches++;
             int spacingMs = Math.max(
                     SPACING_MIN_MS, Math.min(SPACING_MAX_MS, fetch.positions().size() / PARTITIONS_PER_MS));
-            UnaryCall.whenDone(
-                    fetch.results(),
-                    (results, failure) -> thread.schedule(
-                            () -> onResponse(fetch.results().join(), due),
-                            enabled ? startedMs + spacingMs - MonotonicClock.nowMs() : 0,
-                            TimeUnit.MILLISECONDS));
+            UnaryCall.whenDone(fetch.results(), (results, failure) -> {
+                long delayMs = enabled ? startedMs + spacingMs - MonotonicClock.nowMs() : 0;
+                var unused =
+                        thread.schedule(() -> onResponse(fetch.results().join(), due), delayMs, TimeUnit.MILLISECONDS);
+            });
         }
     }
 
