@@ -6,6 +6,7 @@ import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.format.Index;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -22,7 +23,7 @@ final class PendingChanges {
     boolean leavesOutTopics;
 
     /** The ids of the topics of the last listing that are not backed up. */
-    Set<ByteString> unselectedTopics = Set.of();
+    Set<ByteString> unselectedTopics = Collections.emptySet();
 
     /** Counts the reads that failed. The cluster cannot have been rolled back without one. */
     long failedReads;
