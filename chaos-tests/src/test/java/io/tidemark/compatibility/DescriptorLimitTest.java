@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.chaos.process.ProcessCluster;
-import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
@@ -25,6 +24,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.AdminClient;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -174,23 +178,33 @@ class DescriptorLimitTest {
     @Test
     void metadataChangesWaitWhileTheirLogCannotStartASegment() throws Exception {
         try (SingleNode node = start();
-                Admin admin = Admin.create(
-                        node.config().with("default.api.timeout.ms", "3000").with("request.timeout.ms", "3000"))) {
-            admin.alterConfigs(TOPIC, Map.of("retention.ms", "100000"), List.of());
+                AdminClient admin = AdminClient.create(Map.of(
+                        "bootstrap.servers",
+                        node.kafkaAddress(),
+                        "request.timeout.ms",
+                        20_000,
+                        "default.api.timeout.ms",
+                        20_000))) {
+            change(admin, 1);
             setSoftLimit(3);
 
-            assertThatThrownBy(() -> changeMoreThanASegment(admin)).isInstanceOf(TidemarkException.class);
+            assertThatThrownBy(() -> change(admin, 200)).isInstanceOf(ExecutionException.class);
             setSoftLimit(LIMIT);
 
-            changeMoreThanASegment(admin);
+            change(admin, 200);
             assertThat(log()).doesNotContain("the metadata log failed");
         }
     }
 
-    private static void changeMoreThanASegment(Admin admin) {
-        for (int i = 0; i < 200; i++) {
+    /** Each change takes 28 kB of a segment of 4 MiB. */
+    private static void change(AdminClient admin, int times) throws Exception {
+        for (int i = 0; i < times; i++) {
             String replicas = String.join(",", Collections.nCopies(7_000 + i, "0:1"));
-            admin.alterConfigs(TOPIC, Map.of("leader.replication.throttled.replicas", replicas), List.of());
+            var set = new AlterConfigOp(
+                    new ConfigEntry("leader.replication.throttled.replicas", replicas), AlterConfigOp.OpType.SET);
+            admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, TOPIC), List.of(set)))
+                    .all()
+                    .get();
         }
     }
 

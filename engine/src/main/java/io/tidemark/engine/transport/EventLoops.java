@@ -186,7 +186,7 @@ public final class EventLoops implements Helpers, AutoCloseable {
     public ServerBootstrap clientListener() {
         return new ServerBootstrap()
                 .group(accepting, serving)
-                .handler(new HandoverLimit(Descriptors.ofProcess().others()))
+                .handler(new HandoverLimit(Descriptors.ofProcess().others() / 2))
                 .channel(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
     }
 
