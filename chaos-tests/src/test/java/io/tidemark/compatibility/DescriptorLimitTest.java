@@ -123,6 +123,11 @@ class DescriptorLimitTest {
         try (SingleNode node = start();
                 Producer producer = Producer.create(node.config())) {
             write(producer);
+            // As the other voters of a cluster do.
+            assertThat(connect(port("controller.quorum.voters"))
+                            .getInputStream()
+                            .read())
+                    .isNotNegative();
             for (String setting :
                     List.of("listeners", "kafka.listener", "metrics.listener", "controller.quorum.voters")) {
                 int port = port(setting);

@@ -52,6 +52,7 @@ final class IdleConnections implements InternalProtocolNegotiator.ProtocolNegoti
     }
 
     private Runnable add(Channel connection) {
+        RaftListener.installFrom(connection);
         Runnable remove = idle.add(((InetSocketAddress) connection.remoteAddress()).getAddress(), () -> {
             // Closing from the first handler skips gRPC's graceful shutdown, which would wait for the peer.
             ChannelHandlerContext first = connection.pipeline().firstContext();

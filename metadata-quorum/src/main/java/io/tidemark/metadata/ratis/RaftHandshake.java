@@ -63,6 +63,7 @@ final class RaftHandshake extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
+        RaftListener.installFrom(ctx.channel());
         Runnable close = ctx::close;
         Future<?> timeout = ctx.executor().schedule(close, NodeTls.HANDSHAKE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
         PendingHandshakes.Slot entered =

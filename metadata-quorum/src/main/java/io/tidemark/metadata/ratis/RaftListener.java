@@ -5,26 +5,26 @@ import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelInitializer;
-import org.apache.ratis.thirdparty.io.netty.channel.ServerChannel;
-import org.apache.ratis.thirdparty.io.netty.channel.epoll.Epoll;
-import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollServerSocketChannel;
-import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketChannel;
+import org.apache.ratis.thirdparty.io.netty.util.AttributeKey;
 
 /**
  * Stops the Raft port from accepting while too many connections wait for their thread. They hold descriptors, but count against no
  * other limit yet. Runs on the accepting thread. The engine has the same handler, but Ratis has its own shaded Netty.
  */
 final class RaftListener extends ChannelInboundHandlerAdapter {
+    private static final AttributeKey<Boolean> INSTALLED = AttributeKey.valueOf(RaftListener.class, "installed");
+
     private final int limit = RaftTransport.pendingLimit() / 2;
     private int waiting;
 
     private RaftListener() {}
 
-    /** A listening channel for Ratis' event loops, which use epoll if it is available. */
-    static ServerChannel newChannel() {
-        ServerChannel listener = Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
-        listener.pipeline().addLast(new RaftListener());
-        return listener;
+    /** Ratis gives no access to its listening channel, so the first connection installs the handler there. */
+    static void installFrom(Channel connection) {
+        Channel listener = connection.parent();
+        if (listener != null && listener.attr(INSTALLED).setIfAbsent(true) == null) {
+            listener.pipeline().addFirst(new RaftListener());
+        }
     }
 
     @Override

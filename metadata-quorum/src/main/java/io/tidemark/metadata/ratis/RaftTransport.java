@@ -49,8 +49,7 @@ final class RaftTransport implements InternalProtocolNegotiator.ProtocolNegotiat
             GrpcConfigKeys.TLS.setConf(parameters, config(tls, SslProvider.OPENSSL));
         }
         GrpcConfigKeys.Server.setServicesCustomizer(
-                parameters, (server, types) -> server.channelFactory(RaftListener::newChannel)
-                        .protocolNegotiator(new RaftTransport(tls))
+                parameters, (server, types) -> server.protocolNegotiator(new RaftTransport(tls))
                         .intercept(new RecipientCheck(self, room)));
         return parameters;
     }

@@ -43,10 +43,7 @@ final class RecipientCheck implements ServerInterceptor {
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, types) -> {
             IdleConnections idle = new IdleConnections();
-            return server.channelFactory(RaftListener::newChannel)
-                    .protocolNegotiator(idle)
-                    .intercept(idle)
-                    .intercept(new RecipientCheck(self, room));
+            return server.protocolNegotiator(idle).intercept(idle).intercept(new RecipientCheck(self, room));
         });
         return parameters;
     }
