@@ -117,10 +117,10 @@ class FullDiskTransactionTest {
         }
     }
 
-    /** Another program leaves less than half of the headroom. */
+    /** Leaves less than half of the headroom, until the voter releases its reserve. */
     private void fillByAnotherProgram() throws IOException {
         Path volume = volumes.get(0);
-        while (volume.toFile().getUsableSpace() > 5 << 20) {
+        while (volume.toFile().getUsableSpace() > 6 << 20) {
             Files.write(Files.createTempFile(volume, "other", ""), new byte[1 << 20]);
         }
     }
@@ -193,6 +193,13 @@ class FullDiskTransactionTest {
         fillByAnotherProgram();
         cluster.start(1);
         cluster.awaitReady();
+
+        // The voter's reserve keeps half of this headroom free until it is used up.
+        await(() -> {
+            boolean isUsedUp = Files.size(volumes.get(0).resolve("data/quorum-reserve")) <= 4 << 20;
+            fillByAnotherProgram();
+            return isUsedUp;
+        });
 
         assertThatThrownBy(transactional("other", Map.of("max.block.ms", 2_000))::initTransactions)
                 .isInstanceOf(TimeoutException.class);
