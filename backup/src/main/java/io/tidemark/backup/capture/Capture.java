@@ -48,6 +48,7 @@ public final class Capture {
     private Catalog catalog;
     private long listedMs;
     private boolean groupsAreHidden;
+    private boolean mergesGaps = true;
 
     /** Receives the results. */
     public interface Output {
@@ -67,6 +68,11 @@ public final class Capture {
         this.catalog = state.toCatalog();
         this.listedMs = state.listedMs();
         pending.sharedUntilMs = catalog.lastRestorableMs().orElse(0);
+    }
+
+    /** Whether commits may use the format of merged gaps. Otherwise every gap stays in the catalog, as one of its rows. */
+    public void setMergesGaps(boolean allowed) {
+        mergesGaps = allowed;
     }
 
     /** The backup may not read the group offsets, so transactions are stored without theirs. */
@@ -148,7 +154,9 @@ public final class Capture {
                 .min()
                 .ifPresent(timeMs -> pending.sharedUntilMs = Math.max(pending.sharedUntilMs, timeMs));
         partitions.forEach(PartitionCapture::beforeCommit);
-        mergeGaps(state, partitions);
+        if (mergesGaps) {
+            mergeGaps(state, partitions);
+        }
         return Change.of(new Change.Append(
                 listedMs,
                 List.copyOf(pending.topics.values()),
@@ -246,8 +254,11 @@ public final class Capture {
         }
     }
 
-    private static void requireRoom(RepositoryState state) {
-        long rows = state.timelines().size()
+    private void requireRoom(RepositoryState state) {
+        long rows = state.timelines().stream()
+                        .mapToLong(timeline ->
+                                1L + (mergesGaps ? 0 : timeline.gaps().size()))
+                        .sum()
                 + state.topics().stream()
                         .mapToLong(topic -> topic.versions().size())
                         .sum();
@@ -256,7 +267,8 @@ public final class Capture {
                     BackupException.Kind.REFUSED,
                     "The repository's catalog is full: it has " + rows + " of " + ROWS_MAX + " rows and "
                             + state.indexes().size() + " of " + INDEXES_MAX
-                            + " index objects. Run 'tidemark backup prune', or back up to a new location.");
+                            + " index objects. Run 'tidemark backup prune', or back up to a new location."
+                            + (mergesGaps ? "" : " After 'tidemark features upgrade', gaps no longer count as rows."));
         }
     }
 }

@@ -200,6 +200,7 @@ final class BackupLoop implements AutoCloseable {
             requireSameHistory(topics.keySet());
             topics = hidden.onListing(capture.catalog(), topics);
             source.acls().ifPresent(current -> acls.save(beforeMs, current));
+            capture.setMergesGaps(source.allowsMergedGaps());
             capture.onListing(topics, new Window(Math.min(beforeMs, afterMs), afterMs));
             listingProblem = null;
             isListingDenied = false;

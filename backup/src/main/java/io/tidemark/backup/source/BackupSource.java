@@ -134,6 +134,11 @@ public interface BackupSource extends AutoCloseable {
         return List.of();
     }
 
+    /** False while the cluster can still be rolled back to a release that refuses a repository with merged gaps. */
+    default boolean allowsMergedGaps() {
+        return true;
+    }
+
     /** All ACLs, in a stable order; nothing if the source does not support them. */
     default Optional<List<Acl>> acls() {
         return Optional.empty();

@@ -42,13 +42,14 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterSource implements BackupSource {
     private static final int ARRIVAL_TIMES_FEATURE_LEVEL = 5;
     private static final int TRANSACTIONS_FEATURE_LEVEL = 9;
+    private static final int MERGED_GAPS_FEATURE_LEVEL = 11;
     private static final long CLOCK_CHECK_MS = 60_000;
 
     private final Admin admin;
     private final LeaderReads reads;
     private @Nullable String clusterId;
     private int brokerCount = 1;
-    private boolean hasTransactions;
+    private int featureLevel;
     private long clockOffsetMs;
     private long nextClockCheckMs = Long.MIN_VALUE;
     private Map<UUID, TopicSettings> listed = Map.of();
@@ -82,6 +83,7 @@ public final class ClusterSource implements BackupSource {
                                 + level + ". Upgrade all nodes, then run 'tidemark features upgrade'.");
             }
             clusterId = id;
+            featureLevel = level;
         }
         return clusterId;
     }
@@ -171,11 +173,24 @@ public final class ClusterSource implements BackupSource {
 
     /** A backup holds only decided transactions, and needs no coordinator's state. Before they existed, the name was a user's. */
     private boolean isTransactionState(String topic) {
-        if (!topic.equals(ReservedNames.TRANSACTION_TOPIC)) {
+        return topic.equals(ReservedNames.TRANSACTION_TOPIC) && hasLevel(TRANSACTIONS_FEATURE_LEVEL);
+    }
+
+    @Override
+    public boolean allowsMergedGaps() {
+        try {
+            return hasLevel(MERGED_GAPS_FEATURE_LEVEL);
+        } catch (TidemarkException unknown) {
+            // A backup continues while the quorum is down, and the gaps can be merged later.
             return false;
         }
-        hasTransactions = hasTransactions || admin.describeQuorum().getFeatureLevel() >= TRANSACTIONS_FEATURE_LEVEL;
-        return hasTransactions;
+    }
+
+    private boolean hasLevel(int wanted) {
+        if (featureLevel < wanted) {
+            featureLevel = admin.describeQuorum().getFeatureLevel();
+        }
+        return featureLevel >= wanted;
     }
 
     private boolean isUnlisted(Missing partition) {

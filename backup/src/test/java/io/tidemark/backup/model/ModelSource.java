@@ -34,6 +34,7 @@ public final class ModelSource implements BackupSource {
     private long nowMs = 1_700_000_000_000L;
     private long startedMs = nowMs;
     private boolean unreachable;
+    private boolean allowsMergedGaps = true;
 
     public ModelSource(String clusterId) {
         this.clusterId = clusterId;
@@ -75,6 +76,15 @@ public final class ModelSource implements BackupSource {
 
     public void setUnreachable(boolean down) {
         unreachable = down;
+    }
+
+    public void setAllowsMergedGaps(boolean allowed) {
+        allowsMergedGaps = allowed;
+    }
+
+    @Override
+    public boolean allowsMergedGaps() {
+        return allowsMergedGaps;
     }
 
     public BackupProgress backUp(ObjectStore store) {
