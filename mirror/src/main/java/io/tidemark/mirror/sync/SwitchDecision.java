@@ -24,6 +24,7 @@ import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
+import io.tidemark.text.internal.StreamsState;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
@@ -170,6 +171,7 @@ public final class SwitchDecision {
                 !Links.isFinished(link),
                 "this cluster is no longer the mirror's target; run the failover on the cluster that should take the writes");
         plan.addSteps("Stop copying from " + source() + ".");
+        StreamsState.warning(mirror.getTopicsList()).ifPresent(plan::addWarnings);
         MirrorPlan.Builder transactions = MirrorPlan.newBuilder();
         if (MirrorLinks.isFollowing(link)) {
             Cuts.explain(image, mirror, true, transactions);
@@ -234,6 +236,7 @@ public final class SwitchDecision {
             plan.addWarnings("The old source needs disk space for a second copy until you delete the diverged topics."
                     + " With --incremental it copies only the records after the fork.");
         }
+        StreamsState.warning(mirror.getTopicsList()).ifPresent(plan::addWarnings);
         plan.addSteps("Reverse the link, so that " + source() + " copies the topics from this cluster.");
         plan.addWarnings("Writes stay on this cluster. To move them back, then run `tidemark mirror switchover "
                 + link.getSpec().getName() + "` on " + source() + ".");

@@ -7,6 +7,7 @@ import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.record.CommitTimes;
+import io.tidemark.text.internal.StreamsState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -82,6 +83,12 @@ public final class RestorePlanner {
             topics.add(placement.place(source, name, owner, partitions));
         }
         placement.finish(topics);
+        if (options.scratchPrefix().isEmpty()) {
+            StreamsState.warning(topics.stream()
+                            .map(topic -> topic.destination().name())
+                            .toList())
+                    .ifPresent(findings::caveat);
+        }
 
         GroupReplay replay = new GroupReplay(topics, options.scratchPrefix());
         SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = replay.run(

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.backup.restore.plan.RestoreOptions;
+import io.tidemark.backup.restore.plan.RestorePlan;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** A restore warns that Kafka Streams keeps later updates in its local stores. */
+class RestoreStreamsWarningTest {
+    private static final RestoreOptions ALL = RestoreOptions.defaults();
+
+    private final SourceModel source = new SourceModel(1);
+
+    RestoreStreamsWarningTest() {
+        source.create("payments", 1).write(0, 1);
+        source.create("bank-totals-changelog", 1).write(0, 1);
+        source.create("bank-limits-changelog", 1).write(0, 1);
+        source.backUp();
+    }
+
+    @Test
+    void changelogsGetOneWarningThatIsNoOmission() {
+        RestorePlan plan = plan(ALL);
+
+        assertThat(plan.warnings()).singleElement().asString().contains("-changelog and 1 more", "state.dir");
+        assertThat(plan.omissions()).isEmpty();
+    }
+
+    @Test
+    void otherTopicsAndADrillNeedNoWarning() {
+        assertThat(plan(ALL.withTopics(Pattern.compile("payments"))).warnings()).isEmpty();
+        assertThat(plan(ALL.withScratchPrefix("restore-drill.")).warnings()).isEmpty();
+    }
+
+    private RestorePlan plan(RestoreOptions options) {
+        return Restore.prepare(source.repository(), new TargetModel(), options).plan();
+    }
+}
