@@ -68,8 +68,13 @@ final class Program implements AutoCloseable {
         assertThat(exited).as("the program exited; its output:%n%s", tail()).isTrue();
     }
 
+    /** Standard output and standard error so far. */
+    String output() throws IOException {
+        return new String(Files.readAllBytes(output), StandardCharsets.UTF_8);
+    }
+
     private String tail() throws IOException {
-        String all = new String(Files.readAllBytes(output), StandardCharsets.UTF_8);
+        String all = output();
         return all.substring(Math.max(0, all.length() - REPORTED_CHARS));
     }
 
