@@ -30,8 +30,11 @@ final class LocaleRules {
     private static final Pattern SYSTEM_TEXT = Pattern.compile(
             ".*(Exception|Error|Throwable).(getMessage|getReason|toString)|io.grpc.Status.getDescription|.*strerror");
 
-    /** CheckedOutput compares with an error that it provokes itself; JsonInput reads Gson's untranslated message. */
-    private static final Set<String> EXEMPT = Set.of("CheckedOutput", "JsonInput");
+    /**
+     * CheckedOutput compares with an error that it provokes itself, and Shortage with the C library's own translations. JsonInput
+     * reads Gson's untranslated message.
+     */
+    private static final Set<String> EXEMPT = Set.of("CheckedOutput", "JsonInput", "Shortage");
 
     @ArchTest
     static final ArchRule nothingUsesTheDefaultLocaleOrCharset =

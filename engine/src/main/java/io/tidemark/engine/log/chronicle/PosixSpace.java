@@ -8,6 +8,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import net.openhft.posix.PosixAPI;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +62,9 @@ final class PosixSpace implements SpaceSource {
             throw new UnsupportedException(
                     "the native POSIX library could not be loaded; is java.io.tmpdir mounted noexec?");
         }
+        Shortage.addMessages(
+                List.of(posix.strerror(NO_DESCRIPTOR), posix.strerror(NO_DESCRIPTOR_IN_SYSTEM)),
+                List.of(posix.strerror(NO_SPACE), posix.strerror(NO_QUOTA)));
         PosixSpace space = new PosixSpace(posix);
         space.probe(directory.resolve(".space-probe"));
         return space;

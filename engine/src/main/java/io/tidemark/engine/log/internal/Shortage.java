@@ -8,6 +8,8 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,10 +24,10 @@ public final class Shortage {
 
     private static final Logger LOG = LoggerFactory.getLogger(Shortage.class);
 
-    private static final List<String> OF_PROCESS =
-            List.of(NO_DESCRIPTOR, "No file descriptors available", "Map failed");
-    private static final List<String> OF_VOLUME =
-            List.of("No space left on device", "quota exceeded", "Quota exceeded");
+    private static final Set<String> OF_PROCESS =
+            new CopyOnWriteArraySet<>(List.of(NO_DESCRIPTOR, "No file descriptors available", "Map failed"));
+    private static final Set<String> OF_VOLUME =
+            new CopyOnWriteArraySet<>(List.of("No space left on device", "quota exceeded", "Quota exceeded"));
 
     private static final int CAUSES_MAX = 16;
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -34,6 +36,12 @@ public final class Shortage {
 
     private Shortage() {}
 
+    /** Adds the C library's messages for these errors in the process's locale, because Java reports no error numbers. */
+    public static void addMessages(List<String> noDescriptor, List<String> noSpace) {
+        noDescriptor.stream().filter(text -> !text.isBlank()).forEach(OF_PROCESS::add);
+        noSpace.stream().filter(text -> !text.isBlank()).forEach(OF_VOLUME::add);
+    }
+
     /** Whether the operation failed for a shortage, a full disk included, and has left its log usable. */
     public static boolean caused(Throwable failure) {
         Throwable cause = failure;
@@ -41,7 +49,7 @@ public final class Shortage {
             if (cause instanceof DiskFullException || (isOfOpening(cause) && mentions(cause, OF_VOLUME))) {
                 return true;
             }
-            // Java has no error numbers, and the C library may translate its messages.
+            // Without the native library, a translated message is not known.
             if (mentions(cause, OF_PROCESS) || (isOfOpening(cause) && !Descriptors.areAvailable())) {
                 warn(cause);
                 return true;
@@ -56,7 +64,7 @@ public final class Shortage {
         return failure.getClass() == FileSystemException.class || failure instanceof FileNotFoundException;
     }
 
-    private static boolean mentions(Throwable failure, List<String> texts) {
+    private static boolean mentions(Throwable failure, Set<String> texts) {
         return texts.stream().anyMatch(String.valueOf(failure.getMessage())::contains);
     }
 
