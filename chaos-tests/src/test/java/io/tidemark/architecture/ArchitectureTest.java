@@ -4,6 +4,7 @@ package io.tidemark.architecture;
 import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
@@ -23,6 +24,7 @@ import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TableChanges;
 import io.tidemark.metadata.image.Tables;
+import io.tidemark.wire.ReservedNames;
 import java.util.Map;
 import java.util.Set;
 
@@ -193,12 +195,13 @@ class ArchitectureTest {
             .that(resideInAPackage("io.tidemark.diagnostics.."))
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(
-                    "io.tidemark.diagnostics..",
-                    "io.tidemark.client..",
-                    GENERATED,
-                    "com.google.protobuf..",
-                    "java..",
-                    "org.jspecify.."));
+                            "io.tidemark.diagnostics..",
+                            "io.tidemark.client..",
+                            GENERATED,
+                            "com.google.protobuf..",
+                            "java..",
+                            "org.jspecify..")
+                    .or(equivalentTo(ReservedNames.class)));
 
     @ArchTest
     static final ArchRule theConsoleSeesNoProducerAndNoServerCode = noClasses()

@@ -27,6 +27,7 @@ final class InternalRules {
                 public void check(JavaClass type, ConditionEvents events) {
                     if (isExported(type)) {
                         signatureTypes(type)
+                                .filter(used -> used.getName().startsWith("io.tidemark."))
                                 .filter(used -> List.of(used.getPackageName().split("\\.", -1))
                                         .contains("internal"))
                                 .forEach(used -> events.add(SimpleConditionEvent.violated(

@@ -235,8 +235,7 @@ class HostLogTest {
     void aLookupReportsCorruptionIfNoOtherReplicaIsInSync() {
         isDamaged = true;
         List<ReplicaError> errors = new ArrayList<>();
-
-        log().reads().lookUp(new Effect.LookUpTime(1, 5, 3, 0), new OffsetReply() {
+        OffsetReply reply = new OffsetReply() {
             @Override
             public void found(long offset, long timestampMs, int leaderEpoch) {
                 throw new AssertionError(offset);
@@ -246,7 +245,9 @@ class HostLogTest {
             public void rejected(Rejection rejection) {
                 errors.add(rejection.error());
             }
-        });
+        };
+
+        log().reads().lookUp(new Effect.LookUpTime(1, 5, 3, 0), reply, ReaderCut.NONE);
         shard.runOnce();
 
         assertThat(errors).containsExactly(ReplicaError.CORRUPT_BATCH);

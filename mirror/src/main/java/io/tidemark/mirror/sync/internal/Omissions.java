@@ -22,6 +22,7 @@ import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorProblemKind;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -134,7 +135,7 @@ public final class Omissions {
                 "Quotas",
                 "not copied, and missing here",
                 inventory.quotas().stream().filter(each -> !quotas.contains(each)));
-        Set<Acl> present = Set.copyOf(image.rows(SecurityTables.ACLS).values());
+        Set<Acl> present = new HashSet<>(image.rows(SecurityTables.ACLS).values());
         add(
                 "ACLs",
                 link.getSpec().getSyncAcls()
