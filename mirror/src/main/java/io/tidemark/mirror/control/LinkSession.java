@@ -7,6 +7,7 @@ import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_BACK;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHED_OVER;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHING_OVER;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_UNSPECIFIED;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
 
 import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.engine.runtime.OffsetsTopic;
@@ -278,24 +279,41 @@ final class LinkSession implements AutoCloseable {
                         .clearFullCopies()));
     }
 
-    /** Until it is reversed, a source that cannot refuse the link's names gets each new topic fenced. */
+    /**
+     * Until it is reversed, a source that cannot refuse the link's names gets each new topic fenced. That ends when another
+     * link moves writes back there, and the fence on names ends once this cluster has none left.
+     */
     private void fenceNewTopics(MirrorLink link, List<TopicDescription> listed) {
         boolean reversed = link.getPhase() != MIRROR_PHASE_FAILED_OVER
                 && !link.getOptions().getNoReverse();
-        if (reversed || control().fenceNames(target, link)) {
+        if (reversed) {
             return;
         }
         LinkFilter filter = new LinkFilter(link);
         Predicate<TopicDescription> isNew = topic -> !OwnedNames.isExempt(topic.getName())
                 && filter.selectsTopic(topic.getName())
                 && Fencing.isForgotten(target.image().clusterId(), link, topic);
-        if (listed.stream().anyMatch(isNew)) {
-            control()
-                    .fence(
-                            target,
-                            link,
-                            switched(link).uncopied().stream().filter(isNew).toList());
+        List<TopicDescription> found = listed.stream().filter(isNew).toList();
+        boolean returned = hasReturnedWrites(found);
+        if (returned
+                && Links.topicsOf(target.image(), link).stream()
+                        .noneMatch(topic -> topic.state() == TOPIC_STATE_WRITABLE)) {
+            control().liftNameFence(target, link);
+        } else if (!control().fenceNames(target, link) && !returned && !found.isEmpty()) {
+            List<TopicDescription> current =
+                    switched(link).uncopied().stream().filter(isNew).toList();
+            if (!hasReturnedWrites(current)) {
+                control().fence(target, link, current);
+            }
         }
+    }
+
+    /** Whether one of the source's writable topics is a promoted copy of one of this cluster's. */
+    private boolean hasReturnedWrites(List<TopicDescription> writable) {
+        String clusterId = target.image().clusterId();
+        return writable.stream()
+                .flatMap(topic -> topic.getStatus().getOriginsList().stream())
+                .anyMatch(origin -> origin.getClusterId().equals(clusterId));
     }
 
     private boolean hasSecondWriter(MirrorLink link, List<TopicDescription> all) {

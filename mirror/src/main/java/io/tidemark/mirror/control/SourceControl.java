@@ -68,8 +68,8 @@ final class SourceControl implements AutoCloseable {
     private @Nullable TransferClient transfer;
     private @Nullable NameFence nameFence;
 
-    /** The outcome of the last request to fence a link's names. */
-    private record NameFence(long version, boolean stored, long renewAtMs) {}
+    /** The outcome of the last request to set or lift the fence on a link's names. */
+    private record NameFence(long version, boolean active, boolean stored, long renewAtMs) {}
 
     SourceControl(SourceAddress address) {
         Map<String, String> settings = new TreeMap<>(address.settings());
@@ -143,17 +143,24 @@ final class SourceControl implements AutoCloseable {
      * that is too old or denies the request is asked again after a while.
      */
     boolean fenceNames(TargetCluster target, MirrorLink link) {
-        long nowMs = target.broker().clock().monotonicMs();
-        NameFence last = nameFence;
-        if (last == null || last.version() != link.getVersion() || (!last.stored() && nowMs >= last.renewAtMs())) {
-            last = new NameFence(link.getVersion(), sendNameFence(target, link, true), nowMs + RENEW_MS);
-            nameFence = last;
-        }
-        return last.stored();
+        return setNameFence(target, link, true);
     }
 
     void liftNameFence(TargetCluster target, MirrorLink link) {
-        sendNameFence(target, link, false);
+        setNameFence(target, link, false);
+    }
+
+    private boolean setNameFence(TargetCluster target, MirrorLink link, boolean active) {
+        long nowMs = target.broker().clock().monotonicMs();
+        NameFence last = nameFence;
+        if (last == null
+                || last.version() != link.getVersion()
+                || last.active() != active
+                || (!last.stored() && nowMs >= last.renewAtMs())) {
+            last = new NameFence(link.getVersion(), active, sendNameFence(target, link, active), nowMs + RENEW_MS);
+            nameFence = last;
+        }
+        return last.stored();
     }
 
     private boolean sendNameFence(TargetCluster target, MirrorLink link, boolean active) {
