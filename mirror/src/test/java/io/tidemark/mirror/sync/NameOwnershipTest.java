@@ -28,8 +28,13 @@ import io.tidemark.v1.TopicStatus;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The quorum's decisions on the names that links own. */
 class NameOwnershipTest {
@@ -172,6 +177,47 @@ class NameOwnershipTest {
         assertRefused(east, create("orders"));
         assertThat(OwnedNames.automaticRefusal(east.image, "fresh")).contains("mirror dr");
         assertThat(east.image.rows(OwnedNames.FENCES)).isEmpty();
+    }
+
+    @Test
+    void aReversedLinkOwnsEverySelectedNameUntilItHasReachedItsSource() {
+        west.linkTo(east, "");
+        west.apply(Links.replace(west.link(), west.link().toBuilder().setReversesVersion(1)));
+        edit(spec -> spec.addExcludeTopics("local"));
+
+        assertRefused(west, create("fresh"));
+        west.apply(create("local"));
+        west.apply(Links.replace(west.link(), west.link().toBuilder().addSourceBrokers("east:1")));
+        west.apply(create("fresh"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 4, 8, 16, 32, 64})
+    void aDecisionDoesNotDependOnTheVotersStack(int depth) {
+        String expression = "(" + "(".repeat(depth) + "aa|a." + ")".repeat(depth) + ")*";
+        fence(request(5).addExcludeTopics(expression));
+        ClusterCommand command = create("a".repeat(248));
+
+        assertThat(decideWithStack(command, 400 << 10)).isEqualTo(decideWithStack(command, 64 << 20));
+    }
+
+    @Test
+    void aFenceMatchesOrdinaryFiltersExactly() {
+        String list = IntStream.range(0, 1_000).mapToObj(n -> "pay-" + n).collect(Collectors.joining("|", "(", ")"));
+        fence(request(5).addTopics(list).addTopics("(?!tmp)([a-z]+)(\\.[a-z]+)*"));
+
+        assertRefused(east, create("pay-999"));
+        assertRefused(east, create("bank.eu.cards"));
+        List.of("pay-1000", "tmp.cards", "Bank.eu." + "x".repeat(40)).forEach(name -> east.create(name, PLAIN));
+    }
+
+    private CommandAnswer decideWithStack(ClusterCommand command, long stackBytes) {
+        CommandContext context = new CommandContext(east.image.index() + 1, 0, 0, 0);
+        return CompletableFuture.supplyAsync(
+                        () -> ClusterController.decide(east.image, command, context)
+                                .answer(),
+                        task -> new Thread(null, task, "voter", stackBytes).start())
+                .join();
     }
 
     @Test

@@ -16,7 +16,6 @@ import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.ReservedNames;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,6 +125,10 @@ public final class OwnedNames {
         MirrorName row = image.rows(KEPT).get(key(spec.getName(), name));
         if (row != null) {
             return selects(link, row.getName());
+        } else if (link.getReversesVersion() > 0 && link.getSourceBrokersCount() == 0) {
+            // The first synchronization stores the names and then the brokers. Until then, any name may be in use
+            // there.
+            return selects(link, name);
         }
         return spec.getTopicsList().stream()
                         .anyMatch(expression -> name.equals(spec.getPrefix() + expression.replace("\\.", ".")))
@@ -166,15 +169,12 @@ public final class OwnedNames {
             return false;
         }
         String plain = name.substring(prefix.length());
-        try {
-            return (topics.isEmpty() || matchesAny(topics, plain)) && !matchesAny(excluded, plain);
-        } catch (IllegalArgumentException | IllegalStateException | StackOverflowError undecided) {
-            // A decision never throws, and a refusal is the safe side.
-            return true;
-        }
+        // An expression that is too expensive counts towards a refusal, which is the safe side.
+        return (topics.isEmpty() || matchesAny(topics, plain, true)) && !matchesAny(excluded, plain, false);
     }
 
-    private static boolean matchesAny(List<String> expressions, String name) {
-        return expressions.stream().anyMatch(expression -> BoundedMatch.matches(Pattern.compile(expression), name));
+    private static boolean matchesAny(List<String> expressions, String name, boolean undecided) {
+        return expressions.stream()
+                .anyMatch(expression -> BoundedMatch.decide(expression, name).orElse(undecided));
     }
 }
