@@ -37,6 +37,11 @@ final class Divergence {
         return last >= 0 && last < task.fork().offset() && checkpoint.epochAt(last) == Checkpoint.NO_EPOCH;
     }
 
+    /** The records before a gap stay until the cut has passed it, so the log start does not show every skip. */
+    private boolean isGapEnd(long offset) {
+        return checkpoint.row().getGapsList().stream().anyMatch(gap -> gap.getEndOffset() == offset);
+    }
+
     /** Only an unbroken series of responses confirms a truncation. */
     void interrupt() {
         doubtedSinceMs = Long.MAX_VALUE;
@@ -52,7 +57,7 @@ final class Divergence {
             forkEpoch = diverged.epoch();
             return Verdict.NOTHING_LOST;
         }
-        if (lastEpoch(task, endOffset) != Checkpoint.NO_EPOCH || endOffset > keptFromOffset) {
+        if (lastEpoch(task, endOffset) != Checkpoint.NO_EPOCH || (endOffset > keptFromOffset && !isGapEnd(endOffset))) {
             return Verdict.TRUNCATED;
         }
         // A copy that has skipped to the source's log start has no epoch to fence a deposed leader, whose log ends

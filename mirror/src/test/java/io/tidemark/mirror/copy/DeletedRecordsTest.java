@@ -4,6 +4,7 @@ package io.tidemark.mirror.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.record.CommitTimes;
+import io.tidemark.record.CompactedBatches;
 import io.tidemark.v1.MirrorCutRange;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -67,6 +68,43 @@ class DeletedRecordsTest {
         rig.cutMs = rig.wallMs();
         rig.run(2_000);
         assertThat(target.start).isEqualTo(15);
+    }
+
+    @Test
+    void aDeposedLeaderDoesNotStopAnOvertakenCopyThatStillKeepsItsRecords() {
+        skipAndThenMeetAShorterLog();
+        rig.run(Divergence.CONFIRMATION_MS / 2);
+
+        source.start = 25;
+        source.end = 25;
+        source.append(5, 10);
+        rig.run(Divergence.CONFIRMATION_MS);
+
+        assertThat(target.end).isEqualTo(30);
+    }
+
+    @Test
+    void aSourceThatStaysShorterStopsIt() {
+        skipAndThenMeetAShorterLog();
+
+        rig.run(3 * Divergence.CONFIRMATION_MS);
+
+        assertThat(rig.status().state()).isEqualTo(CopyState.SOURCE_TRUNCATED);
+    }
+
+    private void skipAndThenMeetAShorterLog() {
+        rig.run(2_000);
+        source.end = 25;
+        source.start = 25;
+        rig.run(2_000);
+        target.batches.add(CompactedBatches.placeholder(10, 25, 0, false));
+        assertThat(target.start).isZero();
+
+        source.checksRange = true;
+        source.start = 0;
+        source.end = 10;
+        rig.confirmsCompleteness = false;
+        rig.changeTargetLeader();
     }
 
     @Test

@@ -31,6 +31,9 @@ final class ModelLog {
     /** Whether the responding leader finds every position beyond its log end. */
     boolean endsEarlier;
 
+    /** Whether a position beyond the log end is out of range even without an epoch. */
+    boolean checksRange;
+
     boolean isFull;
     long end;
     long compactedEnd;
@@ -80,7 +83,7 @@ final class ModelLog {
     }
 
     SourceRead read(SourceFetch.Position position, int maxBytes, boolean first, SourceRead.@Nullable History history) {
-        if (endsEarlier) {
+        if (endsEarlier || (checksRange && position.offset() > end)) {
             return new SourceRead.Diverged(position.offset() - 1);
         }
         if (position.offset() < start) {
