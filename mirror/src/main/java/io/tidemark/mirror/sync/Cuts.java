@@ -12,6 +12,7 @@ import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.OwnedNames;
 import io.tidemark.mirror.copy.CopyLimits;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.v1.MirrorCut;
@@ -244,20 +245,29 @@ public final class Cuts {
         return warnings.stream().anyMatch(warning -> warning.startsWith(AT_RISK));
     }
 
-    /** The selected source topics of which only a copy is left that a resync has renamed. */
+    /** The selected source topics of which only a copy is left that a resync has renamed. A topic that is gone gets no new one. */
     private static List<String> awaitingResync(ClusterImage image, MirrorLink link) {
         Set<String> copied = Links.topicsOf(image, link).stream()
                 .map(topic -> topic.status().getOrigins(0).getTopic())
                 .collect(Collectors.toSet());
+        LinkFilter filter = new LinkFilter(link);
         return image.topics().values().stream()
                 .filter(topic -> !topic.isDeleted() && topic.status().getOwner().equals(MirrorLinks.DIVERGED_OWNER))
                 .flatMap(topic -> topic.status().getOriginsList().stream().limit(1))
                 .filter(origin -> origin.getClusterId().equals(link.getSourceClusterId()))
                 .map(TopicOrigin::getTopic)
                 .filter(name -> !copied.contains(name))
-                .filter(new LinkFilter(link)::selectsTopic)
+                .filter(filter::selectsTopic)
+                .filter(name -> mayGetCopy(image, link, filter.localName(name)))
                 .distinct()
                 .toList();
+    }
+
+    private static boolean mayGetCopy(ClusterImage image, MirrorLink link, String name) {
+        return image.featureLevel() < FeatureLevel.OWNED_NAMES
+                ? image.topic(name) == null
+                : image.rows(OwnedNames.KEPT)
+                        .containsKey(OwnedNames.key(link.getSpec().getName(), name));
     }
 
     /** The first source may be Kafka, so this does not depend on whether the link has met commit times. */

@@ -46,6 +46,29 @@ class FailoverRiskTest {
 
     @Test
     void soIsAResyncUntilItsNewCopyExists() {
+        resync();
+        assertThat(isAtRisk(copy())).isTrue();
+
+        west.follow(east);
+        assertThat(isAtRisk(copy())).isFalse();
+    }
+
+    @Test
+    void whatAResyncHasKeptOfATopicThatIsGoneSinceIsNoRisk() {
+        resync();
+        west.apply(Links.change(west.link()).addReleaseNames("t"));
+
+        assertThat(isAtRisk(copy())).isFalse();
+    }
+
+    @Test
+    void norIsACopyThatASwitchoverHasLeftBehind() {
+        west.apply(Links.change(west.link()).addTopics(Reversal.leaveBehind(west.topic("t"))));
+
+        assertThat(isAtRisk(copy())).isFalse();
+    }
+
+    private void resync() {
         SwitchMirrorRequest resync = SwitchMirrorRequest.newBuilder()
                 .setKind(MIRROR_SWITCH_RESYNC)
                 .addTopics("t")
@@ -55,10 +78,6 @@ class FailoverRiskTest {
                 .addTopics("t")
                 .build();
         west.apply(new SwitchDecision(west.image, mirror, resync).change().toBuilder());
-        assertThat(isAtRisk(copy())).isTrue();
-
-        west.follow(east);
-        assertThat(isAtRisk(copy())).isFalse();
     }
 
     @Test
