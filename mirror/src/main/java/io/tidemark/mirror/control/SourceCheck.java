@@ -20,6 +20,7 @@ import io.tidemark.text.internal.Names;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPlan;
 import io.tidemark.v1.ReverseMirrorRequest;
+import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
 import java.util.List;
 
@@ -117,6 +118,16 @@ final class SourceCheck {
         plan.addWarnings("The reversed link may not follow every topic. Following " + need + ".");
     }
 
+    /** A rename frees a name until the reversed link creates the copy, and only the source's quorum can keep it meanwhile. */
+    private void warnOfFreedNames(SourceControl control, ReverseMirrorRequest preview) {
+        if (preview.getTopicsList().stream().anyMatch(TopicAlteration::hasNewName)
+                && control.featureLevel() < FeatureLevel.OWNED_NAMES) {
+            plan.addWarnings("Stop the old source's clients first. Below feature level " + FeatureLevel.OWNED_NAMES
+                    + " they can create a renamed topic again there and write to it, and release 0.3.0 does so"
+                    + " automatically for a Kafka producer that retries.");
+        }
+    }
+
     private void checkReversal(SourceControl control, SwitchedTopics topics) {
         Links.require(
                 !Links.excludes(link.getSpec()) || control.featureLevel() >= FeatureLevel.MIRROR_OPERATIONS,
@@ -138,6 +149,7 @@ final class SourceCheck {
                 Reversal.sizeBoundBytes(image, link, preview) < CommandParts.ENTRY_MAX_BYTES,
                 "the mirror has too many topics to reverse in one metadata entry; use several mirrors with fewer topics each");
         checkUnderscores(control, topics, preview);
+        warnOfFreedNames(control, preview);
         if (failback) {
             plan.addAllTails(preview.getLink().getTailsList())
                     .addAllWarnings(preview.getLink().getFullCopiesList());
