@@ -97,6 +97,9 @@ public final class Node {
             directory = DataDirectory.open(config);
             closing.add("directory lock", DirectoryLock.take(directory.path()));
             NativeCodecs.prepare(System.getProperties(), directory.path());
+            if (config.hasBrokerRole()) {
+                NativeCodecs.load();
+            }
             quorum = config.hasQuorumRole() ? startQuorum() : null;
             metadata = RemoteMetadataClient.connect(
                     directory.clusterId(),
