@@ -23,6 +23,9 @@ public record Descriptors(long max) {
     private static final int FIXED = 256;
     private static final int SHARE_MIN = 8;
 
+    /** Each broker makes four connections to every other one. */
+    private static final int NODES_MIN = 64;
+
     /** With two descriptors each, enough to open a log and start a segment. */
     private static final int PROBE_PIPES = 4;
 
@@ -74,6 +77,14 @@ public record Descriptors(long max) {
     /** Connections to the gRPC ports whose kind is not known yet. */
     public int arrivals() {
         return share(8);
+    }
+
+    /**
+     * The limit for each kind of connection from other nodes. Under a low limit it may exceed its share: a lack of descriptors
+     * passes, but a refused broker could never replicate or end a transaction.
+     */
+    public int nodes() {
+        return Math.max(NODES_MIN, others());
     }
 
     /** The limit for each other kind of incoming connection. */

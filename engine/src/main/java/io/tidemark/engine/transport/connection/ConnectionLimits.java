@@ -78,7 +78,7 @@ public final class ConnectionLimits {
 
     /** Counts the connection until it closes. Returns false if its kind or its address is at the limit. */
     public synchronized boolean admit(Channel connection, ConnectionKind kind) {
-        int limit = Math.min(memory.connections() / CLIENTS_PER_NODE_CONNECTION, descriptors.others());
+        int limit = Math.min(memory.connections() / CLIENTS_PER_NODE_CONNECTION, descriptors.nodes());
         InetAddress address = null;
         if (kind == ConnectionKind.CLIENT) {
             limit = clientLimit() + (shares == null ? 0 : 1 + clientLimit() / CLIENTS_PER_PENDING_LOGIN);
