@@ -88,9 +88,9 @@ final class NativeCodecs {
         Path usual = directoryOf(SNAPPY_DIRECTORY);
         try {
             Path own = Files.createTempDirectory(usual, "tidemark-snappy");
-            System.setProperty(SNAPPY_DIRECTORY, own.toString());
+            String chosen = System.setProperty(SNAPPY_DIRECTORY, own.toString());
             load("snappy", () -> Snappy.maxCompressedLength(0));
-            System.setProperty(SNAPPY_DIRECTORY, usual.toString());
+            System.getProperties().compute(SNAPPY_DIRECTORY, (name, temporary) -> chosen);
             try (DirectoryStream<Path> libraries = Files.newDirectoryStream(own)) {
                 for (Path library : libraries) {
                     Files.delete(library);
