@@ -7,6 +7,7 @@ import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.NamedThreads;
+import io.tidemark.security.ScramVerifiers;
 import io.tidemark.v1.ScramMechanism;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
@@ -46,6 +47,8 @@ public final class Authenticator implements AutoCloseable {
 
     /** Throws if the settings name a JWKS file that is unusable. A URL is fetched in the background. */
     public Authenticator(LoginSettings settings, Users users, LoginEvents events, Clock clock) throws IOException {
+        // The JVM reads its cryptography policy for the first HMAC. If it has no descriptor then, no later one works.
+        ScramVerifiers.hmac(ScramMechanism.SCRAM_MECHANISM_SHA_256, new byte[32], new byte[0]);
         this.settings = settings;
         this.users = users;
         this.events = events;
