@@ -246,7 +246,6 @@ class HostLogTest {
                 errors.add(rejection.error());
             }
         };
-
         log().reads().lookUp(new Effect.LookUpTime(1, 5, 3, 0), reply, ReaderCut.NONE);
         shard.runOnce();
 
