@@ -10,6 +10,7 @@ import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.catalog.internal.MergedGaps;
+import io.tidemark.backup.format.Author;
 import io.tidemark.backup.format.Change;
 import io.tidemark.backup.format.Index;
 import io.tidemark.backup.format.RepositoryState;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a backup has learned since its last commit, on top of the committed catalog. Not thread-safe. */
@@ -72,6 +74,11 @@ public final class Capture {
     /** The backup may not read the group offsets, so transactions are stored without theirs. */
     public void onGroupsHidden() {
         groupsAreHidden = true;
+    }
+
+    /** The previous run last committed at this time, by its own clock. Precedes the first listing. */
+    public void onResumed(long committedMs) {
+        pending.resumedFromMs = committedMs;
     }
 
     /** The committed catalog. */
@@ -147,7 +154,8 @@ public final class Capture {
                 .mapToLong(PartitionCapture::completeUntilMs)
                 .min()
                 .ifPresent(timeMs -> pending.sharedUntilMs = Math.max(pending.sharedUntilMs, timeMs));
-        partitions.forEach(PartitionCapture::beforeCommit);
+        long listedAfterMs = Math.max(catalog.listedMs(), listedMs - 1);
+        partitions.forEach(partition -> partition.beforeCommit(listedAfterMs));
         mergeGaps(state, partitions);
         return Change.of(new Change.Append(
                 listedMs,
@@ -159,6 +167,9 @@ public final class Capture {
     public void onCommitted(RepositoryState state) {
         catalog = state.toCatalog();
         pending.clear();
+        long committedMs =
+                state.author(Author.Role.BACKUP).map(Author::committedMs).orElse(0L);
+        partitions().forEach(partition -> partition.onCommitted(committedMs));
     }
 
     /** The last restorable points stay in the catalog, so that those which the backup reports never move back. */
@@ -197,12 +208,26 @@ public final class Capture {
             long fromMs = Math.max(Math.max(seenMs, listedMs + 1), latest.seenMs());
             versions.add(new TopicHistory.Version(fromMs, deleted, settings, unread));
         }
+        boolean selected = deleted ? known.selected() : filter.test(settings.name());
         return new TopicHistory(
                 known.id(),
                 known.notBeforeMs(),
                 known.prunedBeforeMs(),
-                deleted ? known.selected() : filter.test(settings.name()),
-                versions);
+                selected,
+                versions,
+                selected && !known.selected() ? excludedUntilNow(known) : known.excluded());
+    }
+
+    /** The earlier exclusions are forgotten if the backup has since read all of their times. */
+    private List<Window> excludedUntilNow(TopicHistory topic) {
+        List<Window> exact = catalog.windows(topic);
+        Window latest = new Window(catalog.lastRestorableMs(topic).orElse(-1) + 1, listedMs);
+        return Stream.concat(topic.excludedTimes().stream(), Stream.of(latest))
+                .filter(times -> times.firstMs() <= times.lastMs())
+                .filter(times -> exact.stream()
+                        .noneMatch(window -> window.contains(times.firstMs()) && window.contains(times.lastMs())))
+                .distinct()
+                .toList();
     }
 
     /** The records that replace a failback's tail keep their earlier arrival times, so reads alone do not reveal it. */
@@ -249,7 +274,8 @@ public final class Capture {
     private static void requireRoom(RepositoryState state) {
         long rows = state.timelines().size()
                 + state.topics().stream()
-                        .mapToLong(topic -> topic.versions().size())
+                        .mapToLong(topic ->
+                                topic.versions().size() + topic.excludedTimes().size())
                         .sum();
         if (rows > ROWS_MAX || state.indexes().size() > INDEXES_MAX) {
             throw new BackupException(

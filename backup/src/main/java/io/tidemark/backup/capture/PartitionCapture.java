@@ -40,6 +40,12 @@ public final class PartitionCapture {
 
     /** {@link PendingChanges#failedReads} when the source last confirmed this timeline; -1 if it has not yet. */
     private long confirmedAtFailures = -1;
+    /** The batches that were read since the last commit are from this time on; -1 if there are none. */
+    private long uncommittedFromMs = -1;
+    /** The backup's own time at the last commit before which it had read the log to its end. */
+    private long caughtUpMs;
+
+    private boolean hasCaughtUp;
 
     PartitionCapture(TopicHistory topic, Timeline timeline, PendingChanges pending, Capture.Output output, long nowMs) {
         this.leader = new LeaderCheck(nowMs);
@@ -47,6 +53,7 @@ public final class PartitionCapture {
         this.timeline = timeline;
         this.pending = pending;
         this.output = output;
+        this.caughtUpMs = pending.resumedFromMs;
         history.resumeAfter(TimelineDraft.lastBatch(timeline));
     }
 
@@ -214,11 +221,24 @@ public final class PartitionCapture {
         return timeline.completeUntilMs();
     }
 
-    /** What the other partitions have read is of this timeline's history, unless a read has failed since its own last one. */
-    void beforeCommit() {
+    /** The latest listing describes the times after {@code listedAfterMs}, and may show a topic that the new batches predate. */
+    void beforeCommit(long listedAfterMs) {
+        if (!pending.leavesOutTopics) {
+            updateTransactions(draft -> draft.noteFilterEnd(listedAfterMs));
+        } else if (uncommittedFromMs >= 0) {
+            updateTransactions(draft -> draft.noteFilter(uncommittedFromMs));
+        }
+        // What the other partitions have read is of this timeline's history, unless a read has failed since its own
+        // last one.
         if (confirmedAtFailures == pending.failedReads) {
             updateTransactions(draft -> draft.noteShared(pending.sharedUntilMs));
         }
+    }
+
+    void onCommitted(long committedMs) {
+        caughtUpMs = hasCaughtUp ? committedMs : caughtUpMs;
+        hasCaughtUp = false;
+        uncommittedFromMs = -1;
     }
 
     private void updateTransactions(Consumer<TimelineDraft> update) {
@@ -281,8 +301,7 @@ public final class PartitionCapture {
             draft.noteTransactions(
                     batches, topic.name().equals(TopicSettings.GROUP_OFFSETS), pending.unselectedTopics, nowMs);
             if (!batches.isEmpty()) {
-                draft.noteFilter(pending.leavesOutTopics);
-                output.store(timeline.id(), batches);
+                store(draft, batches, nowMs);
             }
         }
         if (compactionSeenMs < 0 || records.cleanedEndOffset() > 0) {
@@ -292,6 +311,7 @@ public final class PartitionCapture {
         draft.noteShared(pending.sharedUntilMs);
         timeline = pending.put(draft.toTimeline());
         confirmedAtFailures = pending.failedReads;
+        hasCaughtUp = lag() == 0;
         history.resumeAfter(timeline.resume().lastBatch());
         timeline.gaps().stream()
                 .filter(gap -> !GapList.isOpen(gap))
@@ -299,6 +319,16 @@ public final class PartitionCapture {
         if (lag() == 0 && topic.latest().settings().isCompacted() && TimelineDraft.isBaseOutgrown(timeline, nowMs)) {
             startTimeline(0, logStartOffset(), nowMs, 0);
         }
+    }
+
+    private void store(TimelineDraft draft, List<ArrivedBatch> batches, long nowMs) {
+        long firstMs = timeline.completeUntilMs() + 1;
+        uncommittedFromMs = uncommittedFromMs < 0 ? firstMs : Math.min(uncommittedFromMs, firstMs);
+        if (pending.leavesOutTopics) {
+            draft.noteFilter(firstMs);
+        }
+        draft.noteApproximate(batches, Math.min(caughtUpMs, nowMs));
+        output.store(timeline.id(), batches);
     }
 
     /**

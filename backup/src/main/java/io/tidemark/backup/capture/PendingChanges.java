@@ -32,6 +32,9 @@ final class PendingChanges {
     /** Until when all partitions had been read at the last commit; 0 if unknown. */
     long sharedUntilMs;
 
+    /** The previous run's last commit, by its own clock; 0 if unknown. */
+    long resumedFromMs;
+
     private int nextTimelineId;
     private long lastEventMs;
 

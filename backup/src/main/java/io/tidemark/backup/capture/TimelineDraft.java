@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +24,6 @@ import org.jspecify.annotations.Nullable;
 final class TimelineDraft {
     /** A commit time that is further ahead of the backup's estimate of the cluster's clock is wrong. */
     private static final long CLOCK_SKEW_MS = 60_000;
-
-    private static final int MISDATED_MAX = 16;
 
     private static final long BASE_AGE_MS = 7 * 86_400_000L;
     private static final long BASE_GROWTH_BYTES = 1 << 20;
@@ -43,8 +42,9 @@ final class TimelineDraft {
     private long bytes;
     private @Nullable BatchMark lastBatch;
     private final OffsetsLog offsets;
-    private final List<Window> misdated;
-    private boolean filtered;
+    private final DoubtfulTimes misdated;
+    private final DoubtfulTimes filtered;
+    private final DoubtfulTimes approximate;
     private long sharedUntilMs;
     private boolean forked;
 
@@ -67,8 +67,17 @@ final class TimelineDraft {
         lastBatch = lastBatch(timeline);
         Timeline.Transactions seen = timeline.resume().transactions();
         offsets = new OffsetsLog(seen == null ? Collections.emptyMap() : seen.pendingOffsets());
-        misdated = new ArrayList<>(seen == null ? List.of() : seen.misdated());
-        filtered = seen != null && seen.filtered();
+        misdated = new DoubtfulTimes(seen == null ? List.of() : seen.misdated());
+        // Older releases record both causes without their times.
+        filtered = new DoubtfulTimes(
+                seen == null || !seen.filtered()
+                        ? List.of()
+                        : Objects.requireNonNullElse(seen.filteredTimes(), List.of(new Window(0, Long.MAX_VALUE))));
+        approximate = new DoubtfulTimes(
+                approximateEndOffset == 0
+                        ? List.of()
+                        : Objects.requireNonNullElse(
+                                timeline.resume().approximateTimes(), List.of(new Window(0, lastKnownMs(timeline)))));
         sharedUntilMs = seen == null ? 0 : seen.sharedUntilMs();
         forked = seen != null && seen.forked();
         latenessMs = seen == null ? -1 : seen.latenessMs();
@@ -82,6 +91,12 @@ final class TimelineDraft {
         }
         boolean exact = timeline.approximateEndOffset() < timeline.endOffset() && timeline.completeUntilMs() > 0;
         return BatchMark.endingAt(timeline.endOffset(), exact ? timeline.completeUntilMs() + 1 : -1);
+    }
+
+    /** No stored batch has a later arrival time. */
+    private static long lastKnownMs(Timeline timeline) {
+        BatchMark last = timeline.resume().lastBatch();
+        return last == null || last.arrivalMs() < 0 ? Long.MAX_VALUE : last.arrivalMs();
     }
 
     /** The source is known to have had this timeline's history since the time. */
@@ -184,9 +199,26 @@ final class TimelineDraft {
         }
     }
 
-    /** Follows {@link #noteTransactions} if there were batches. */
-    void noteFilter(boolean leavesOutTopics) {
-        filtered |= leavesOutTopics && latenessMs >= 0;
+    /** Takes the result of {@link #append}. The log was read to its end at {@code caughtUpMs}, by a clock other than the brokers'. */
+    void noteApproximate(List<ArrivedBatch> batches, long caughtUpMs) {
+        batches.stream()
+                .filter(each -> RecordBatch.baseOffset(each.batch()) < approximateEndOffset)
+                .mapToLong(ArrivedBatch::arrivalMs)
+                .max()
+                .ifPresent(lastMs ->
+                        approximate.add(new Window(Math.min(origin.completeUntilMs(), caughtUpMs) + 1, lastMs)));
+    }
+
+    /** Batches from this time on were read while the filter left out a topic. Follows {@link #noteTransactions}. */
+    void noteFilter(long firstMs) {
+        if (latenessMs >= 0) {
+            filtered.open(firstMs);
+        }
+    }
+
+    /** After this time, the backup has every topic of the cluster. */
+    void noteFilterEnd(long lastMs) {
+        filtered.close(lastMs);
     }
 
     /** All partitions have been read until the time, and the source still had this history. */
@@ -207,15 +239,7 @@ final class TimelineDraft {
 
     private void noteIfMisdated(long commitMs, long arrivalMs, long nowMs) {
         if (commitMs > nowMs + CLOCK_SKEW_MS) {
-            Window window = new Window(Math.min(arrivalMs, nowMs), commitMs - 1);
-            int last = misdated.size() - 1;
-            if (last >= 0
-                    && (misdated.size() == MISDATED_MAX || misdated.get(last).lastMs() >= window.firstMs())) {
-                Window earlier = misdated.remove(last);
-                window = new Window(
-                        Math.min(earlier.firstMs(), window.firstMs()), Math.max(earlier.lastMs(), window.lastMs()));
-            }
-            misdated.add(window);
+            misdated.add(new Window(Math.min(arrivalMs, nowMs), commitMs - 1));
         }
     }
 
@@ -239,6 +263,7 @@ final class TimelineDraft {
     }
 
     Timeline toTimeline() {
+        boolean isFiltered = !filtered.toList().isEmpty();
         Timeline.Resume resume = new Timeline.Resume(
                 leaderEpoch,
                 logStartOffset,
@@ -250,7 +275,14 @@ final class TimelineDraft {
                 latenessMs < 0
                         ? null
                         : new Timeline.Transactions(
-                                latenessMs, offsets.pending(), List.copyOf(misdated), filtered, sharedUntilMs, forked));
+                                latenessMs,
+                                offsets.pending(),
+                                misdated.toList(),
+                                isFiltered,
+                                sharedUntilMs,
+                                forked,
+                                isFiltered ? filtered.toList() : null),
+                approximate.toList().isEmpty() ? null : approximate.toList());
         return new Timeline(
                 origin.id(),
                 origin.topicId(),

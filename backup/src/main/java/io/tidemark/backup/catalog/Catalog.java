@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The topics and timelines of a repository. It holds no chunk entries, so its size does not depend on the data. */
@@ -135,19 +136,30 @@ public final class Catalog {
 
     /** Like {@link #windows(Collection)}, but a topic counts only while it has one of these names. */
     public List<Window> windows(Collection<TopicHistory> wanted, Predicate<String> names) {
+        return windows(wanted, names, topic -> List.of());
+    }
+
+    /** Like {@link #windows(Collection, Predicate)}, but a topic is not needed at the times at which a filter excluded it. */
+    public List<Window> windowsOfIncluded(Collection<TopicHistory> wanted, Predicate<String> names) {
+        return windows(wanted, names, TopicHistory::excludedTimes);
+    }
+
+    private List<Window> windows(
+            Collection<TopicHistory> wanted, Predicate<String> names, Function<TopicHistory, List<Window>> unneeded) {
         List<Window> exact = new ArrayList<>();
         List<Window> holes = new ArrayList<>();
         for (TopicHistory topic : wanted) {
             List<Window> own = windows(topic);
             exact.addAll(Window.subtract(own, lifetime(topic, names.negate())));
-            holes.addAll(Window.subtract(lifetime(topic, names), own));
+            holes.addAll(Window.subtract(Window.subtract(lifetime(topic, names), own), unneeded.apply(topic)));
         }
         return Window.subtract(exact, holes);
     }
 
     /** The common windows of the topics that the latest backup selected. */
     public List<Window> windows() {
-        return windows(topics.values().stream().filter(TopicHistory::selected).toList());
+        return windowsOfIncluded(
+                topics.values().stream().filter(TopicHistory::selected).toList(), name -> true);
     }
 
     /** The end of the last of {@link #windows()}: the recovery point. */

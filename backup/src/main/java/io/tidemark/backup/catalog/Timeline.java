@@ -40,6 +40,8 @@ public record Timeline(
      * @param bytes batch bytes copied so far
      * @param lastBatch null if there is none, or if release 0.2.0 wrote the timeline
      * @param transactions null if no transaction has written to the timeline
+     * @param approximateTimes the times at which the batches below the approximate end offset may have arrived; null if there are
+     *     none, or if an older release wrote the timeline, in which case they may have arrived at any time
      */
     public record Resume(
             int leaderEpoch,
@@ -49,7 +51,21 @@ public record Timeline(
             long baseBytes,
             long bytes,
             @Nullable BatchMark lastBatch,
-            @Nullable Transactions transactions) {
+            @Nullable Transactions transactions,
+            @Nullable List<Window> approximateTimes) {
+
+        /** Without approximate times. */
+        public Resume(
+                int leaderEpoch,
+                long logStartOffset,
+                long cleanedOffset,
+                long openedMs,
+                long baseBytes,
+                long bytes,
+                @Nullable BatchMark lastBatch,
+                @Nullable Transactions transactions) {
+            this(leaderEpoch, logStartOffset, cleanedOffset, openedMs, baseBytes, bytes, lastBatch, transactions, null);
+        }
         /** Without transactions. */
         public Resume(
                 int leaderEpoch,
@@ -85,6 +101,7 @@ public record Timeline(
      * @param sharedUntilMs all partitions had been read until this time while the source still had this history
      * @param forked whether the source may have lost this history. Other partitions can then have records after {@code
      *     sharedUntilMs} from the history that replaced it.
+     * @param filteredTimes when {@code filtered} applies; null for all times
      */
     public record Transactions(
             long latenessMs,
@@ -92,7 +109,19 @@ public record Timeline(
             List<Window> misdated,
             boolean filtered,
             long sharedUntilMs,
-            boolean forked) {
+            boolean forked,
+            @Nullable List<Window> filteredTimes) {
+
+        /** Without the times of a filter. */
+        public Transactions(
+                long latenessMs,
+                Map<String, Long> pendingOffsets,
+                List<Window> misdated,
+                boolean filtered,
+                long sharedUntilMs,
+                boolean forked) {
+            this(latenessMs, pendingOffsets, misdated, filtered, sharedUntilMs, forked, null);
+        }
         /** Of a history that the source has not lost. */
         public Transactions(
                 long latenessMs, Map<String, Long> pendingOffsets, List<Window> misdated, boolean filtered) {

@@ -12,8 +12,16 @@ import org.jspecify.annotations.Nullable;
  * @param prunedBeforeMs earlier points in time have been pruned
  * @param selected whether the latest backup's topic filter included it
  * @param versions at least one, oldest first
+ * @param excluded the unread times that other topics reached while a filter left this one out, noted when it was selected
+ *     again; null if there are none. A restore of all topics to such a time does not depend on this one.
  */
-public record TopicHistory(UUID id, long notBeforeMs, long prunedBeforeMs, boolean selected, List<Version> versions) {
+public record TopicHistory(
+        UUID id,
+        long notBeforeMs,
+        long prunedBeforeMs,
+        boolean selected,
+        List<Version> versions,
+        @Nullable List<Window> excluded) {
     /**
      * The topic as the backup saw it from {@code seenMs} on.
      *
@@ -32,6 +40,17 @@ public record TopicHistory(UUID id, long notBeforeMs, long prunedBeforeMs, boole
 
     public TopicHistory {
         versions = List.copyOf(versions);
+        excluded = excluded == null || excluded.isEmpty() ? null : List.copyOf(excluded);
+    }
+
+    /** Without excluded times. */
+    public TopicHistory(UUID id, long notBeforeMs, long prunedBeforeMs, boolean selected, List<Version> versions) {
+        this(id, notBeforeMs, prunedBeforeMs, selected, versions, null);
+    }
+
+    /** The excluded times, or an empty list. */
+    public List<Window> excludedTimes() {
+        return excluded == null ? List.of() : excluded;
     }
 
     /** The last version seen at or before a time, or else the first one. */
@@ -58,7 +77,14 @@ public record TopicHistory(UUID id, long notBeforeMs, long prunedBeforeMs, boole
         return beforeMs <= prunedBeforeMs
                 ? this
                 : new TopicHistory(
-                        id, notBeforeMs, beforeMs, selected, versions.subList(positionAt(beforeMs), versions.size()));
+                        id,
+                        notBeforeMs,
+                        beforeMs,
+                        selected,
+                        versions.subList(positionAt(beforeMs), versions.size()),
+                        excludedTimes().stream()
+                                .filter(window -> window.lastMs() >= beforeMs)
+                                .toList());
     }
 
     private int positionAt(long timeMs) {

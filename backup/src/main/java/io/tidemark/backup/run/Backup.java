@@ -90,20 +90,24 @@ public final class Backup implements AutoCloseable {
         reportExclusions(topics.values());
         ClusterReport report =
                 outages.outlast(() -> new ClusterReport(source, store.location(), topics.keySet(), options.listener));
-        try (BackupLoop loop = new BackupLoop(
-                source,
-                new Recorder(takeRole(open(outages, clusterId, report, continuously)), options, outages),
-                report,
-                options,
-                stop,
-                this::publish)) {
-            if (hidesGroups) {
-                loop.onGroupsHidden();
-            }
-            if (continuously) {
-                loop.follow();
-            } else {
-                loop.runOnce();
+        try {
+            Repository repository = open(outages, clusterId, report, continuously);
+            try (BackupLoop loop = new BackupLoop(
+                    source,
+                    new Recorder(takeRole(repository), options, outages),
+                    report,
+                    options,
+                    stop,
+                    this::publish)) {
+                repository.state().author(Author.Role.BACKUP).ifPresent(loop::onResumed);
+                if (hidesGroups) {
+                    loop.onGroupsHidden();
+                }
+                if (continuously) {
+                    loop.follow();
+                } else {
+                    loop.runOnce();
+                }
             }
         } catch (BackupException | StoreException e) {
             if (isLoss(e, outages.isOpen())) {

@@ -7,6 +7,7 @@ import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
+import io.tidemark.backup.format.Author;
 import io.tidemark.backup.repository.AclHistory;
 import io.tidemark.backup.source.BackupSource;
 import io.tidemark.client.Outcome;
@@ -69,6 +70,10 @@ final class BackupLoop implements AutoCloseable {
     void onGroupsHidden() {
         capture.onGroupsHidden();
         hidden.onGroupsHidden();
+    }
+
+    void onResumed(Author previous) {
+        capture.onResumed(previous.committedMs());
     }
 
     void runOnce() {

@@ -52,6 +52,7 @@ final class SourceModel implements BackupSource {
         long start;
         long end;
         long cleanedEnd;
+        long approximateEnd;
         int epoch;
 
         /** Its bounds, then one line per record. */
@@ -279,7 +280,7 @@ final class SourceModel implements BackupSource {
                 log.start,
                 log.end,
                 from.offset() < log.cleanedEnd ? log.cleanedEnd : 0,
-                0,
+                from.offset() < log.approximateEnd ? log.approximateEnd : 0,
                 nowMs(),
                 log.cleanedEnd);
     }

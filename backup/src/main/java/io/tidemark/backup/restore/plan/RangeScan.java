@@ -7,6 +7,7 @@ import io.tidemark.backup.catalog.Gap;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.record.RecordBatch;
@@ -196,7 +197,7 @@ final class RangeScan {
             boolean filtered = options.byRecordTime() && options.selects(partition.topic());
             if (options.endOffsets().containsKey(partition)) {
                 applyLimit();
-            } else if (!filtered && endOffset < timeline.approximateEndOffset()) {
+            } else if (!filtered && endsApproximately()) {
                 findings.omission(
                         "The end of " + partition + " is approximate: its records there have no exact arrival times.");
             }
@@ -216,6 +217,12 @@ final class RangeScan {
                     missingChunks,
                     bytes,
                     timeline.hasTransactions() ? untilMs : Long.MAX_VALUE);
+        }
+
+        private boolean endsApproximately() {
+            List<Window> times = timeline.resume().approximateTimes();
+            return endOffset < timeline.approximateEndOffset()
+                    && (times == null || times.stream().anyMatch(window -> window.contains(untilMs)));
         }
 
         private void applyLimit() {

@@ -21,6 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -59,20 +60,25 @@ final class SourceSelection {
         if (options.has(Flag.ALLOW_GAPS)) {
             return lastSeenMs;
         }
-        List<Window> records = catalog.windows(wanted, options::selects);
+        List<Window> records = windows(wanted, options::selects);
         if (!options.has(Flag.SKIP_GROUPS)) {
             catalog.topics().stream()
                     .filter(topic -> topic.name().equals(TopicSettings.GROUP_OFFSETS))
                     .forEach(wanted::add);
         }
         List<Window> withGroups =
-                catalog.windows(wanted, name -> options.selects(name) || name.equals(TopicSettings.GROUP_OFFSETS));
+                windows(wanted, name -> options.selects(name) || name.equals(TopicSettings.GROUP_OFFSETS));
         return IntStream.rangeClosed(1, records.size())
                 .mapToObj(fromEnd -> records.get(records.size() - fromEnd))
                 .flatMapToLong(
                         window -> lastUpTo(withGroups, window.lastMs()).stream().filter(window::contains))
                 .findFirst()
                 .orElse(lastUpTo(records, Long.MAX_VALUE).orElse(lastSeenMs));
+    }
+
+    /** A topic that is asked for by name is also needed at the times at which it was excluded. */
+    private List<Window> windows(List<TopicHistory> wanted, Predicate<String> names) {
+        return options.topics().isEmpty() ? catalog.windowsOfIncluded(wanted, names) : catalog.windows(wanted, names);
     }
 
     /**
@@ -178,11 +184,11 @@ final class SourceSelection {
         }
     }
 
-    /** A topic that the backup no longer includes does not block a restore of everything else. */
+    /** A topic that the backup did not include at the time does not block a restore of everything else. */
     private boolean isAbandoned(TopicHistory topic, long timeMs) {
-        return options.topics().isEmpty()
-                && !topic.selected()
-                && catalog.lastRestorableMs(topic).orElse(-1) < timeMs;
+        boolean wasExcluded = topic.excludedTimes().stream().anyMatch(window -> window.contains(timeMs))
+                || (!topic.selected() && catalog.lastRestorableMs(topic).orElse(-1) < timeMs);
+        return options.topics().isEmpty() && wasExcluded && !isExact(topic, timeMs);
     }
 
     private void reportOmitted(Set<String> names, Set<UUID> ids, long timeMs) {

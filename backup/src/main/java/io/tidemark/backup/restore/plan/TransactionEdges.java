@@ -45,7 +45,7 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
                         sources.stream().flatMap(source -> source.timelines().stream()), offsetLogs.stream())
                 .filter(Timeline::hasTransactions)
                 .toList();
-        checkBackupsReach(sources, timelines);
+        checkBackupsReach(sources, timelines, timeMs);
         if (timelines.isEmpty()) {
             return;
         }
@@ -78,10 +78,8 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
     }
 
     /** Takes the timelines with transactions. */
-    private void checkBackupsReach(List<Source> sources, List<Timeline> timelines) {
-        boolean filtered = timelines.stream()
-                .anyMatch(timeline ->
-                        Objects.requireNonNull(timeline.resume().transactions()).filtered());
+    private void checkBackupsReach(List<Source> sources, List<Timeline> timelines, long timeMs) {
+        boolean filtered = timelines.stream().anyMatch(timeline -> wasFiltered(timeline, timeMs));
         if (any(sources, TopicSettings::groupsHidden) && !options.has(Flag.SKIP_GROUPS)) {
             findings.omissionOfWhole("The repository has no group offsets for that time, because the backup's"
                     + " permissions did not include Read on " + TopicSettings.GROUP_OFFSETS
@@ -94,6 +92,12 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
             reportTorn("the backup's permissions did not include Describe on all topics, so they may also have written"
                     + " to topics that it could not see.");
         }
+    }
+
+    private static boolean wasFiltered(Timeline timeline, long timeMs) {
+        Timeline.Transactions seen = Objects.requireNonNull(timeline.resume().transactions());
+        List<Window> times = seen.filteredTimes();
+        return seen.filtered() && (times == null || times.stream().anyMatch(window -> window.contains(timeMs)));
     }
 
     /** A mirror keeps the commit times of records, but commits their group offsets later. Its last commit was at {@code mirroredMs}. */
