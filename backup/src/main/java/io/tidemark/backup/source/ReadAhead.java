@@ -47,6 +47,17 @@ final class ReadAhead implements AutoCloseable {
     private static final int SPACING_MIN_MS = 2;
     private static final int SPACING_MAX_MS = 50;
 
+    /** With more partitions, the quiet ones have polls of their own, which the records of the others do not end. */
+    private static final int SHARED_LANES_MAX = 200;
+
+    private static final long QUIET_AFTER_MS = 10_000;
+    private static final int QUIET_POLL_MS = 1_000;
+
+    /** Lanes that share fetches. */
+    private static final class Group {
+        int fetches;
+    }
+
     /** The reads of one partition. */
     private static final class Lane {
         final Deque<ReadResult> results = new ArrayDeque<>();
@@ -61,6 +72,8 @@ final class ReadAhead implements AutoCloseable {
         boolean awaited;
 
         int pollMs;
+        /** When it began, or last had records. */
+        long servedMs = MonotonicClock.nowMs();
 
         @Nullable
         ReadPosition first() {
@@ -82,7 +95,8 @@ final class ReadAhead implements AutoCloseable {
     private final Map<TransferPartition, Lane> lanes = new LinkedHashMap<>();
 
     private volatile boolean enabled;
-    private int fetches;
+    private final Group busy = new Group();
+    private final Group quiet = new Group();
     private long queuedBytes;
     private int maxBytes = 1;
     private int brokerCount = 1;
@@ -173,36 +187,47 @@ final class ReadAhead implements AutoCloseable {
         return queuedBytes >= (long) READS_AHEAD * maxBytes;
     }
 
-    /** Starts one fetch for each leader of the lanes that have none in flight. */
     private synchronized void fetch() {
-        if (fetches >= FETCHES_PER_BROKER * brokerCount) {
+        long nowMs = MonotonicClock.nowMs();
+        fetch(busy, lane -> !isQuiet(lane, nowMs));
+        fetch(quiet, lane -> isQuiet(lane, nowMs));
+    }
+
+    private boolean isQuiet(Lane lane, long nowMs) {
+        return enabled && lanes.size() > SHARED_LANES_MAX && nowMs - lane.servedMs >= QUIET_AFTER_MS;
+    }
+
+    /** Starts one fetch for each leader of the group's lanes that have none in flight. */
+    private void fetch(Group group, Predicate<Lane> members) {
+        if (group.fetches >= FETCHES_PER_BROKER * brokerCount) {
             return;
         }
         Map<ReadPosition, Lane> due = new LinkedHashMap<>();
         int pollMs = enabled ? POLL_MAX_MS : 0;
         for (Lane lane : lanes.values()) {
-            if (lane.next != null && !lane.inFlight && (lane.awaited || !isFull())) {
+            if (lane.next != null && !lane.inFlight && (lane.awaited || !isFull()) && members.test(lane)) {
                 due.put(lane.next, lane);
                 pollMs = Math.min(pollMs, lane.pollMs);
                 lane.inFlight = true;
             }
         }
         long startedMs = MonotonicClock.nowMs();
-        ReadLimits limits = new ReadLimits(pollMs, Math.max(1, maxBytes / brokerCount), CHUNK_BYTES);
+        ReadLimits limits = new ReadLimits(
+                group.equals(quiet) ? QUIET_POLL_MS : pollMs, Math.max(1, maxBytes / brokerCount), CHUNK_BYTES);
         for (LeaderFetch fetch : client.fetch(List.copyOf(due.keySet()), limits)) {
-            fetches++;
+            group.fetches++;
             int spacingMs = Math.max(
                     SPACING_MIN_MS, Math.min(SPACING_MAX_MS, fetch.positions().size() / PARTITIONS_PER_MS));
             UnaryCall.whenDone(fetch.results(), (results, failure) -> {
                 long delayMs = enabled ? startedMs + spacingMs - MonotonicClock.nowMs() : 0;
-                var unused =
-                        thread.schedule(() -> onResponse(fetch.results().join(), due), delayMs, TimeUnit.MILLISECONDS);
+                var unused = thread.schedule(
+                        () -> onResponse(group, fetch.results().join(), due), delayMs, TimeUnit.MILLISECONDS);
             });
         }
     }
 
-    private synchronized void onResponse(List<ReadResult> results, Map<ReadPosition, Lane> fetched) {
-        fetches--;
+    private synchronized void onResponse(Group group, List<ReadResult> results, Map<ReadPosition, Lane> fetched) {
+        group.fetches--;
         for (ReadResult result : results) {
             Lane lane = lanes.get(result.partition());
             if (lane != null && lane.equals(fetched.get(result.from()))) {
@@ -225,6 +250,7 @@ final class ReadAhead implements AutoCloseable {
         lane.awaited = false;
         lane.pollMs = Math.min(POLL_MAX_MS, Math.max(POLL_FIRST_MS, 2 * lane.pollMs));
         if (!result.response().getBatches().isEmpty()) {
+            lane.servedMs = MonotonicClock.nowMs();
             // A partition that was served moves to the back, so that none starves.
             lanes.remove(result.partition());
             lanes.put(result.partition(), lane);
