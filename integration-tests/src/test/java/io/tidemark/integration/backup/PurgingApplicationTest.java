@@ -25,7 +25,9 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -75,6 +77,31 @@ class PurgingApplicationTest {
         assertThat(packs)
                 .hasSizeLessThan((int) result.commits())
                 .allMatch(pack -> pack.chunks().size() == 1);
+    }
+
+    @Test
+    @Tag("full")
+    void aPartitionThatWasQuietAmongManyIsReadBeforeItsRecordsAreDeleted() {
+        ObjectStore store = new MemoryStore();
+        try (EmbeddedCluster cluster = EmbeddedCluster.of(1, Map.of("transaction.state.log.num.partitions", "1"));
+                Admin admin = Admin.create(cluster.clientConfig());
+                TransactionalProducer producer =
+                        TransactionalProducer.create(cluster.clientConfig().with("transactional.id", "stage"));
+                Backup backup = Backup.create(cluster.clientConfig(), store, BackupOptions.defaults())) {
+            admin.createTopic(PARTITION.topic(), 250, 1, Map.of());
+            CompletableFuture<BackupProgress> running =
+                    CompletableFuture.supplyAsync(backup::follow, task -> new Thread(task).start());
+            ConditionFactory patiently = await().atMost(Duration.ofSeconds(45));
+            long quietMs = patiently.until(() -> backup.status().lastRestorableMs(), timeMs -> timeMs > 0) + 11_000;
+            patiently.until(() -> backup.status().lastRestorableMs() >= quietMs);
+            writeAndPurge(producer, admin);
+            long endMs = System.currentTimeMillis();
+            patiently.until(() -> backup.status().lastRestorableMs() >= endMs);
+            backup.stop();
+
+            assertThat(running.join().records()).isEqualTo(TRANSACTIONS);
+        }
+        assertThat(Repository.open(store, null).catalog().windows()).hasSize(1);
     }
 
     private static void writeAndPurge(TransactionalProducer producer, Admin admin) {
