@@ -25,7 +25,11 @@ import org.slf4j.LoggerFactory;
 final class CopyMetrics {
     private static final Logger LOG = LoggerFactory.getLogger(CopyMetrics.class);
 
+    /** An application that deletes its input can overtake a copy several times a second. */
+    private static final long SKIP_WARNING_PAUSE_MS = 60_000;
+
     private final MeterRegistry registry;
+    private final Clock clock;
     private final int detailLimit;
     private final List<StatusGauge> partitionGauges;
     private final List<StatusGauge> linkGauges;
@@ -34,11 +38,18 @@ final class CopyMetrics {
     private List<LinkPlan> plans = List.of();
     private volatile Map<PartitionKey, CopyStatus> statuses = Map.of();
 
+    /** At most one entry for each partition that this broker copies. */
+    private final Map<PartitionKey, Skips> skips = new HashMap<>();
+
+    /** The skipped offsets that have not been logged, and when they may be. */
+    private record Skips(long offsets, long dueMs) {}
+
     private record StatusGauge(MultiGauge rows, ToDoubleFunction<CopyStatus> value, DoubleBinaryOperator combine) {}
 
     /** At most {@code detailLimit} partitions get their own series; those of the links cover all. */
     CopyMetrics(MeterRegistry registry, Clock clock, int detailLimit) {
         this.registry = registry;
+        this.clock = clock;
         this.detailLimit = detailLimit;
         ToDoubleFunction<CopyStatus> recoveryPoint =
                 status -> status.completeUntilMs() < 0 ? Double.NaN : status.recoveryPointMs(clock.wallMs()) / 1000.0;
@@ -107,6 +118,7 @@ final class CopyMetrics {
             current.put(status.partition(), status);
             warn(statuses.get(status.partition()), status);
         }
+        skips.keySet().retainAll(current.keySet());
         statuses = current;
     }
 
@@ -120,16 +132,29 @@ final class CopyMetrics {
         fetchedBytes = totals;
     }
 
-    private static void warn(@Nullable CopyStatus before, CopyStatus now) {
+    private void warn(@Nullable CopyStatus before, CopyStatus now) {
         if (now.state().isStopped() && (before == null || before.state() != now.state())) {
             LOG.warn("Mirror {} stopped copying {}: {}", now.link(), now.partition(), now.message());
         }
-        if (before != null && now.skippedOffsets() > before.skippedOffsets()) {
-            LOG.warn(
-                    "Mirror {} skipped {} offsets of {}: the source deleted them before they were copied",
-                    now.link(),
-                    now.skippedOffsets() - before.skippedOffsets(),
-                    now.partition());
+        long added = before == null ? 0 : Math.max(0, now.skippedOffsets() - before.skippedOffsets());
+        if (added > 0 || skips.containsKey(now.partition())) {
+            warnOfSkips(now, added);
         }
+    }
+
+    private void warnOfSkips(CopyStatus status, long added) {
+        long nowMs = clock.monotonicMs();
+        Skips earlier = skips.getOrDefault(status.partition(), new Skips(0, nowMs));
+        long offsets = earlier.offsets() + added;
+        if (offsets == 0 || nowMs < earlier.dueMs()) {
+            skips.put(status.partition(), new Skips(offsets, earlier.dueMs()));
+            return;
+        }
+        LOG.warn(
+                "Mirror {} skipped {} offsets of {}: the source deleted them before they were copied",
+                status.link(),
+                offsets,
+                status.partition());
+        skips.put(status.partition(), new Skips(0, nowMs + SKIP_WARNING_PAUSE_MS));
     }
 }
