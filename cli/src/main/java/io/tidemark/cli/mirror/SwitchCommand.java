@@ -104,6 +104,12 @@ abstract class SwitchCommand extends LinkCommand {
 
     /** Says what a completed switch has left out. */
     private int exitCode(MirrorSwitch kind, MirrorPlan plan, MirrorLink link) {
+        boolean leftTopics = kind == MirrorSwitch.MIRROR_SWITCH_FAILOVER && link.getUncopiedTopicsCount() > 0;
+        if (leftTopics) {
+            terminal.warn("The failover did not move these selected topics, or not all their partitions: "
+                    + String.join(", ", link.getUncopiedTopicsList())
+                    + ". Restore them from the source or a backup before you start their applications.");
+        }
         if (kind == MirrorSwitch.MIRROR_SWITCH_FAILOVER && link.getUncommittedGroupsCount() > 0) {
             terminal.warn("The last offsets of these groups, and perhaps of others, were not committed: "
                     + String.join(", ", link.getUncommittedGroupsList())
@@ -124,7 +130,7 @@ abstract class SwitchCommand extends LinkCommand {
                     + " Check 'tidemark mirror describe " + name + "' on the old source.");
             link.getReversalProblemsList().forEach(terminal::warn);
         }
-        return leftRecords || link.getReversalProblemsCount() > 0 ? ExitCode.UNHEALTHY : ExitCode.OK;
+        return leftTopics || leftRecords || link.getReversalProblemsCount() > 0 ? ExitCode.UNHEALTHY : ExitCode.OK;
     }
 
     private static Report report(

@@ -190,6 +190,7 @@ final class LinkDescriptions {
                             .setSourceEndOffset(status.sourceEndOffset())
                             .setLagRecords(status.lagRecords())
                             .setCopiedUntilMs(Math.max(0, status.copiedUntilMs()))
+                            .setKeptUntilMs(Math.max(0, status.completeUntilMs()))
                             .setHasTransactions(status.transactions() != CopyStatus.Transactions.NONE)
                             .setBeyondCut(misdated || status.transactions() == CopyStatus.Transactions.BEYOND_CUT)
                             .setCommitsMisdated(misdated)

@@ -11,6 +11,8 @@ import io.tidemark.engine.request.admin.TopicStateRequests;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.MirrorSource;
@@ -76,7 +78,11 @@ final class TopicFollower {
         }
         confirmedLosses = losses(sync);
         KeptNames.changes(target.image(), link, topics).forEach(target::submit);
-        report.addAllProblems(sync.problems());
+        // Problems beyond the limit are not stored, so the source would be asked about them every time.
+        for (MirrorProblem problem : sync.problems()) {
+            report.addProblems(
+                    report.getProblemsCount() < LinkCoordinator.PROBLEMS_MAX ? dated(link, problem) : problem);
+        }
         HoldSync.change(link, sync).ifPresent(change -> {
             target.submit(change);
             throw new LinkException(ERROR_CODE_INVALID_UPDATE_VERSION, "the mirror's holds have changed");
@@ -109,6 +115,32 @@ final class TopicFollower {
             }
         }
         return sync.isComplete() ? sync : TopicSync.of(target.image(), link, topics);
+    }
+
+    /** Adds the time at which the source first confirmed a deletion. Later cuts need nothing of that topic. */
+    private MirrorProblem dated(MirrorLink link, MirrorProblem problem) {
+        TopicImage copy = target.image().topic(problem.getSubject());
+        if (problem.getKind() != MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_DELETED
+                || copy == null
+                || target.image().featureLevel() < FeatureLevel.DATED_DELETIONS) {
+            return problem;
+        }
+        long deletedMs = target
+                .image()
+                .rows(MirrorLinks.REPORTS)
+                .getOrDefault(link.getSpec().getName(), MirrorReport.getDefaultInstance())
+                .getProblemsList()
+                .stream()
+                .filter(stored -> stored.getSubject().equals(problem.getSubject()))
+                .mapToLong(MirrorProblem::getDeletedMs)
+                .max()
+                .orElse(0);
+        if (deletedMs == 0
+                && source instanceof InspectedSource inspected
+                && inspected.lacksTopic(copy.status().getOrigins(0).getTopic())) {
+            deletedMs = target.broker().clock().wallMs();
+        }
+        return problem.toBuilder().setDeletedMs(deletedMs).build();
     }
 
     private List<SourceTopic> list(MirrorLink link) {

@@ -39,6 +39,9 @@ public final class Cuts {
     /** A partition that has not been copying for this long no longer holds back the transactions of all others. */
     private static final long BYPASS_MS = 5_000;
 
+    /** How far the source's clocks may be ahead of this cluster's. */
+    private static final long SOURCE_AHEAD_MS = 2_000;
+
     private static final String TORN = "A transaction can be torn: ";
 
     /** Begins the warnings that make a failover fail. A link stores their text, so a repeated request has the same outcome. */
@@ -81,12 +84,25 @@ public final class Cuts {
                 .collect(Collectors.toSet());
         Map<String, Long> described = mirror.getPartitionsList().stream()
                 .collect(Collectors.groupingBy(MirrorPartitionStatus::getTopic, Collectors.counting()));
+        // A plan disregards a topic that the report calls deleted, so the cut must not move if that topic is back.
+        List<String> deleted = deletedBy(mirror, Long.MAX_VALUE).stream()
+                .filter(described::containsKey)
+                .toList();
         return sync.resumable().isEmpty()
+                && sync.orphans().containsAll(deleted)
                 && refused.containsAll(sync.missing().keySet())
                 && sync.followed().stream()
                         .allMatch(pair -> described.getOrDefault(pair.local().name(), 0L)
                                         >= pair.source().partitions()
                                 || refused.contains(pair.local().name()));
+    }
+
+    /** The copies whose source topic is known to have been gone at a commit time. */
+    private static Set<String> deletedBy(MirrorDescription mirror, long timeMs) {
+        return mirror.getReport().getProblemsList().stream()
+                .filter(problem -> problem.getDeletedMs() > 0 && problem.getDeletedMs() + SOURCE_AHEAD_MS <= timeMs)
+                .map(MirrorProblem::getSubject)
+                .collect(Collectors.toSet());
     }
 
     /** Whether the cut moves on without a partition. Its leader can report a pause that has already ended. */
@@ -182,7 +198,11 @@ public final class Cuts {
         if (!uncopied.isEmpty()) {
             plan.addWarnings((failover ? AT_RISK : "") + TORN + "the mirror could not copy " + named(uncopied) + ".");
         }
-        List<String> trimmed = partitions(mirror, partition -> partition.getGapsCount() > 0);
+        // The cut accounts for a gap whose times are stored.
+        List<String> trimmed = partitions(
+                mirror,
+                partition -> partition.getGapsCount() > 0
+                        && !(isCut && partition.getTornCuts().getBeforeMs() > 0));
         if (!trimmed.isEmpty()) {
             plan.addWarnings(TORN + "the source deleted records of " + named(trimmed) + " before they were copied.");
         }
@@ -204,11 +224,14 @@ public final class Cuts {
     private static void explainCut(ClusterImage image, MirrorDescription mirror, MirrorPlan.Builder plan) {
         MirrorCut cut = MirrorCuts.of(image, mirror.getLink().getSpec().getName());
         plan.addSteps("Drop the copied records of transactions that committed after the recovery point.");
+        // At the cut, the source had none of these topics' records either.
+        Set<String> deleted = deletedBy(mirror, cut.getTimeMs());
+        Predicate<MirrorPartitionStatus> isNeeded = partition -> !deleted.contains(partition.getTopic());
         // The state says nothing here: once the source is lost, every partition is retrying.
         List<String> behind = partitions(
                 mirror,
-                partition -> cut.getTimeMs() > 0
-                        && partition.getCopiedUntilMs() - CommitTimes.CLOCK_ERROR_MS < cut.getTimeMs());
+                isNeeded.and(partition -> cut.getTimeMs() > 0
+                        && partition.getCopiedUntilMs() - CommitTimes.CLOCK_ERROR_MS < cut.getTimeMs()));
         if (!behind.isEmpty()) {
             plan.addWarnings(AT_RISK + TORN + "the copy of " + named(behind)
                     + " is behind the others, or its progress is unknown.");
@@ -217,7 +240,7 @@ public final class Cuts {
         if (!awaitingResync.isEmpty()) {
             plan.addWarnings(AT_RISK + TORN + "the new copy of " + named(awaitingResync) + " has not begun.");
         }
-        List<String> removed = partitions(mirror, partition -> isTornAt(partition, cut.getTimeMs()));
+        List<String> removed = partitions(mirror, isNeeded.and(partition -> isTornAt(partition, cut.getTimeMs())));
         if (!removed.isEmpty()) {
             plan.addWarnings(AT_RISK + TORN + "the source deleted or compacted records of " + named(removed)
                     + " that the cut needs, and the mirror has not caught up since.");
@@ -227,10 +250,8 @@ public final class Cuts {
             plan.addWarnings(AT_RISK + "Applications can skip input: transactions in " + named(misdated)
                     + " committed while a clock was more than a day ahead. They are dropped, and later ones are kept.");
         }
-        if (mirror.getPartitionsList().stream().anyMatch(MirrorPartitionStatus::getBeyondCut)
-                && mirror.getPartitionsList().stream()
-                        .anyMatch(partition ->
-                                partition.getCopiedUntilMs() - cut.getTimeMs() >= CopyLimits.TRIM_DELAY_MAX_MS)) {
+        if (mayHaveTrimmedInput(
+                mirror.getPartitionsList().stream().filter(isNeeded).toList(), cut.getTimeMs())) {
             plan.addWarnings(AT_RISK
                     + "Applications that delete their input, such as Kafka Streams, can lose that of the dropped"
                     + " transactions: the mirror has not waited this long with the source's trims.");
@@ -238,6 +259,19 @@ public final class Cuts {
         if (!cut.getOffsetsProblem().isEmpty()) {
             plan.addWarnings(AT_RISK + offsetsWarning(cut.getOffsetsProblem()));
         }
+    }
+
+    /**
+     * Whether a copy is so far past the first transaction to be dropped that it may have stopped delaying a later trim. An idle
+     * link's cut stands still, so that transaction can be much later than the cut.
+     */
+    private static boolean mayHaveTrimmedInput(List<MirrorPartitionStatus> copies, long cutMs) {
+        long keptMs = copies.stream()
+                .mapToLong(copy -> Math.max(cutMs, copy.getKeptUntilMs() - CommitTimes.CLOCK_ERROR_MS))
+                .min()
+                .orElse(cutMs);
+        return copies.stream().anyMatch(MirrorPartitionStatus::getBeyondCut)
+                && copies.stream().anyMatch(copy -> copy.getCopiedUntilMs() - keptMs >= CopyLimits.TRIM_DELAY_MAX_MS);
     }
 
     /** Whether the warnings of a failover say that the link has no cut that is known to be right. */

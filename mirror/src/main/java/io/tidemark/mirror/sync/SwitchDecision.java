@@ -175,6 +175,11 @@ public final class SwitchDecision {
                 !Links.isFinished(link),
                 "this cluster is no longer the mirror's target; run the failover on the cluster that should take the writes");
         plan.addSteps("Stop copying from " + source() + ".");
+        List<String> uncopied = MirrorLinks.isFollowing(link) ? UncopiedTopics.of(image, mirror) : List.of();
+        if (!uncopied.isEmpty()) {
+            plan.addWarnings(
+                    "Selected topics have no copy here, or lack partitions: " + String.join(", ", uncopied) + ".");
+        }
         StreamsState.warning(mirror.getTopicsList()).ifPresent(plan::addWarnings);
         MirrorPlan.Builder transactions = MirrorPlan.newBuilder();
         if (MirrorLinks.isFollowing(link)) {
@@ -215,6 +220,7 @@ public final class SwitchDecision {
         enter(MIRROR_PHASE_FAILING_OVER);
         // The response may be lost, and a repeated request could not derive them again.
         change.getLinkBuilder()
+                .addAllUncopiedTopics(uncopied)
                 .addAllFailoverWarnings(
                         plan.getWarningsList().stream().limit(KEPT_WARNINGS_MAX).toList());
     }
@@ -356,6 +362,7 @@ public final class SwitchDecision {
                         .clearReversalProblems()
                         .clearFailoverWarnings()
                         .clearUncommittedGroups()
+                        .clearUncopiedTopics()
                         .setOptions(request.getOptions()))
                 .setReport(MirrorReport.getDefaultInstance());
     }

@@ -211,6 +211,22 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
     }
 
     @Override
+    public boolean lacksTopic(String name) {
+        String subject = "Topic " + name;
+        try {
+            if (!denied.contains(subject)) {
+                admin.describeTopics(List.of(name));
+            }
+            return false;
+        } catch (TidemarkException failure) {
+            if (failure.code() == ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
+                denied.add(subject);
+            }
+            return failure.code() == ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION;
+        }
+    }
+
+    @Override
     public Inventory inventory() {
         Map<String, String> notes = new TreeMap<>();
         String hidden = call(this::hidden);

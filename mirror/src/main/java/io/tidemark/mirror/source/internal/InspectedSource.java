@@ -8,4 +8,9 @@ public interface InspectedSource {
 
     /** Returns once the node that lists the topics has every change that the source has acknowledged, as far as it can be asked to. */
     default void catchUp() {}
+
+    /** Whether the source confirms that it has no such topic. A listing also lacks the topics that an ACL hides. */
+    default boolean lacksTopic(String name) {
+        return false;
+    }
 }
