@@ -8,7 +8,7 @@ import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorName;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeSet;
 
 /** Finds the selected source topics that a failover would leave without a copy, from what the link last knew of its source. */
@@ -20,7 +20,7 @@ final class UncopiedTopics {
     /** Their local names in order, and a note if there may be others. */
     static List<String> of(ClusterImage image, MirrorDescription mirror) {
         MirrorLink link = mirror.getLink();
-        SortedSet<String> names = new TreeSet<>();
+        Set<String> names = new TreeSet<>();
         OwnedNames.rowsOf(image, link.getSpec().getName()).stream()
                 .map(MirrorName::getName)
                 .forEach(names::add);
