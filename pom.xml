@@ -58,16 +58,16 @@
     <tink.version>1.24.0</tink.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <pcollections.version>5.0.0</pcollections.version>
+    <kafka.version>4.4.0</kafka.version>
     <re2j.version>1.8</re2j.version>
     <lz4.version>1.11.2</lz4.version>
     <snappy.version>1.1.10.8</snappy.version>
-    <zstd.version>1.5.7-16</zstd.version>
+    <zstd.version>1.5.7-17</zstd.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <jspecify.version>1.0.0</jspecify.version>
 
     <!-- Test libraries. -->
-    <kafka.version>4.3.1</kafka.version>
     <junit.version>5.13.4</junit.version>
     <jqwik.version>1.9.3</jqwik.version>
     <assertj.version>3.27.7</assertj.version>

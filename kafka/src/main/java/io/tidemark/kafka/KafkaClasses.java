@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * under test may have another version or none, so the testkit bundles the right jar, which then gets its own class loader.
  */
 public final class KafkaClasses {
-    static final String VERSION = "4.3.1";
+    static final String VERSION = "4.4.0";
 
     private static final String BUNDLED_JAR = "META-INF/tidemark/kafka-clients.jar";
     private static final ClassLoader CLASS_PATH = KafkaClasses.class.getClassLoader();

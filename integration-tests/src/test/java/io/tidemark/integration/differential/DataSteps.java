@@ -400,12 +400,14 @@ final class DataSteps {
     }
 
     void describeProducers(Dice dice) {
-        client.call(new DescribeProducersRequestData()
-                .setTopics(dice.few(client::topic).stream()
-                        .map(topic -> new DescribeProducersRequestData.TopicRequest()
-                                .setName(topic)
-                                .setPartitionIndexes(dice.few(client::partition)))
-                        .toList()));
+        var request = new DescribeProducersRequestData();
+        for (String topic : dice.few(client::topic)) {
+            request.topics()
+                    .add(new DescribeProducersRequestData.TopicRequest()
+                            .setName(topic)
+                            .setPartitionIndexes(dice.few(client::partition)));
+        }
+        client.call(request);
     }
 
     /** Counts the producers whose last batch has no timestamp. Kafka takes them for expired when it restarts. */

@@ -137,7 +137,9 @@ final class IsolationSteps {
                 .setName(transactions.topic)
                 .setPartitionIndexes(List.of(0, 1));
         client.<DescribeProducersResponseData>call(
-                new DescribeProducersRequestData().setTopics(List.of(wanted)),
+                new DescribeProducersRequestData()
+                        .setTopics(new DescribeProducersRequestData.TopicRequestCollection(
+                                List.of(wanted).iterator())),
                 (short) 0,
                 response -> response.topics().get(0).partitions().stream()
                         .flatMap(partition -> partition.activeProducers().stream())

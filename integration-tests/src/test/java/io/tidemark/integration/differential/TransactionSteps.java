@@ -259,7 +259,7 @@ final class TransactionSteps {
                 .setProducerEpoch((short) sent.epoch)
                 .setGroupId(group);
         if (version >= 3 && dice.oneIn(8)) {
-            request.setMemberId(dice.any("", "stranger")).setGenerationId(dice.any(-1, 0, 5));
+            request.setMemberId(dice.any("", "stranger")).setGenerationIdOrMemberEpoch(dice.any(-1, 0, 5));
         }
         request.topics()
                 .add(new TxnOffsetCommitRequestTopic()

@@ -76,7 +76,9 @@ class KafkaProducersTest {
             var wanted = new DescribeProducersRequestData.TopicRequest()
                     .setName(topic)
                     .setPartitionIndexes(List.of(1, 0));
-            var request = new DescribeProducersRequestData().setTopics(List.of(wanted));
+            var request = new DescribeProducersRequestData()
+                    .setTopics(new DescribeProducersRequestData.TopicRequestCollection(
+                            List.of(wanted).iterator()));
             assertThat(broker.call(0, request, new DescribeProducersResponseData())
                             .topics()
                             .get(0)

@@ -61,7 +61,8 @@ final class TxnOffsetCommitApi {
         if (submitted.isEmpty()) {
             return CompletableFuture.completedFuture(response);
         }
-        var member = MemberFields.identity(request.memberId(), request.groupInstanceId(), request.generationId());
+        var member = MemberFields.identity(
+                request.memberId(), request.groupInstanceId(), request.generationIdOrMemberEpoch());
         return TransactionCalls.onceLoaded(
                         call,
                         () -> commits.commit(call.context(), sender, request.groupId(), member, offsets),

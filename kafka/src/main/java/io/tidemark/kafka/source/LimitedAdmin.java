@@ -2,9 +2,12 @@
 package io.tidemark.kafka.source;
 
 import java.lang.reflect.Method;
+import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.clients.ApiVersions;
+import org.apache.kafka.clients.BootstrapConfiguration;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.DefaultHostResolver;
 import org.apache.kafka.clients.KafkaClient;
@@ -18,8 +21,8 @@ import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.Selector;
-import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.LogContext;
 
 /**
  * Creates a Kafka admin client with a limit on the size of a response. The standard client allocates whatever the first four
@@ -40,7 +43,10 @@ final class LimitedAdmin {
                 config.getLong(AdminClientConfig.RETRY_BACKOFF_MS_CONFIG),
                 config.getLong(AdminClientConfig.METADATA_MAX_AGE_CONFIG),
                 false);
-        metadata.update(Cluster.bootstrap(ClientUtils.parseAndValidateAddresses(config)), Time.SYSTEM.milliseconds());
+        List<InetSocketAddress> addresses = ClientUtils.parseAndValidateAddresses(
+                config.getList(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG),
+                config.getString(AdminClientConfig.CLIENT_DNS_LOOKUP_CONFIG));
+        metadata.update(Cluster.bootstrap(addresses), Time.SYSTEM.milliseconds());
         NetworkClient network = network(config, metadata, context);
         try {
             Method factory = KafkaAdminClient.class.getDeclaredMethod(
@@ -90,6 +96,8 @@ final class LimitedAdmin {
                 new DefaultHostResolver(),
                 null,
                 config.getLong(AdminClientConfig.METADATA_RECOVERY_REBOOTSTRAP_TRIGGER_MS_CONFIG),
-                MetadataRecoveryStrategy.REBOOTSTRAP);
+                MetadataRecoveryStrategy.REBOOTSTRAP,
+                BootstrapConfiguration.DISABLED,
+                false);
     }
 }
