@@ -203,20 +203,8 @@
           </configuration>
           <executions><execution><phase>prepare-package</phase><goals><goal>add-third-party</goal></goals></execution></executions>
         </plugin>
-        <plugin>
-          <groupId>org.xolstice.maven.plugins</groupId><artifactId>protobuf-maven-plugin</artifactId><version>0.6.1</version>
-          <configuration>
-            <protocArtifact>com.google.protobuf:protoc:${protoc.version}:exe:${os.detected.classifier}</protocArtifact>
-            <pluginId>grpc-java</pluginId>
-            <pluginArtifact>io.grpc:protoc-gen-grpc-java:${protoc-gen-grpc-java.version}:exe:${os.detected.classifier}</pluginArtifact>
-          </configuration>
-          <executions><execution><goals><goal>compile</goal><goal>compile-custom</goal></goals></execution></executions>
-        </plugin>
       </plugins>
     </pluginManagement>
-    <extensions>
-      <extension><groupId>kr.motd.maven</groupId><artifactId>os-maven-plugin</artifactId><version>1.7.1</version></extension>
-    </extensions>
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId><version>3.14.0</version>

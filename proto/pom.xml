@@ -19,13 +19,26 @@
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
+    <resources><resource><directory>src/main/proto</directory></resource></resources>
     <plugins>
-      <plugin><groupId>org.xolstice.maven.plugins</groupId><artifactId>protobuf-maven-plugin</artifactId></plugin>
+      <plugin>
+        <!-- Version 4 needs Maven 3.9.6, and this project builds with 3.8. -->
+        <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>3.10.3</version>
+        <configuration>
+          <protocVersion>${protoc.version}</protocVersion>
+          <sourceDirectories><sourceDirectory>src/main/proto</sourceDirectory></sourceDirectories>
+          <ignoreProjectDependencies>true</ignoreProjectDependencies>
+          <binaryMavenPlugins>
+            <binaryMavenPlugin><groupId>io.grpc</groupId><artifactId>protoc-gen-grpc-java</artifactId><version>${protoc-gen-grpc-java.version}</version></binaryMavenPlugin>
+          </binaryMavenPlugins>
+        </configuration>
+        <executions><execution><goals><goal>generate</goal></goals></execution></executions>
+      </plugin>
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <!-- Generated messages are seen, but neither linted nor documented: the .proto files document them. -->
-          <sourcepath>src/main/java;${project.build.directory}/generated-sources/protobuf/java</sourcepath>
+          <sourcepath>src/main/java;${project.build.directory}/generated-sources/protobuf</sourcepath>
           <excludePackageNames>io.tidemark.v1</excludePackageNames>
         </configuration>
       </plugin>
