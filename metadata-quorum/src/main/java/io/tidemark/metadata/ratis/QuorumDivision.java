@@ -34,6 +34,7 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
@@ -72,7 +73,7 @@ final class QuorumDivision {
         Map<RaftPeerId, Long> stored = new HashMap<>();
         try {
             DivisionInfo info = division().getInfo();
-            stored.put(server().getId(), division().getRaftLog().getFlushIndex());
+            stored.put(server().getId(), log().getFlushIndex());
             // Ratis builds both lists from its log appenders, in the same order.
             List<ServerRpcProto> followers =
                     info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
@@ -104,6 +105,10 @@ final class QuorumDivision {
 
     private RaftServer.Division division() throws IOException {
         return server().getDivision(groupId);
+    }
+
+    RaftLog log() throws IOException {
+        return division().getRaftLog();
     }
 
     /** Whether this node leads, has applied all earlier terms, and is not shutting down. */
@@ -213,7 +218,7 @@ final class QuorumDivision {
     @Nullable
     TermIndex lastEntry() {
         try {
-            return division().getRaftLog().getLastEntryTermIndex();
+            return log().getLastEntryTermIndex();
         } catch (IOException | IllegalStateException e) {
             LOG.trace("The Raft division is not available", e);
             return null;
@@ -263,7 +268,7 @@ final class QuorumDivision {
      */
     boolean startElection(RaftPeerId goneLeader) {
         try {
-            TermIndex last = division().getRaftLog().getLastEntryTermIndex();
+            TermIndex last = log().getLastEntryTermIndex();
             if (last == null) {
                 return false;
             }
@@ -313,8 +318,7 @@ final class QuorumDivision {
         try {
             DivisionInfo info = division().getInfo();
             return info.isLeader() && info.getLifeCycleState() == LifeCycle.State.RUNNING
-                    ? new LeadProgress(
-                            info.getCurrentTerm(), division().getRaftLog().getLastCommittedIndex(), matchIndices(info))
+                    ? new LeadProgress(info.getCurrentTerm(), log().getLastCommittedIndex(), matchIndices(info))
                     : null;
         } catch (IOException | IllegalStateException e) {
             LOG.trace("The Raft division is not available", e);
@@ -374,10 +378,11 @@ final class QuorumDivision {
         }
     }
 
-    /** Keeps a close that has begun from deadlocking. Does not block. */
+    /** Keeps a close that has begun from deadlocking. Call it before the log closes. */
     void watchClose() {
         try {
             CloseDeadlockBreaker.watch(division());
+            CacheEviction.of(log()).close();
         } catch (IOException | IllegalStateException e) {
             LOG.trace("The Raft division is not available", e);
         }
