@@ -92,6 +92,7 @@
     <test.forks>2</test.forks>
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms768m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Dio.netty.leakDetection.targetRecords=0 -Dio.netty.leakDetection.trackClose=false</test.jvm>
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <archive.skip>true</archive.skip>
 
     <!-- What Chronicle Queue and Netty need of the JVM; the launcher and the jar manifests say the same. -->
     <jvm.opens>--add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</jvm.opens>
@@ -188,6 +189,7 @@
             <includeProvidedScope>false</includeProvidedScope>
             <includeLicenseText>true</includeLicenseText>
             <skipAttach>true</skipAttach>
+            <skip>${archive.skip}</skip>
           </configuration>
           <executions><execution><phase>prepare-package</phase><goals><goal>makeBom</goal></goals></execution></executions>
         </plugin>
@@ -302,14 +304,22 @@
         <test.forks>1</test.forks>
         <test.jvm>-Dtidemark.full=true</test.jvm>
         <maven.javadoc.skip>false</maven.javadoc.skip>
+        <archive.skip>false</archive.skip>
       </properties>
     </profile>
     <profile>
-      <!-- For quick local runs: -Pquick leaves out format, size and javadoc checks. -->
+      <!-- The archive and its bills of materials take a minute, so the gate leaves them to -Pfull and -DskipTests. -->
+      <id>archive</id>
+      <activation><property><name>skipTests</name></property></activation>
+      <properties><archive.skip>false</archive.skip></properties>
+    </profile>
+    <profile>
+      <!-- For quick local runs: -Pquick leaves out format, size and javadoc checks, and the archive. -->
       <id>quick</id>
       <properties>
         <spotless.check.skip>true</spotless.check.skip>
         <checkstyle.skip>true</checkstyle.skip>
+        <archive.skip>true</archive.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
       </properties>
     </profile>

@@ -8,7 +8,7 @@
   <properties>
     <!-- What runs: the launcher, lib/, conf/, data/, docs/. The root launcher starts it from here. -->
     <tidemark.home>${project.build.directory}/tidemark</tidemark.home>
-    <assembly.skipAssembly>false</assembly.skipAssembly>
+    <assembly.skipAssembly>${archive.skip}</assembly.skipAssembly>
   </properties>
 
   <dependencies>
@@ -155,11 +155,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>quick</id>
-      <properties><assembly.skipAssembly>true</assembly.skipAssembly></properties>
-    </profile>
-  </profiles>
 </project>
