@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.record;
 
+import io.tidemark.record.internal.BatchGrowth;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
@@ -13,7 +14,7 @@ import java.util.NoSuchElementException;
  * from {@link #of}, {@link #iterator} or {@link Iterator#next}, in memory bounded by the limit.
  */
 public final class BatchRecords implements Iterable<RecordView> {
-    /** Largest size of a batch's decompressed records unless another is given, in bytes. */
+    /** Largest size of the decompressed records of a batch that a broker accepts from a producer, in bytes. */
     public static final int DECOMPRESSED_MAX_BYTES = 64 * 1024 * 1024;
 
     private final ByteBuffer batch;
@@ -27,12 +28,14 @@ public final class BatchRecords implements Iterable<RecordView> {
     }
 
     /**
-     * The records of the batch between the buffer's position and limit.
+     * The records of the batch between the buffer's position and limit. They may have outgrown {@link #DECOMPRESSED_MAX_BYTES} by compaction.
      *
      * @throws CorruptBatchException if size, magic, count or codec are wrong
      */
     public static BatchRecords of(ByteBuffer batch) {
-        return of(batch, DECOMPRESSED_MAX_BYTES);
+        int lastOffsetDelta = batch.remaining() < RecordBatch.HEADER_BYTES ? 0 : RecordBatch.lastOffsetDelta(batch);
+        // An import may have the size of a compacted batch, and can then be compacted itself.
+        return of(batch, DECOMPRESSED_MAX_BYTES + 2 * BatchGrowth.ofRecords(lastOffsetDelta));
     }
 
     /**

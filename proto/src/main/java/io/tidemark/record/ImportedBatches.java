@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.record;
 
+import io.tidemark.record.internal.BatchGrowth;
 import java.nio.ByteBuffer;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class ImportedBatches {
     private static final int GROWTH_BYTES = 512 << 10;
 
-    /** The largest {@code max.message.bytes}, with room for a batch that grew when it was compacted. */
+    /** The largest {@code max.message.bytes}, with some room for growth: what even the smallest node imports. */
     public static final int MAX_BYTES = (16 << 20) + GROWTH_BYTES;
 
     /** Codec, log append time and delete horizon. */
@@ -22,7 +23,7 @@ public final class ImportedBatches {
 
     private ImportedBatches() {}
 
-    /** The largest batch that the logs of a node with this {@code message.max.bytes} hold, with the same room as {@link #MAX_BYTES}. */
+    /** What a node with this {@code message.max.bytes} imports however small its heap, with the same room as {@link #MAX_BYTES}. */
     public static int maxBytes(int nodeMaxMessageBytes) {
         return Math.max(MAX_BYTES, nodeMaxMessageBytes + GROWTH_BYTES);
     }
@@ -67,7 +68,10 @@ public final class ImportedBatches {
             if (codec == Compression.NONE) {
                 return recordsFault(batch, new RecordCursor(RecordInput.of(records)));
             }
-            try (Decompressor source = Decompressor.open(codec, records, decompressedMaxBytes)) {
+            int readableBytes =
+                    BatchRecords.DECOMPRESSED_MAX_BYTES + BatchGrowth.ofRecords(RecordBatch.lastOffsetDelta(batch));
+            try (Decompressor source =
+                    Decompressor.open(codec, records, Math.min(decompressedMaxBytes, readableBytes))) {
                 return recordsFault(batch, new RecordCursor(RecordInput.of(source)));
             }
         } catch (CorruptBatchException e) {

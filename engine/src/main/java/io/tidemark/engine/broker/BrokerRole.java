@@ -56,6 +56,8 @@ import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.ratis.FormattedDirectory;
+import io.tidemark.record.BatchRecords;
+import io.tidemark.record.internal.BatchGrowth;
 import java.io.File;
 import java.io.IOException;
 import java.util.HashMap;
@@ -139,7 +141,7 @@ final class BrokerRole {
                 new ReplicaFetchClient.FetchSettings(
                         REPLICA_FETCH_WAIT_MS,
                         config.replication().replicaFetchMaxBytes(),
-                        config.maxMessageBytes() + (64 << 20)));
+                        config.maxMessageBytes() + BatchRecords.DECOMPRESSED_MAX_BYTES + 2 * BatchGrowth.MAX_BYTES));
         settings = new TopicSettings(config.topicDefaults(), parts.metadata()::image);
         engine = new PartitionEngine(
                 new PartitionEngine.Settings(

@@ -5,6 +5,7 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.ImportedBatches;
+import io.tidemark.record.internal.BatchGrowth;
 import io.tidemark.v1.ImportRequest;
 import io.tidemark.v1.ImportResponse;
 import io.tidemark.v1.TopicState;
@@ -29,10 +30,10 @@ public final class ImportRequests {
         this(path, validation, 0);
     }
 
-    /** Also takes every batch that a node with this {@code message.max.bytes} stores, which may have compressed it itself. */
+    /** Also takes every batch that a node with this {@code message.max.bytes} stores, which may have compressed or compacted it. */
     public ImportRequests(DataPath path, Executor validation, int nodeMaxMessageBytes) {
-        this.batchMaxBytes =
-                Math.max(path.memory().limits().decompressedBytes(), ImportedBatches.maxBytes(nodeMaxMessageBytes));
+        int acceptedBytes = Math.max(path.memory().limits().decompressedBytes(), nodeMaxMessageBytes);
+        this.batchMaxBytes = Math.max(BatchGrowth.limit(acceptedBytes), ImportedBatches.maxBytes(nodeMaxMessageBytes));
         this.path = path;
         this.topics = path.topics();
         this.validation = validation;

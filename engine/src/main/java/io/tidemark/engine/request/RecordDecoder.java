@@ -10,6 +10,7 @@ import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.Crc;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordView;
+import io.tidemark.record.internal.BatchGrowth;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchedPartition;
 import io.tidemark.wire.ProtoRecords;
@@ -75,7 +76,7 @@ final class RecordDecoder {
     }
 
     private void addRecords(ByteBuffer batch, long fromOffset, FetchedPartition.Builder partition) {
-        for (RecordView record : BatchRecords.of(batch, limits.decompressedBytes())) {
+        for (RecordView record : BatchRecords.of(batch, BatchGrowth.limit(limits.decompressedBytes()))) {
             if (record.offset() >= fromOffset && !add(record, partition)) {
                 full = true;
                 return;

@@ -17,6 +17,7 @@ import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.engine.transport.login.LoginInterceptor;
 import io.tidemark.engine.transport.login.Logins;
+import io.tidemark.record.internal.BatchGrowth;
 import io.tidemark.tls.NodeTls;
 import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.wire.BoundedRequests;
@@ -88,6 +89,12 @@ public final class GrpcServer implements AutoCloseable {
         }
     }
 
+    /** A restore sends batches that compaction has grown. A message passes through direct memory. */
+    private static int messageMaxBytes(MemoryLimits limits, int maxBatchBytes) {
+        int storedBytes = (int) Math.min(BatchGrowth.limit(limits.decompressedBytes()), limits.directBytes() / 4);
+        return Math.max(Math.max(2 * maxBatchBytes, MESSAGE_MIN_BYTES), storedBytes) + SLACK_BYTES;
+    }
+
     /** Starts to listen without ACLs; throws when the address is taken. */
     public static GrpcServer start(InetSocketAddress address, EventLoops loops, int maxBatchBytes, Services services)
             throws IOException {
@@ -102,7 +109,7 @@ public final class GrpcServer implements AutoCloseable {
         health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.NOT_SERVING);
         ExecutorService pool = Executors.newFixedThreadPool(2, new NamedThreads("tidemark-admin"));
         NettyServerBuilder builder = loops.serverAt(
-                        address, Math.max(2 * maxBatchBytes, MESSAGE_MIN_BYTES) + SLACK_BYTES)
+                        address, messageMaxBytes(loops.memory().limits(), maxBatchBytes))
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION);
         if (loops.logins() != null) {
             builder.maxInboundMetadataSize(LOGIN_HEADERS_BYTES);

@@ -3,6 +3,7 @@ package io.tidemark.mirror.copy;
 
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.ImportedBatches;
+import io.tidemark.record.internal.BatchGrowth;
 
 /**
  * The sizes that bound one broker's copying, for all links together.
@@ -26,9 +27,10 @@ public record CopyLimits(long bufferBytes, int batchMaxBytes, int chunkBytes) {
     public static CopyLimits of(long heapBytes, long directBytes, int nodeMaxMessageBytes) {
         long bufferBytes = Math.min(heapBytes / 8, directBytes / 4);
         int affordableBytes = (int) Math.min(BatchRecords.DECOMPRESSED_MAX_BYTES, bufferBytes / 2);
+        int storedBytes = BatchGrowth.limit(Math.max(affordableBytes, nodeMaxMessageBytes));
         return new CopyLimits(
                 bufferBytes,
-                Math.max(affordableBytes, ImportedBatches.maxBytes(nodeMaxMessageBytes)),
+                Math.max(storedBytes, ImportedBatches.maxBytes(nodeMaxMessageBytes)),
                 Math.min(1 << 20, affordableBytes));
     }
 
