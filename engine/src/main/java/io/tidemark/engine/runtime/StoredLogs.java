@@ -7,6 +7,7 @@ import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.log.LogStore.OpenedLog;
 import io.tidemark.engine.log.LogStore.StoredLog;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.internal.Shortage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +41,8 @@ public final class StoredLogs {
     private final Map<PartitionKey, PartitionLog> open = new ConcurrentSkipListMap<>();
     private final Map<PartitionKey, StoredLog> unclaimed = new ConcurrentHashMap<>();
     private final Map<PartitionKey, IOException> failed = new ConcurrentHashMap<>();
+    /** Those of {@link #failed} that only met a shortage. They were reported as unclean, so they may open in any state. */
+    private final Set<PartitionKey> postponed = ConcurrentHashMap.newKeySet();
     /** The logs that have a directory, whether they are open or not. */
     private final Set<PartitionKey> present = ConcurrentHashMap.newKeySet();
     /** The index of the startup image, for each recovered log whose topic was in it. */
@@ -52,19 +56,44 @@ public final class StoredLogs {
 
     /** Opens and recovers every log found, some at a time, and says what was found. */
     public List<RecoveredPartition> recoverAll(ClusterImage image, Executor threads) throws IOException {
+        return recoverAll(image, threads, new ShortageWait(ShortageWait.PAUSES_MAX));
+    }
+
+    List<RecoveredPartition> recoverAll(ClusterImage image, Executor threads, ShortageWait wait) throws IOException {
         List<CompletableFuture<RecoveredPartition>> recoveries = new ArrayList<>();
-        for (StoredLog stored : store.list()) {
+        for (StoredLog stored : list(wait)) {
             recoveries.add(CompletableFuture.supplyAsync(() -> recover(stored, image), threads));
         }
         List<RecoveredPartition> recovered = new ArrayList<>();
         for (CompletableFuture<RecoveredPartition> recovery : recoveries) {
             try {
-                recovered.add(recovery.join());
+                recovered.add(repeated(recovery.join(), image, wait));
             } catch (CompletionException death) {
                 throw new IOException("recovery failed: " + death.getCause(), death);
             }
         }
         return recovered;
+    }
+
+    private List<StoredLog> list(ShortageWait wait) throws IOException {
+        while (true) {
+            try {
+                return store.list();
+            } catch (IOException failure) {
+                if (!wait.pausesAfter(failure)) {
+                    throw failure;
+                }
+            }
+        }
+    }
+
+    private RecoveredPartition repeated(RecoveredPartition first, ClusterImage image, ShortageWait wait) {
+        PartitionKey key = first.key();
+        RecoveredPartition found = first;
+        while (postponed.contains(key) && wait.pausesAfter(failed.get(key))) {
+            found = recover(Objects.requireNonNull(unclaimed.get(key)), image);
+        }
+        return found;
     }
 
     private RecoveredPartition recover(StoredLog stored, ClusterImage image) {
@@ -81,14 +110,23 @@ public final class StoredLogs {
                     stored.topicId(),
                     stored.partition(),
                     topic == null ? settings.defaultLogConfig() : settings.logConfig(topic));
-            open.put(key, opened.log());
+            opened(key, opened.log());
             if (opened.damaged()) {
                 LOG.warn("The log of {}-{} was corrupt: {}", stored.topic(), stored.partition(), opened.detail());
             }
             return new RecoveredPartition(key, opened.log().logEndOffset(), lastEpoch(opened.log()), opened.damaged());
         } catch (IOException failure) {
             failed.put(key, failure);
-            LOG.error("Failed to open the log of {}-{}: {}", stored.topic(), stored.partition(), failure.getMessage());
+            if (Shortage.caused(failure)) {
+                postponed.add(key);
+            } else {
+                postponed.remove(key);
+                LOG.error(
+                        "Failed to open the log of {}-{}: {}",
+                        stored.topic(),
+                        stored.partition(),
+                        failure.getMessage());
+            }
             return new RecoveredPartition(key, -1, -1, true);
         }
     }
@@ -98,7 +136,7 @@ public final class StoredLogs {
         unclaimed.remove(key);
         present.add(key);
         IOException failure = failed.get(key);
-        if (failure != null) {
+        if (failure != null && !postponed.contains(key)) {
             throw failure;
         }
         PartitionLog recovered = open.get(key);
@@ -107,13 +145,19 @@ public final class StoredLogs {
         }
         PartitionLog log = store.open(topic.name(), key.topicId(), key.partition(), settings.logConfig(topic))
                 .log();
-        open.put(key, log);
+        opened(key, log);
         return log;
     }
 
-    /** Whether the log could not be recovered at startup. It stays offline until the next one. */
+    private void opened(PartitionKey key, PartitionLog log) {
+        open.put(key, log);
+        failed.remove(key);
+        postponed.remove(key);
+    }
+
+    /** Whether the log could not be recovered at startup, and not for a shortage. It stays offline until the next one. */
     boolean hasFailed(PartitionKey key) {
-        return failed.containsKey(key);
+        return failed.containsKey(key) && !postponed.contains(key);
     }
 
     boolean isDiskNearlyFull() {
@@ -165,6 +209,7 @@ public final class StoredLogs {
     void delete(PartitionKey key, @Nullable PartitionLog log) throws IOException {
         unclaimed.remove(key);
         failed.remove(key);
+        postponed.remove(key);
         PartitionLog discarded = takeOut(key, log);
         if (discarded != null) {
             discarded.discard();

@@ -44,9 +44,19 @@ public final class Shortage {
 
     /** Whether the operation failed for a shortage, a full disk included, and has left its log usable. */
     public static boolean caused(Throwable failure) {
+        return caused(failure, true);
+    }
+
+    /** Whether the process lacked descriptors or mappings. Unlike disk space, those can return before the broker serves. */
+    public static boolean isOfProcess(Throwable failure) {
+        return caused(failure, false);
+    }
+
+    private static boolean caused(Throwable failure, boolean countsVolume) {
         Throwable cause = failure;
         for (int i = 0; cause != null && i < CAUSES_MAX && !(cause instanceof LogFailedException); i++) {
-            if (cause instanceof DiskFullException || (isOfOpening(cause) && mentions(cause, OF_VOLUME))) {
+            if (countsVolume
+                    && (cause instanceof DiskFullException || (isOfOpening(cause) && mentions(cause, OF_VOLUME)))) {
                 return true;
             }
             // Without the native library, a translated message is not known.
