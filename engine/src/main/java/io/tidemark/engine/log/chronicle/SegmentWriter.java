@@ -2,6 +2,7 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.DiskFullException;
+import io.tidemark.engine.log.internal.Shortage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,7 +38,8 @@ final class SegmentWriter implements Closeable {
     private final ExcerptAppender appender;
     private final PagesAhead pages;
     private final LongRecords longRecords;
-    private boolean isCommitting;
+    /** The position of the record that the queue is committing; else 0. */
+    private long committing;
 
     private SegmentWriter(SegmentClock clock, SingleChronicleQueue queue, SpaceSource space) {
         this.clock = clock;
@@ -115,6 +117,28 @@ final class SegmentWriter implements Closeable {
         if (longRecords.takes(segment, Envelope.BYTES + body.remaining())) {
             return longRecords.write(segment, envelope, body);
         }
+        try {
+            return writeMapped(segment, envelope, body, allocatedTo);
+        } catch (IOException | RuntimeException | Error e) {
+            if (mayHaveCommitted() && Shortage.caused(e)) {
+                takeBack(segment);
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * The queue may map another block for its index after it has completed the record's header. Without that header no
+     * recovery finds the record. It needs the fsync, or a power cut could bring it back in place of the next one.
+     */
+    private void takeBack(Segment segment) throws IOException {
+        segment.file().write(ByteBuffer.allocate(DocumentHeader.BYTES), committing - DocumentHeader.BYTES);
+        segment.file().force();
+        committing = 0;
+    }
+
+    private long writeMapped(Segment segment, ByteBuffer envelope, ByteBuffer body, long allocatedTo)
+            throws IOException {
         if (segment.recordCount() == 0) {
             pages.begin(segment.file());
         }
@@ -134,20 +158,20 @@ final class SegmentWriter implements Closeable {
                     segment.file().write(body, bodyPosition);
                 }
                 bytes.writePosition(end);
-                isCommitting = true;
+                committing = position;
             } catch (IOException | RuntimeException | Error e) {
                 // Without this the half-written record would be committed.
                 document.rollbackOnClose();
                 throw e;
             }
         }
-        isCommitting = false;
+        committing = 0;
         return position;
     }
 
     /** Whether the last write failed so late that the file may hold its record. */
     boolean mayHaveCommitted() {
-        return isCommitting;
+        return committing > 0;
     }
 
     /** Called before any byte of the record is written. */
