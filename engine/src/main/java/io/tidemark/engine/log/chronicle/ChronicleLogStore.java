@@ -125,6 +125,9 @@ public final class ChronicleLogStore implements LogStore {
     private static ChronicleLogStore start(ChronicleLogStore store) throws IOException {
         store.parts.reserve().releaseIfFull();
         store.parts.reserve().restore();
+        if (store.parts.space().reservesBlocks()) {
+            store.parts.volume().holdQuotaHeadroom(store.directory, store.parts.space());
+        }
         store.findLogs();
         store.purgeDeleted();
         return store;

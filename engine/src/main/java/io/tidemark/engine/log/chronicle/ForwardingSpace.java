@@ -18,6 +18,11 @@ class ForwardingSpace implements SpaceSource {
     }
 
     @Override
+    public boolean reservesBlocks() {
+        return disk.reservesBlocks();
+    }
+
+    @Override
     public void lengthen(Path file, long lengthBytes) throws IOException {
         disk.lengthen(file, lengthBytes);
     }

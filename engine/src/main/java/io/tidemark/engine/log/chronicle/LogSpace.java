@@ -64,9 +64,10 @@ final class LogSpace extends ForwardingSpace {
             return false;
         }
         try {
-            return purpose == Purpose.RECLAIM
+            QuotaHeadroom.Allocation allocation = () -> purpose == Purpose.RECLAIM
                     ? parts.reserve().allocateToReclaim(file, position, lengthBytes)
                     : parts.reserve().allocate(file, position, lengthBytes, isScarce());
+            return volume.quota().allocate(purpose, lengthBytes, allocation);
         } finally {
             volume.release(lengthBytes);
         }
@@ -134,7 +135,7 @@ final class LogSpace extends ForwardingSpace {
     }
 
     private void write(Purpose purpose, Path path, long bytes, Write write) throws IOException {
-        if (!volume.claim(purpose, bytes)) {
+        if (!volume.quota().makeRoom(purpose, bytes) || !volume.claim(purpose, bytes)) {
             throw new DiskFullException("not enough disk space for " + path);
         }
         try {

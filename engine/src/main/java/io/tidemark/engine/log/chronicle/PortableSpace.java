@@ -60,6 +60,11 @@ final class PortableSpace implements SpaceSource {
         return true;
     }
 
+    @Override
+    public boolean reservesBlocks() {
+        return false;
+    }
+
     /** Synchronized so that one thread cannot shorten a file that another has just extended. */
     @Override
     public synchronized void lengthen(Path file, long lengthBytes) throws IOException {

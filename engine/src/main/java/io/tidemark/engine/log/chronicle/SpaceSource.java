@@ -18,6 +18,11 @@ interface SpaceSource {
         return allocate(file, position, lengthBytes);
     }
 
+    /** Whether an allocation takes blocks that nobody else can get. */
+    default boolean reservesBlocks() {
+        return true;
+    }
+
     /** Whether an allocation must be no larger than the next record needs. */
     default boolean isScarce() {
         return false;

@@ -24,6 +24,9 @@ final class Volume {
     /** A reclaim takes about 50 KiB until its deletion is done, so these fit in the {@link SpaceReserve}. */
     private static final int RECLAIMS_MAX = 8;
 
+    /** Every broker pays for it in disk space, so it is smaller than the volume's headroom. */
+    private static final long QUOTA_HEADROOM_MAX_BYTES = 8 << 20;
+
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** The purpose of an allocation. Each purpose must leave its part of the headroom free. */
@@ -66,6 +69,11 @@ final class Volume {
             this.eighths = eighths;
             this.leftMaxBytes = leftMaxBytes;
         }
+
+        /** The part of a headroom that this purpose must leave. */
+        long leftBytes(long headroomBytes) {
+            return Math.min(headroomBytes / 8 * eighths, leftMaxBytes);
+        }
     }
 
     /** Reads a size in bytes from the file system. */
@@ -84,6 +92,8 @@ final class Volume {
     private volatile long nextWarningNanos = System.nanoTime();
     /** 0 if the file system reports no size; then nothing is kept free. */
     private volatile long totalBytes;
+
+    private volatile QuotaHeadroom quota = QuotaHeadroom.NONE;
 
     Volume(String name, Gauge total, Gauge usable) {
         this.name = name;
@@ -105,6 +115,17 @@ final class Volume {
     /** A volume that refuses nothing. */
     static Volume unlimited() {
         return new Volume("", () -> 0, () -> 0);
+    }
+
+    /** Keeps a headroom below a disk quota too, with blocks from a source that really reserves them. */
+    void holdQuotaHeadroom(Path directory, SpaceSource source) {
+        long sizeBytes = Math.min(QUOTA_HEADROOM_MAX_BYTES, Long.highestOneBit(headroomBytes() / 4));
+        quota = new QuotaHeadroom(directory, source, sizeBytes, () -> spareBytes(Purpose.RECORDS));
+        quota.holds(Purpose.RECORDS);
+    }
+
+    QuotaHeadroom quota() {
+        return quota;
     }
 
     private void readTotal() {
@@ -132,16 +153,16 @@ final class Volume {
     /** Whether records are refused or soon will be. Also notices a volume that was resized. */
     boolean isNearlyFull() {
         readTotal();
-        return usableBytes() < 2 * headroomBytes();
+        return quota.isNear() || usableBytes() < 2 * headroomBytes();
     }
 
     private long spareBytes(Purpose purpose) {
-        return usableBytes() - Math.min(headroomBytes() / 8 * purpose.eighths, purpose.leftMaxBytes);
+        return usableBytes() - purpose.leftBytes(headroomBytes());
     }
 
     /** Whether the purpose gets no more space. */
     boolean isFullFor(Purpose purpose) {
-        return spareBytes(purpose) <= 0;
+        return spareBytes(purpose) <= 0 || !quota.holds(purpose);
     }
 
     /** Claims space that is about to be written. If this returns true, call {@link #release} after the write. */
@@ -173,7 +194,7 @@ final class Volume {
 
     /** The largest preallocation, so that a few logs do not hold the space that the others need. */
     long aheadLimitBytes() {
-        return Long.highestOneBit(Math.max(0, spareBytes(Purpose.RECORDS)) / SHARES);
+        return quota.isReached() ? 0 : Long.highestOneBit(Math.max(0, spareBytes(Purpose.RECORDS)) / SHARES);
     }
 
     /**

@@ -13,7 +13,7 @@
  *       MarkFile} and each {@code SegmentCheckpoint}.
  *   <li>Producer state snapshots ("folds"): {@code ProducerReplay}, {@code ProducerSnapshotFiles} and {@code BaseSnapshots}.
  *   <li>Maintenance: {@code Housekeeping}, {@code LogCleaner}, {@code Scrubber} and {@code OpenLogLimit}.
- *   <li>Disk space: {@code Volume}, {@code SpaceGuard} and {@code SpaceReserve}.
+ *   <li>Disk space: {@code Volume}, {@code QuotaHeadroom}, {@code SpaceGuard} and {@code SpaceReserve}.
  * </ul>
  *
  * <p>One owner thread at a time changes a log; any thread may read or fsync it. Compaction runs on its caller's thread.
