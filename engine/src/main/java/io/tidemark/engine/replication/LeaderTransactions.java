@@ -229,15 +229,14 @@ final class LeaderTransactions {
         if (fenced != null) {
             leadership.reject(input.replyToken(), fenced, false, out);
         } else if (!isAboveLastMarker(marker.producerId(), marker.number())) {
-            // As for any duplicate, the original may not be committed yet (guard G11).
-            writes.await(writeOf(input), known.markerOffset(), known.markerOffset() + 1, true, out);
+            acknowledge(writeOf(input), known.markerOffset(), true, out);
         } else if (!log.transactions().isOpen(known) && !(leadership.isWritable() && input.hasRoom())) {
             refuseOvertaken(marker, nowMs, out);
             skip(input, nowMs, out);
         } else if (leadership.assignment().access().mode().followsSource()) {
             // The offset belongs to the source's next record.
             leadership.reject(input.replyToken(), ReplicaError.TOPIC_NOT_WRITABLE, false, out);
-        } else if (leadership.isBelowMinimum()) {
+        } else if (leadership.isBelowMinimum() && !log.transactions().isOpen(known)) {
             leadership.reject(input.replyToken(), ReplicaError.NOT_ENOUGH_REPLICAS, false, out);
         } else {
             grants.remove(marker.producerId());
@@ -246,8 +245,22 @@ final class LeaderTransactions {
                     && hasLostMarker(marker.producerId(), marker.producerEpoch() - 1, input.floorOffset())) {
                 abortBefore(marker.producerId(), marker.number(), nowMs, out);
             }
-            writes.append(writeOf(input), nowMs, out);
+            ProduceInput write = writeOf(input);
+            writes.append(write.batch(), nowMs, out);
+            acknowledge(write, log.nextOffset() - 1, false, out);
             refuseOvertaken(marker, nowMs, out);
+        }
+    }
+
+    /**
+     * Responds once the marker is committed, which the original of a duplicate may not be yet (guard G11). Below the minimum ISR
+     * the coordinator has to repeat it, but the marker in the log already lets {@link LeaderTrims} free the followers' disks.
+     */
+    private void acknowledge(ProduceInput write, long markerOffset, boolean isDuplicate, Effects out) {
+        if (leadership.isBelowMinimum()) {
+            leadership.reject(write.replyToken(), ReplicaError.NOT_ENOUGH_REPLICAS_AFTER_APPEND, true, out);
+        } else {
+            writes.await(write, markerOffset, markerOffset + 1, isDuplicate, out);
         }
     }
 

@@ -16,10 +16,18 @@ final class LeaderTrims {
     /** A commit is acknowledged before its markers are written, so its caller may find the transaction still open. */
     static final long MARKER_WAIT_MS = 2_000;
 
+    private static final long NOT_HELD = -1;
+
     private final Leadership leadership;
     private final ReplicaLog log;
     private final List<Blocked> blocked = new ArrayList<>();
     private final List<Waiting> waiting = new ArrayList<>();
+
+    /** Where an uncommitted marker held the last stable offset at the last tick. */
+    private long heldOffset = NOT_HELD;
+
+    private long heldSinceMs;
+    private boolean isOverdue;
 
     /** A deletion that waits for the transactions below its target to end. */
     private record Blocked(DeleteInput input, long target, long untilMs) {}
@@ -70,7 +78,7 @@ final class LeaderTrims {
             leadership.reject(input.replyToken(), error, false, out);
             return false;
         }
-        return trim(input, Math.min(deletion.target, log.lastStableOffset()), out);
+        return trim(input, Math.min(deletion.target, deletableEndOffset()), out);
     }
 
     private boolean trim(DeleteInput input, long target, Effects out) {
@@ -81,7 +89,26 @@ final class LeaderTrims {
     }
 
     private boolean cutsOpenTransaction(long target) {
-        return log.lastStableOffset() < target && target <= log.highWatermark();
+        return deletableEndOffset() < target && target <= log.highWatermark();
+    }
+
+    /**
+     * Where deletions and retention stop. They pass a transaction whose marker has stayed uncommitted for longer than a follower may
+     * lag: its outcome is final, and full followers cannot store the marker until they may delete something.
+     */
+    long deletableEndOffset() {
+        long stable = log.lastStableOffset();
+        return isOverdue && stable == heldOffset ? log.transactions().decidedEndOffset() : stable;
+    }
+
+    private void watchMarkers(long nowMs) {
+        long stable = log.lastStableOffset();
+        long held = stable < log.transactions().decidedEndOffset() ? stable : NOT_HELD;
+        if (held != heldOffset) {
+            heldOffset = held;
+            heldSinceMs = nowMs;
+        }
+        isOverdue = held != NOT_HELD && nowMs - heldSinceMs > leadership.config.lagMaxMs();
     }
 
     /** Responds to deletions that the entire maximal ISR has applied. */
@@ -94,6 +121,7 @@ final class LeaderTrims {
 
     /** Whether the log start moved. */
     boolean onTick(long nowMs, Effects out) {
+        watchMarkers(nowMs);
         boolean moved = false;
         for (Iterator<Blocked> all = blocked.iterator(); all.hasNext(); ) {
             Blocked deletion = all.next();

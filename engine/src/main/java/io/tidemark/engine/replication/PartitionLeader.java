@@ -143,7 +143,7 @@ final class PartitionLeader {
     }
 
     private long stablePartOf(long logStartOffset) {
-        long stable = log.lastStableOffset();
+        long stable = trims.deletableEndOffset();
         // The log itself stops at the high watermark.
         return stable < log.highWatermark() ? Math.min(logStartOffset, stable) : logStartOffset;
     }

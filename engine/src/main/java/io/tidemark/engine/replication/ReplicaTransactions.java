@@ -27,13 +27,19 @@ public final class ReplicaTransactions {
 
     /** The high watermark, or the start of the oldest transaction without a committed marker; never below the log start. */
     public long lastStableOffset() {
-        long stable = Math.min(log.highWatermark(), log.producers().firstOpenOffset(firstCountedOffset()));
+        long stable = decidedEndOffset();
         if (!closing.isEmpty()) {
             for (Closing transaction : closing) {
                 stable = Math.min(stable, transaction.firstOffset);
             }
         }
         return Math.max(stable, log.logStartOffset());
+    }
+
+    /** As {@link #lastStableOffset}, but a marker counts before it is committed. */
+    long decidedEndOffset() {
+        long firstOpen = log.producers().firstOpenOffset(firstCountedOffset());
+        return Math.max(Math.min(log.highWatermark(), firstOpen), log.logStartOffset());
     }
 
     /** The transactions that have no marker in the log, oldest first. */

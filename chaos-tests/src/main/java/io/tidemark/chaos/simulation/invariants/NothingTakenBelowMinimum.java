@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
-/** A leader whose in-sync replicas are below the minimum takes no write that asks for all of them. */
+/** A leader whose in-sync replicas are below the minimum takes no client's write that asks for all of them. */
 final class NothingTakenBelowMinimum implements Invariant {
     @Override
     public String name() {
@@ -29,7 +29,7 @@ final class NothingTakenBelowMinimum implements Invariant {
         long[] taken = {-1};
         try {
             step.log().scan(before.logEndOffset(), batch -> {
-                if (Writes.asksForAll(RecordBatch.producerId(batch))) {
+                if (Writes.asksForAll(RecordBatch.producerId(batch)) && !RecordBatch.isControl(batch)) {
                     taken[0] = RecordBatch.baseOffset(batch);
                 }
             });
