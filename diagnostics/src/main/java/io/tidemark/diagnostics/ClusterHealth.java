@@ -2,7 +2,6 @@
 package io.tidemark.diagnostics;
 
 import io.tidemark.v1.BrokerDescription;
-import io.tidemark.v1.DemotionState;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
@@ -44,9 +43,12 @@ final class ClusterHealth {
                     "is down or unreachable",
                     "start the broker, or check its log and its connection to the quorum"));
         }
-        String remedy = broker.getDemotion() == DemotionState.DEMOTION_STATE_STALLED
-                ? "check the volume under its log.dirs"
-                : "check its advertised.listeners and the network between the brokers";
+        String remedy =
+                switch (broker.getDemotion()) {
+                    case DEMOTION_STATE_STALLED -> "check the volume under its log.dirs";
+                    case DEMOTION_STATE_DISK_FULL -> "trim or delete a topic, lower its retention, or grow the volume";
+                    default -> "check its advertised.listeners and the network between the brokers";
+                };
         return demotionCause(broker)
                 .map(cause -> new Finding(
                         FindingCode.BROKER_DEMOTED,
@@ -60,6 +62,7 @@ final class ClusterHealth {
         return switch (broker.getDemotion()) {
             case DEMOTION_STATE_UNSPECIFIED, DEMOTION_STATE_PROBATION -> Optional.empty();
             case DEMOTION_STATE_STALLED -> Optional.of("its storage is stalled");
+            case DEMOTION_STATE_DISK_FULL -> Optional.of("its disk is full");
             case DEMOTION_STATE_UNREACHABLE -> Optional.of("other brokers cannot reach its advertised address");
             case DEMOTION_STATE_ISOLATED -> Optional.of("it and the other brokers cannot reach each other");
             case UNRECOGNIZED -> Optional.of("its log gives the cause");

@@ -17,7 +17,7 @@ public enum FindingCode {
     VOTER_NOT_REPLICATING(Severity.WARNING),
     /** A broker is registered but neither leads nor is in sync. */
     BROKER_FENCED(Severity.WARNING),
-    /** A broker sends heartbeats, but its storage is stalled or other brokers cannot reach it. */
+    /** A broker sends heartbeats, but its storage is stalled or full, or other brokers cannot reach it. */
     BROKER_DEMOTED(Severity.WARNING),
     /** An unfenced broker did not respond to the check. */
     BROKER_UNREACHABLE(Severity.WARNING),

@@ -5,6 +5,7 @@ import io.tidemark.engine.health.DiskProbe;
 import io.tidemark.engine.health.HealthChecks;
 import io.tidemark.engine.health.NetworkLag;
 import io.tidemark.engine.health.Progress;
+import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.engine.transport.EventLoops;
 import io.tidemark.engine.transport.PeerProbeClient;
@@ -16,6 +17,7 @@ import io.tidemark.metadata.image.Demotion;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Future;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,13 +30,17 @@ final class BrokerHealth implements ImageListener {
     private final PeerProbeClient peers;
     private final HealthChecks checks;
 
-    BrokerHealth(NodeConfig config, Path dataDirectory, List<Progress> workers, EventLoops loops) {
+    BrokerHealth(NodeConfig config, Path dataDirectory, List<Progress> workers, EventLoops loops, LogStore store) {
         long timeoutMs = config.number(ConfigKey.BROKER_STALL_TIMEOUT_MS);
         brokerId = config.nodeId();
         disk = new DiskProbe(dataDirectory, new NamedThreads("tidemark-disk-probe"));
         peers = new PeerProbeClient(2 * timeoutMs, loops.dialer());
         checks = new HealthChecks(
-                brokerId, timeoutMs, workers, disk::start, peers, new NetworkLag(loops.listenerThreads()));
+                brokerId, timeoutMs, workers, () -> probeDisk(store), peers, new NetworkLag(loops.listenerThreads()));
+    }
+
+    private Future<?> probeDisk(LogStore store) {
+        return disk.start(() -> checks.onDiskSpace(store.isFullForCoordinators()));
     }
 
     HealthChecks checks() {
@@ -45,10 +51,13 @@ final class BrokerHealth implements ImageListener {
         return checks.storage();
     }
 
-    /** The broker's gray failure in one line; empty if it has none. A broker on probation works, so it is ready. */
+    /**
+     * The broker's gray failure in one line; empty if it has none. A broker on probation works, so it is ready. So is a full one,
+     * which must stay reachable for the commands that free its space.
+     */
     String problem(ClusterImage image) {
         Demotion demotion = Demotion.of(image, brokerId);
-        if (demotion != null && demotion.isFailing()) {
+        if (demotion != null && demotion.isFailing() && demotion.state() != Demotion.State.DISK_FULL) {
             return "broker " + brokerId + " is demoted: " + demotion.state().description();
         }
         return storage() == HealthGrade.FAILED

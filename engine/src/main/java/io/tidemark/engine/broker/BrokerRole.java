@@ -160,7 +160,7 @@ final class BrokerRole {
                         parts.fatal()),
                 directory.path(),
                 parts.loops());
-        health = new BrokerHealth(config, directory.path(), engine.workers(), parts.loops());
+        health = new BrokerHealth(config, directory.path(), engine.workers(), parts.loops(), parts.store());
         groups = new GroupHost(
                 new GroupHost.Settings(
                         config.groups(),

@@ -32,8 +32,19 @@ public final class DiskProbe {
     }
 
     /** Starts one write. The caller starts the next only after this one is done. */
-    public synchronized Future<?> start() {
-        return thread.isShutdown() ? CompletableFuture.completedFuture(null) : thread.submit(this::write);
+    public Future<?> start() {
+        return start(() -> {});
+    }
+
+    /** As {@link #start()}, after another check that may block on the disk. */
+    public synchronized Future<?> start(Runnable check) {
+        if (thread.isShutdown()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return thread.submit(() -> {
+            check.run();
+            write();
+        });
     }
 
     private void write() {

@@ -40,6 +40,7 @@ public final class HealthChecks {
     private boolean hasWorkerFailed;
     private volatile HealthGrade storage = HealthGrade.OK;
     private volatile HealthReport report = HealthReport.NONE;
+    private volatile boolean isDiskFull;
 
     /**
      * Creates the checks of one broker.
@@ -77,7 +78,13 @@ public final class HealthChecks {
         observedMs += Math.max(0, Math.min(nowMs - lastTickMs, MAX_TICK_MS));
         lastTickMs = nowMs;
         storage = checkDisk().worse(checkWorkers());
-        report = new HealthReport(storage.worse(lag.check(nowMs, timeoutMs)), peers.check(image, observedMs));
+        report = new HealthReport(
+                storage.worse(lag.check(nowMs, timeoutMs)), peers.check(image, observedMs), isDiskFull);
+    }
+
+    /** Sets whether the disk is so full that the broker's coordinators refuse new work. Any thread. */
+    public void onDiskSpace(boolean isFull) {
+        isDiskFull = isFull;
     }
 
     /** The grade of the storage alone, without the lag that {@link #report} includes. */

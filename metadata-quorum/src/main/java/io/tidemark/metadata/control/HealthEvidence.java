@@ -5,6 +5,7 @@ import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;
+import io.tidemark.metadata.image.FeatureLevel;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -29,14 +30,18 @@ final class HealthEvidence {
      * @param storage its storage, by its own report
      * @param inbound whether others reach it, by the most favourable witness
      * @param outbound whether it reaches others, by its most successful probe
+     * @param diskFull whether its coordinators lack disk space
      */
-    record Condition(HealthGrade storage, HealthGrade inbound, HealthGrade outbound) {
+    record Condition(HealthGrade storage, HealthGrade inbound, HealthGrade outbound, boolean diskFull) {
         HealthGrade grade() {
-            return storage.worse(inbound);
+            return diskFull ? HealthGrade.FAILED : storage.worse(inbound);
         }
 
         /** The demotion that fits a broker whose grade is {@code FAILED}. */
         Demotion.State failure() {
+            if (diskFull) {
+                return Demotion.State.DISK_FULL;
+            }
             if (storage == HealthGrade.FAILED) {
                 return Demotion.State.STALLED;
             }
@@ -88,7 +93,8 @@ final class HealthEvidence {
                         new Condition(
                                 own.report.storage(),
                                 nowMs < own.excusedUntilMs ? reached.better(HealthGrade.SLOW) : reached,
-                                outbound));
+                                outbound,
+                                own.report.diskFull() && image.featureLevel() >= FeatureLevel.FULL_DISK_DEMOTION));
             }
         });
         return conditions;

@@ -26,7 +26,8 @@ public record Demotion(State state, int count) {
         PROBATION(DemotionState.DEMOTION_STATE_PROBATION, "it has recovered and is on probation"),
         UNREACHABLE(DemotionState.DEMOTION_STATE_UNREACHABLE, "other brokers cannot reach its advertised address"),
         ISOLATED(DemotionState.DEMOTION_STATE_ISOLATED, "it and the other brokers cannot reach each other"),
-        STALLED(DemotionState.DEMOTION_STATE_STALLED, "its storage is stalled");
+        STALLED(DemotionState.DEMOTION_STATE_STALLED, "its storage is stalled"),
+        DISK_FULL(DemotionState.DEMOTION_STATE_DISK_FULL, "its disk is full");
 
         private final DemotionState wire;
         private final String description;

@@ -83,6 +83,9 @@ public final class FeatureLevel {
     /** The quorum refuses topics under the names that a mirror link copies or has taken over. */
     public static final int OWNED_NAMES = 11;
 
+    /** A broker whose disk is too full for its coordinators is demoted. */
+    public static final int FULL_DISK_DEMOTION = 11;
+
     /** A link's report says when the source confirmed the deletion of a topic. */
     public static final int DATED_DELETIONS = 11;
 

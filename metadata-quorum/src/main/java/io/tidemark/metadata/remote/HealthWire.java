@@ -14,8 +14,9 @@ final class HealthWire {
 
     /** A heartbeat that holds only this report so far. */
     static BrokerHeartbeatsRequest.Builder write(HealthReport report) {
-        BrokerHeartbeatsRequest.Builder request =
-                BrokerHeartbeatsRequest.newBuilder().setStorage(toWire(report.storage()));
+        BrokerHeartbeatsRequest.Builder request = BrokerHeartbeatsRequest.newBuilder()
+                .setStorage(toWire(report.storage()))
+                .setDiskFull(report.diskFull());
         report.peers().forEach((peer, grade) -> request.putPeers(peer, toWire(grade)));
         return request;
     }
@@ -25,7 +26,7 @@ final class HealthWire {
         request.getPeersMap().entrySet().stream()
                 .limit(HealthReport.MAX_PEERS)
                 .forEach(peer -> peers.put(peer.getKey(), fromWire(peer.getValue())));
-        return new HealthReport(fromWire(request.getStorage()), peers);
+        return new HealthReport(fromWire(request.getStorage()), peers, request.getDiskFull());
     }
 
     private static CheckGrade toWire(HealthGrade grade) {
