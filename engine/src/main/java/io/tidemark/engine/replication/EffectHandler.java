@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication;
 
-/** Carries out effects. A new kind of effect does not compile until every handler has a method for it. */
+/**
+ * Carries out effects. The interface is released, so the method of a new kind of effect is an empty default, and the compiler
+ * does not report a handler that lacks it. A test requires Tidemark's own handlers to override every method.
+ */
 public interface EffectHandler {
     /**
      * Executes {@link Effect.AppendBatch}. After an append is refused for lack of space, further appends of the replica

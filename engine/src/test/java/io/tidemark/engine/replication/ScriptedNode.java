@@ -313,6 +313,11 @@ final class ScriptedNode implements EffectHandler {
     }
 
     @Override
+    public void requestGrant(Effect.RequestGrant effect) {
+        print("request a grant for producer " + effect.producerId());
+    }
+
+    @Override
     public void giveUpLeadership(Effect.GiveUpLeadership effect) {
         print("give up leadership of epoch " + effect.leaderEpoch() + ": " + effect.reason());
     }
