@@ -43,8 +43,8 @@ public final class RecordView {
         return bytes.slice(fieldsAt, end - fieldsAt);
     }
 
-    /** The headers as encoded, without their count. */
-    ByteBuffer encodedHeaders() {
+    /** View of the headers as encoded, without their count. */
+    public ByteBuffer encodedHeaders() {
         return bytes.slice(headersAt, end - headersAt);
     }
 

@@ -148,6 +148,10 @@ public final class Mutants {
                 "G41",
                 core("PartitionFollower", "restartLogAt", calls("producers", Change.EMPTY_LIST)));
         add("g41-lost-producers-not-asked-for", "G41", core("PartitionFollower", "wantsProducers", no()));
+        add(
+                "g41-every-digest-matches",
+                "G41",
+                new Site("io.tidemark.engine.log.internal.RecordDigest", "match", calls("equals", true)));
         add("g41-parting-below-the-start", "G41", core("LeaderReads", "mayDivergeBelowLogStart", no()));
     }
 

@@ -141,7 +141,7 @@ final class Coverage {
         }
         for (ReplicaError error : ReplicaError.values()) {
             // What simulated logs hold does not change behind their backs: only a read of real files finds that.
-            // No replica raises DUPLICATE_SEQUENCE; the constant remains for compatibility.
+            // DUPLICATE_SEQUENCE needs producer state without digests, as an earlier release leaves it.
             if (error != ReplicaError.CORRUPT_BATCH
                     && error != ReplicaError.INVALID_TRANSACTION_STATE
                     && error != ReplicaError.DUPLICATE_SEQUENCE) {

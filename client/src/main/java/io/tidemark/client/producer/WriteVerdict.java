@@ -7,7 +7,7 @@ import io.tidemark.v1.ErrorCode;
 enum WriteVerdict {
     /** It is in the log. */
     WRITTEN,
-    /** From a node before 0.3.0: written, offset unknown. True for this client, which never reuses a sequence. */
+    /** Its sequences are written, at an unknown offset. So is the batch, since this client never reuses a sequence. */
     WRITTEN_BEFORE,
     /** This attempt wrote nothing; another may. */
     REFUSED_FOR_NOW,

@@ -38,6 +38,11 @@ public interface LogFold {
         return null;
     }
 
+    /** The last offsets of the batches that a producer may still retry, ascending. The log keeps their digests. */
+    default long[] rememberedOffsets() {
+        return new long[0];
+    }
+
     /** The log will never again hold transactional records below the offset, even after a crash. */
     default void forgetBelow(long offset) {
         // The value does not grow with the log.

@@ -146,6 +146,26 @@ public interface PartitionLog extends Closeable {
     boolean fold(LogFold fold, long upperOffset) throws IOException;
 
     /**
+     * Digests the {@link LogFold#rememberedOffsets remembered} batches that are still stored, trimmed ones included. The log does
+     * so by itself before it deletes or compacts records. Any thread; blocks.
+     *
+     * @param belowOffset the digests of all other batches below it are dropped
+     */
+    default void keepDigests(LogFold producers, long belowOffset) throws IOException {
+        // The log keeps no producer state.
+    }
+
+    /** The kept digests of the batches whose last offsets lie in a range, encoded. Any thread. */
+    default ByteBuffer digests(long fromOffset, long toOffset) throws IOException {
+        return ByteBuffer.allocate(0);
+    }
+
+    /** Stores {@link #digests} of the leader's log, whose records this log will never have. Any thread; blocks. */
+    default void addDigests(ByteBuffer digests) throws IOException {
+        // The log keeps no producer state.
+    }
+
+    /**
      * Keeps only the last record of each key, in sealed segments below {@code upperOffset}. Blocks for a long time;
      * runs on its own thread, one pass at a time for each log. It never undoes a concurrent change of the log.
      *

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param batches complete batches, CRC checked. Their memory may be reused once the effects of this input are executed.
  * @param stamps the arrival stamp of each batch; empty from an older leader
  * @param arrivalFloorMs the floor to adopt; 0 for none
+ * @param digests the digests of deleted and compacted batches, which the host stores before the core sees the response
  */
 public record FetchReply(
         long fetchId,
@@ -31,7 +32,36 @@ public record FetchReply(
         List<ProducerStates.Snapshot> producers,
         ByteBuffer batches,
         List<Long> stamps,
-        long arrivalFloorMs) {
+        long arrivalFloorMs,
+        ByteBuffer digests) {
+    /** A response without digests. */
+    public FetchReply(
+            long fetchId,
+            @Nullable ReplicaError error,
+            int leaderEpoch,
+            long highWatermark,
+            long logStartOffset,
+            long logEndOffset,
+            @Nullable Diverging diverging,
+            List<ProducerStates.Snapshot> producers,
+            ByteBuffer batches,
+            List<Long> stamps,
+            long arrivalFloorMs) {
+        this(
+                fetchId,
+                error,
+                leaderEpoch,
+                highWatermark,
+                logStartOffset,
+                logEndOffset,
+                diverging,
+                producers,
+                batches,
+                stamps,
+                arrivalFloorMs,
+                ByteBuffer.allocate(0));
+    }
+
     /** A response without arrival times. */
     public FetchReply(
             long fetchId,
@@ -57,8 +87,8 @@ public record FetchReply(
                 0);
     }
 
-    /** The same response with a copy of its batches, which the core can keep. */
-    FetchReply detached() {
+    /** The same response with a copy of its batches and without digests, which can be kept. */
+    public FetchReply detached() {
         ByteBuffer copy = ByteBuffer.allocate(batches.remaining())
                 .put(batches.duplicate())
                 .flip();

@@ -19,7 +19,7 @@ public enum ReplicaError {
     REQUEST_TIMED_OUT,
     /** The sequence does not follow the last one. */
     OUT_OF_ORDER_SEQUENCE,
-    /** Not raised any more: a sequence below the window does not prove that the batch was written. */
+    /** A batch with these sequences was written, but neither its records nor their digest is left to compare. */
     DUPLICATE_SEQUENCE,
     /** No state of the producer, and the sequence is not 0. */
     UNKNOWN_PRODUCER_ID,

@@ -59,6 +59,10 @@ final class ErrorCodes {
             return name + ": the batch is neither the producer's next nor a retry of one of its last five;"
                     + " continue under a new producer epoch or id";
         }
+        if (code == ErrorCode.ERROR_CODE_DUPLICATE_SEQUENCE) {
+            return name + ": a batch with these sequences was written, but its records are deleted and cannot be"
+                    + " compared with this one; treat the outcome as unknown and continue with a new producer";
+        }
         if (code == ErrorCode.ERROR_CODE_INVALID_TRANSACTION_STATE) {
             return name + ": the batch's transaction has ended, or the batch is not transactional while its producer's"
                     + " transaction is open; abort the transaction";

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PinnedBatches;
 import io.tidemark.engine.memory.MemoryPool;
@@ -16,6 +17,7 @@ import io.tidemark.v1.DivergingEpoch;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ReplicaFetchPartition;
 import io.tidemark.v1.ReplicaFetchedPartition;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,8 @@ final class FollowerFetch implements ReadReply {
     /** An estimate of the heap that one producer's state takes in a response. */
     private static final int PRODUCER_BYTES = 320;
 
+    private static final ByteBuffer NO_DIGESTS = ByteBuffer.allocate(0);
+
     private final PartitionKey key;
     private final ReplicaFetchPartition wanted;
     private final ReplicaLife replica;
@@ -37,6 +41,9 @@ final class FollowerFetch implements ReadReply {
     private final ReplicaSession session;
     private final Budget budget;
     private MemoryPool.@Nullable Lease lease;
+    /** For the response that follows; they are read again if it has to queue. */
+    private ByteBuffer digests = NO_DIGESTS;
+
     private boolean probing;
     private boolean cancelled;
 
@@ -96,15 +103,32 @@ final class FollowerFetch implements ReadReply {
     }
 
     @Override
+    public boolean needsDigests() {
+        return true;
+    }
+
+    @Override
+    public void digests(ByteBuffer read) {
+        digests = read;
+    }
+
+    private ByteString takeDigests() {
+        ByteString taken = digests.hasRemaining() ? ByteString.copyFrom(digests) : ByteString.EMPTY;
+        digests = NO_DIGESTS;
+        return taken;
+    }
+
+    @Override
     public void served(Effect.ServeFetch limits, LogSlice slice) {
         try (slice) {
+            ByteString sent = takeDigests();
             int sizeBytes = slice.sizeBytes();
             boolean reachesEnd = slice.endOffset() >= limits.upperOffset();
             String owner = reachesEnd && sizeBytes <= TAIL_BYTES ? budget.tailOwner : budget.backlogOwner;
             if (probing && sizeBytes > 0 && !reachesEnd) {
                 queue(owner, Math.max(sizeBytes, maxBytes()));
             } else if (holdOrQueue(owner, sizeBytes)) {
-                ReplicaFetchedPartition.Builder answer = answer(wanted);
+                ReplicaFetchedPartition.Builder answer = answer(wanted).setDigests(sent);
                 slice.forEachStamp(answer::addArrivalStamps);
                 answer.setLeaderEpoch(limits.leaderEpoch())
                         .setArrivalFloorMs(limits.arrivalFloorMs())
@@ -152,10 +176,12 @@ final class FollowerFetch implements ReadReply {
 
     @Override
     public void outOfRange(Effect.AnswerOutOfRange outside, List<ProducerStates.Snapshot> producers) {
-        if (!holdOrQueue(budget.backlogOwner, producers.size() * PRODUCER_BYTES)) {
+        ByteString sent = takeDigests();
+        if (!holdOrQueue(budget.backlogOwner, producers.size() * PRODUCER_BYTES + sent.size())) {
             return;
         }
         ReplicaFetchedPartition.Builder answer = answer(wanted)
+                .setDigests(sent)
                 .setLeaderEpoch(outside.leaderEpoch())
                 .setLogStartOffset(outside.logStartOffset())
                 .setLogEndOffset(outside.logEndOffset());

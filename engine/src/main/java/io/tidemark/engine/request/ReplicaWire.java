@@ -97,7 +97,8 @@ public final class ReplicaWire {
                 fromWire(answer.getProducersList()),
                 batches,
                 answer.getArrivalStampsList(),
-                answer.getArrivalFloorMs());
+                answer.getArrivalFloorMs(),
+                answer.getDigests().asReadOnlyByteBuffer());
     }
 
     static RememberedProducer toWire(ProducerStates.Snapshot producer) {

@@ -9,11 +9,13 @@ import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.RetentionPolicy;
 import io.tidemark.engine.replication.Effect;
+import io.tidemark.engine.replication.FetchReply;
 import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -74,7 +76,7 @@ final class HostLog {
         this.faults = new LogFaults(key, log, shard);
         this.folds = () -> new ProducerFold(producerExpiryMs, shard.wallMs());
         this.reads = new HostReads(log, cuts, faults, shard, ports.reads(), folds);
-        this.duplicates = new DuplicateCheck(log, cuts, faults, shard, ports.reads());
+        this.duplicates = new DuplicateCheck(log, cuts, faults, shard, ports.reads(), folds);
         this.unforcedBytes = Integer.toUnsignedLong(key.hashCode() * SPREAD) % WRITEBACK_BYTES;
     }
 
@@ -132,6 +134,24 @@ final class HostLog {
                 throw full;
             }
         }
+    }
+
+    /** Stores a response's digests on a log thread and then delivers the rest, so no crash leaves a batch without its digest. */
+    void addDigests(FetchReply reply) {
+        ByteBuffer digests = ByteBuffer.allocate(reply.digests().remaining())
+                .put(reply.digests().duplicate())
+                .flip();
+        FetchReply rest = reply.detached();
+        ports.reads().execute(() -> {
+            try {
+                log.addDigests(digests);
+                faults.deliver((host, nowMs) -> host.onFetchReply(rest, nowMs));
+            } catch (IOException failed) {
+                faults.tell(failed);
+                faults.deliver((host, nowMs) ->
+                        host.accept((replica, now, out) -> replica.onFetchFailed(rest.fetchId(), now, out), nowMs));
+            }
+        });
     }
 
     /** Whether the last append was refused. */

@@ -33,6 +33,8 @@ final class HostReads {
     /** The most recently appended bytes, between this many and twice as many, are assumed to be in memory. */
     private static final long HOT_BYTES = 16L << 20;
 
+    private static final ByteBuffer NO_DIGESTS = ByteBuffer.allocate(0);
+
     private final PartitionLog log;
     private final TruncationCounter cuts;
     private final LogFaults faults;
@@ -127,9 +129,30 @@ final class HostReads {
     private record Read(
             Effect.ServeFetch limits,
             LogSlice slice,
-            @Nullable Outcomes outcomes) {}
+            @Nullable Outcomes outcomes,
+            ByteBuffer digests) {
+        Read(Effect.ServeFetch limits, LogSlice slice, @Nullable Outcomes outcomes) {
+            this(limits, slice, outcomes, NO_DIGESTS);
+        }
+    }
 
+    /** Compaction keeps digests before it rewrites batches, so they are read after the batches. */
     private Read read(Effect.ServeFetch effect, ReadReply reply, MarkerIndex index, Outcomes.Reader reader)
+            throws IOException {
+        Read read = readBatches(effect, reply, index, reader);
+        if (!reply.needsDigests() || read.slice.sizeBytes() == 0) {
+            return read;
+        }
+        try {
+            ByteBuffer digests = log.digests(effect.fetchOffset(), read.slice.endOffset());
+            return digests.hasRemaining() ? new Read(effect, read.slice, read.outcomes, digests) : read;
+        } catch (IOException | RuntimeException failed) {
+            read.slice.close();
+            throw failed;
+        }
+    }
+
+    private Read readBatches(Effect.ServeFetch effect, ReadReply reply, MarkerIndex index, Outcomes.Reader reader)
             throws IOException {
         if (effect.maxBytes() <= 0) {
             return new Read(effect, EmptySlice.at(effect.fetchOffset()), null);
@@ -215,6 +238,9 @@ final class HostReads {
 
     /** Copying from the mapped files can fail. No response has been sent then, so the read is rejected. */
     private void answer(Effect.ServeFetch effect, ReadReply reply, Read read) {
+        if (read.digests.hasRemaining()) {
+            reply.digests(read.digests);
+        }
         try {
             MappedReads.runUnchecked(() -> {
                 if (read.outcomes == null) {
@@ -242,8 +268,10 @@ final class HostReads {
 
     private void foldForRestart(Effect.AnswerOutOfRange effect, ReadReply reply, int cutsBefore) {
         ProducerFold fold = folds.get();
+        ByteBuffer digests;
         try {
             log.fold(fold, effect.restartOffset());
+            digests = reply.needsDigests() ? digestsForRestart(effect, fold) : NO_DIGESTS;
         } catch (OffsetOutOfRangeException trimmedFurther) {
             shard.handBack(
                     () -> reply.rejected(faults.rejection(ReplicaError.NOT_LEADER_OR_FOLLOWER, effect.leaderEpoch())));
@@ -253,13 +281,24 @@ final class HostReads {
             return;
         }
         List<ProducerStates.Snapshot> producers = fold.newest();
+        ByteBuffer sent = ProducerFold.digestsBeside(producers.size(), digests);
         shard.handBack(() -> {
             if (cuts.noneSince(cutsBefore)) {
+                if (sent.hasRemaining()) {
+                    reply.digests(sent);
+                }
                 reply.outOfRange(effect, producers);
             } else {
                 reply.rejected(faults.rejection(ReplicaError.NOT_LEADER_OR_FOLLOWER, effect.leaderEpoch()));
             }
         });
+    }
+
+    /** Above the log start, the state may include batches that are not committed, and so displaces no digest. */
+    private ByteBuffer digestsForRestart(Effect.AnswerOutOfRange effect, ProducerFold fold) throws IOException {
+        long offset = effect.restartOffset();
+        log.keepDigests(fold, offset <= effect.logStartOffset() ? offset : 0);
+        return log.digests(0, offset);
     }
 
     /** Looks up the timestamp and responds, both on a log thread. */

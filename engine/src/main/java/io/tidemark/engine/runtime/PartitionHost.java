@@ -9,6 +9,7 @@ import io.tidemark.engine.observe.PartitionSnapshot;
 import io.tidemark.engine.replication.DeleteInput;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchInput;
+import io.tidemark.engine.replication.FetchReply;
 import io.tidemark.engine.replication.ImportInput;
 import io.tidemark.engine.replication.MarkerInput;
 import io.tidemark.engine.replication.OffsetInput;
@@ -275,6 +276,15 @@ public final class PartitionHost extends HostEffects {
         accept((r, now, out) -> r.onLogFailed(reason, now, out), nowMs);
         ports.damageFound(key, state.leaderEpoch(), state.committedIsr(), reason);
         return true;
+    }
+
+    /** Passes a leader's response to the replica, once its digests are stored. */
+    void onFetchReply(FetchReply reply, long nowMs) {
+        if (reply.digests().hasRemaining()) {
+            log.addDigests(reply);
+        } else {
+            accept((r, now, out) -> r.onFetchReply(reply, now, out), nowMs);
+        }
     }
 
     /** Closes the log's files until its next use. */

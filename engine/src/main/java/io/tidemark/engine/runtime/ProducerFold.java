@@ -2,6 +2,7 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.LogFold;
+import io.tidemark.engine.log.internal.DigestTable;
 import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ProducerStates.Batch;
 import io.tidemark.engine.replication.ProducerStates.Snapshot;
@@ -27,8 +28,10 @@ import org.slf4j.LoggerFactory;
 public final class ProducerFold implements LogFold {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerFold.class);
 
-    /** At about 160 bytes each, so many fit the largest message that a follower accepts. */
+    /** So many producers fit the largest message that a follower accepts. */
     private static final int TRANSFERRED_MAX = 400_000;
+
+    private static final int TRANSFERRED_BYTES = 160;
 
     private static final byte VERSION = 1;
     private static final byte TRANSACTIONS_VERSION = 2;
@@ -87,6 +90,14 @@ public final class ProducerFold implements LogFold {
                 .toList();
     }
 
+    /** The newest digests that fit into one message beside this many producers. */
+    static ByteBuffer digestsBeside(int producers, ByteBuffer digests) {
+        int roomBytes = Math.max(0, TRANSFERRED_MAX - producers) * TRANSFERRED_BYTES;
+        return DigestTable.of(digests)
+                .newest(roomBytes / DigestTable.ENTRY_BYTES)
+                .encoded();
+    }
+
     @Override
     public void clear() {
         states = new ProducerStates();
@@ -111,6 +122,17 @@ public final class ProducerFold implements LogFold {
     @Override
     public Predicate<ByteBuffer> neededHeaders() {
         return states()::remembers;
+    }
+
+    @Override
+    public long[] rememberedOffsets() {
+        return states().stream()
+                .flatMap(producer -> producer.batches().stream())
+                .mapToLong(batch ->
+                        batch.baseOffset() + ((batch.lastSequence() - batch.firstSequence()) & Integer.MAX_VALUE))
+                .sorted()
+                .distinct()
+                .toArray();
     }
 
     @Override

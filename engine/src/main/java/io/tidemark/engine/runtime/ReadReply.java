@@ -8,6 +8,7 @@ import io.tidemark.engine.replication.MarkerIndex;
 import io.tidemark.engine.replication.MarkerRuns;
 import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ReplicaError;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,14 @@ public interface ReadReply extends Reply {
 
     /** Called on the shard just before the log is read, for a reply that reports its state. */
     default void beforeRead(PartitionLog log) {}
+
+    /** Whether the reader is a follower, which needs the {@link PartitionLog#digests} of what it cannot read in full. */
+    default boolean needsDigests() {
+        return false;
+    }
+
+    /** Precedes {@link #served} and {@link #outOfRange} for a reader that {@link #needsDigests}, if there are any. */
+    default void digests(ByteBuffer digests) {}
 
     /** Redirects the consumer to a nearby replica. Called only for a fetch that names nearby replicas. */
     default void redirected(Effect.RedirectRead answer) {

@@ -154,8 +154,7 @@ final class ReplicaFetcher {
             deliverFailure(key, reply.fetchId());
             return;
         }
-        shards.shardFor(key)
-                .deliver(key, (host, nowMs) -> host.accept((r, now, out) -> r.onFetchReply(reply, now, out), nowMs));
+        shards.shardFor(key).deliver(key, (host, nowMs) -> host.onFetchReply(reply, nowMs));
     }
 
     /** Responses from an earlier stream, or to a replaced fetch, are dropped here (guard G20). */

@@ -51,7 +51,8 @@ public final class TopicSettings {
                         Math.min(segmentBytes, TopicConfigs.SEGMENT_MIN_BYTES),
                         number(topic, "internal.segment.bytes", segmentBytes)),
                 Math.min(number(topic, "segment.ms", defaults.segmentMs()), maxLagMs),
-                LogConfig.STORABLE_BATCH_BYTES);
+                LogConfig.STORABLE_BATCH_BYTES,
+                image.get().featureLevel() >= FeatureLevel.BATCH_DIGESTS);
     }
 
     /** The log settings for a topic that this node does not know. */

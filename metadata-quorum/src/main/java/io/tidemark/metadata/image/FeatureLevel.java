@@ -86,6 +86,9 @@ public final class FeatureLevel {
     /** A link's report says when the source confirmed the deletion of a topic. */
     public static final int DATED_DELETIONS = 11;
 
+    /** Logs store digests of the idempotent batches that are deleted or compacted. */
+    public static final int BATCH_DIGESTS = 11;
+
     /** The highest level that this software supports. */
     public static final int LATEST = OWNED_NAMES;
 

@@ -187,6 +187,22 @@ final class SimLog implements PartitionLog {
     }
 
     @Override
+    public ByteBuffer digests(long fromOffset, long toOffset) throws IOException {
+        return stored.digests(fromOffset, toOffset);
+    }
+
+    @Override
+    public void keepDigests(LogFold producers, long belowOffset) throws IOException {
+        stored.keepDigests(producers, belowOffset);
+    }
+
+    @Override
+    public void addDigests(ByteBuffer digests) throws IOException {
+        world.reached("follower stores digests");
+        stored.addDigests(digests);
+    }
+
+    @Override
     public void close() throws IOException {
         if (closed) {
             return;

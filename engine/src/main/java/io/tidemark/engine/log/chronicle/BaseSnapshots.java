@@ -21,11 +21,18 @@ final class BaseSnapshots {
     private static final long NONE = -1;
 
     private final LogPlace place;
+    private final LogDigests digests;
     /** Offset of the snapshot saved for the owner's latest log reset, which may still be in progress. */
     private long ahead = NONE;
 
     BaseSnapshots(LogPlace place) {
         this.place = place;
+        this.digests = new LogDigests(place);
+    }
+
+    /** The digests of the deleted and compacted batches that the snapshots remember. */
+    LogDigests digests() {
+        return digests;
     }
 
     /**

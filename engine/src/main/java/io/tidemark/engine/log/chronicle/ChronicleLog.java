@@ -14,6 +14,7 @@ import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.RetentionPolicy;
 import io.tidemark.engine.log.TimestampedOffset;
 import io.tidemark.engine.log.chronicle.LogSpace.Write;
+import io.tidemark.engine.log.internal.DigestTable;
 import io.tidemark.record.ArrivalStamp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,6 +38,7 @@ final class ChronicleLog implements PartitionLog {
     private final LogScrub scrub;
     private final LogCleaner cleaner;
     private final ProducerReplay folds;
+    private final LogDigests digests;
     private final LogPlace place;
     private final OpenLogLimit awakeLogs;
     private final Runnable onClosed;
@@ -57,6 +59,8 @@ final class ChronicleLog implements PartitionLog {
         this.scrub = new LogScrub(place, state);
         BaseSnapshots bases = new BaseSnapshots(place);
         this.folds = new ProducerReplay(place, bases);
+        this.digests = bases.digests();
+        configureDigests(config);
         this.onClosed = onClosed;
         this.reader = new LogReader(place.identity(), state::view, BlockSize.initial(config));
         this.housekeeping = new Housekeeping(place, state, bases, recovery.listed(), this::releaseIfResting);
@@ -212,6 +216,22 @@ final class ChronicleLog implements PartitionLog {
     }
 
     @Override
+    public ByteBuffer digests(long fromOffset, long toOffset) throws IOException {
+        return digests.kept().between(fromOffset, toOffset).encoded();
+    }
+
+    @Override
+    public void keepDigests(LogFold producers, long belowOffset) throws IOException {
+        touch();
+        digests.keep(state.view(), belowOffset, producers);
+    }
+
+    @Override
+    public void addDigests(ByteBuffer sent) throws IOException {
+        digests.kept().add(DigestTable.of(sent));
+    }
+
+    @Override
     public CompactionReport compact(CompactionPolicy policy, long nowMs, long upperOffset) throws IOException {
         try {
             return noting(() -> cleaner.run(policy, segmentBytes, nowMs, upperOffset));
@@ -286,6 +306,13 @@ final class ChronicleLog implements PartitionLog {
         LogConfig config = place.parts().volume().fit(given);
         segmentBytes = config.segmentBytes();
         appender.configure(config);
+        configureDigests(config);
+    }
+
+    private void configureDigests(LogConfig config) {
+        if (config.savesDigests()) {
+            digests.kept().allowSaving();
+        }
     }
 
     @Override
@@ -421,6 +448,7 @@ final class ChronicleLog implements PartitionLog {
             state.beginClose();
             awakeLogs.remove(this);
             housekeeping.close();
+            digests.kept().close();
             appender.close();
             appender.awaitPreallocation();
             for (SegmentSpan span : state.view().spans()) {

@@ -90,7 +90,7 @@ final class Housekeeping {
     void catchUp() {
         boolean isBehind =
                 !toDelete.isEmpty() || !toCheckpoint.isEmpty() || state.view().trimmedSpans() > 0;
-        if (isBehind) {
+        if (isBehind || bases.digests().kept().needsSaving()) {
             request();
         }
     }
@@ -164,6 +164,8 @@ final class Housekeeping {
             deleteNext();
         }
         deleteOldBases();
+        // A full disk or the feature level may have prevented this earlier.
+        bases.digests().kept().save();
     }
 
     private void save(Covered covered) throws IOException {

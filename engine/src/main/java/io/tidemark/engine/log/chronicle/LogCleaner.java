@@ -67,7 +67,10 @@ final class LogCleaner {
             return CompactionReport.nothing(dirtyOffset);
         }
         nextHorizonMs = NOT_KNOWN;
-        Compactor compactor = new Compactor(policy, dirtyOffset, upperOffset, nowMs, producersAfter(view, sealed));
+        LogFold producers = sealed.isEmpty()
+                ? null
+                : replay.beforeCompacting(view, sealed.get(sealed.size() - 1).endOffset());
+        Compactor compactor = new Compactor(policy, dirtyOffset, upperOffset, nowMs, producers);
         map(sealed, compactor, pace);
         long bytesBefore = 0;
         long bytesAfter = 0;

@@ -72,6 +72,16 @@ final class ProducerReplay {
         return fold;
     }
 
+    /** As {@link #below}, before records below the offset are compacted: it also keeps their digests. */
+    @Nullable
+    LogFold beforeCompacting(LogView view, long upperOffset) throws IOException {
+        LogFold fold = below(view, upperOffset);
+        if (fold != null) {
+            bases.digests().keep(view, upperOffset, fold);
+        }
+        return fold;
+    }
+
     /**
      * Returns the state below an offset as a snapshot.
      *
@@ -86,7 +96,7 @@ final class ProducerReplay {
     }
 
     /**
-     * Snapshots the batches below an offset before they are deleted. Returns null if the state is unknown or
+     * Snapshots and digests the batches below an offset before they are deleted. Returns null if the state is unknown or
      * unreadable, since the deletion must proceed anyway.
      *
      * @throws IOException only for a {@link Shortage}, after which the state can still be read
@@ -98,7 +108,10 @@ final class ProducerReplay {
             return null;
         }
         try {
-            return value(view, offset, maker, offset);
+            LogFold fold = maker.get();
+            ProducerSnapshot value = value(view, offset, () -> fold, offset);
+            bases.digests().keep(view, offset, fold);
+            return value;
         } catch (IOException | RuntimeException unreadable) {
             if (Shortage.caused(unreadable)) {
                 throw Shortage.refusal(place.name() + ": failed to read the producer state", unreadable);

@@ -184,7 +184,7 @@ final class Volume {
         long limitBytes = DiskHeadroom.segmentLimitBytes(totalBytes);
         return config.segmentBytes() <= limitBytes
                 ? config
-                : new LogConfig(limitBytes, config.segmentMs(), config.maxBatchBytes());
+                : new LogConfig(limitBytes, config.segmentMs(), config.maxBatchBytes(), config.savesDigests());
     }
 
     /** Permits for {@link Purpose#RECLAIM}. Thousands of trimmed partitions must not use up the headroom at once. */

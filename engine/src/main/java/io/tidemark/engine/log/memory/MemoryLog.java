@@ -35,6 +35,7 @@ public final class MemoryLog implements PartitionLog {
     private final @Nullable Supplier<LogFold> folds;
     private final EpochList epochs = new EpochList();
     private final List<MemorySegment> segments = new ArrayList<>();
+    private final MemoryDigests digests = new MemoryDigests(segments);
     private long logStartOffset;
     private long flushedEndOffset;
     private long cleanedEndOffset;
@@ -306,16 +307,34 @@ public final class MemoryLog implements PartitionLog {
         }
         LogFold fold = folds.get();
         boolean whole = fold(fold, offset);
+        digests.keep(fold, offset);
         fold.forgetBelow(offset);
         beginAt(offset, fold.save(), whole);
     }
 
-    private @Nullable LogFold foldBelow(long offset) throws IOException {
+    /** The producer state at an offset, below which records are about to be lost. */
+    private @Nullable LogFold keepDigestsBelow(long offset) throws IOException {
         LogFold fold = folds == null ? null : folds.get();
         if (fold != null) {
             fold(fold, offset);
+            digests.keep(fold, offset);
         }
         return fold;
+    }
+
+    @Override
+    public synchronized ByteBuffer digests(long fromOffset, long toOffset) throws IOException {
+        return digests.between(fromOffset, toOffset);
+    }
+
+    @Override
+    public synchronized void keepDigests(LogFold producers, long belowOffset) throws IOException {
+        digests.keep(producers, belowOffset);
+    }
+
+    @Override
+    public synchronized void addDigests(ByteBuffer sent) throws IOException {
+        digests.add(sent);
     }
 
     @Override
@@ -380,7 +399,7 @@ public final class MemoryLog implements PartitionLog {
             throws IOException {
         requireOpen();
         CompactionReport report =
-                MemoryCleaner.compact(segments, cleanedEndOffset, policy, nowMs, upperOffset, this::foldBelow);
+                MemoryCleaner.compact(segments, cleanedEndOffset, policy, nowMs, upperOffset, this::keepDigestsBelow);
         cleanedEndOffset = report.cleanedEndOffset();
         if (report.bytesBefore() > 0) {
             generation++;
@@ -450,25 +469,15 @@ public final class MemoryLog implements PartitionLog {
         }
         former = null;
         segments.clear();
-        segments.addAll(back.segments);
+        segments.addAll(back.segments());
         epochs.clear();
-        back.epochs.forEach(start -> epochs.assign(start.leaderEpoch(), start.startOffset()));
-        logStartOffset = back.logStartOffset;
-        flushedEndOffset = back.flushedEndOffset;
-        cleanedEndOffset = back.cleanedEndOffset;
-        beginAt(back.baseOffset, back.base, back.baseIsWhole);
+        back.epochs().forEach(start -> epochs.assign(start.leaderEpoch(), start.startOffset()));
+        logStartOffset = back.logStartOffset();
+        flushedEndOffset = back.flushedEndOffset();
+        cleanedEndOffset = back.cleanedEndOffset();
+        beginAt(back.baseOffset(), back.base(), back.baseIsWhole());
         rollNext = true;
     }
-
-    private record Former(
-            List<MemorySegment> segments,
-            List<EpochStart> epochs,
-            long logStartOffset,
-            long flushedEndOffset,
-            long cleanedEndOffset,
-            long baseOffset,
-            @Nullable ByteBuffer base,
-            boolean baseIsWhole) {}
 
     private void requireOpen() throws IOException {
         if (closed) {
