@@ -57,7 +57,7 @@ final class MirrorSimulation {
                 Simulation.empty(~seed, config, without(without(FaultPlan.of(~seed, config), EXCLUDED), SOURCE_ONLY));
         this.sync = new SimLinkSync(source, target, prng.fork("sync"));
         // The oracle's log invariants assume local producers. The comparison with the source replaces them.
-        target.oracle().beyondBudget();
+        target.oracle().suspendLogInvariants();
         source.world().after(0, null, World.TICK, this::step);
         changeLink();
     }
@@ -175,7 +175,7 @@ final class MirrorSimulation {
     }
 
     private void report(String invariant, @Nullable String fault) {
-        if (fault != null && !source.oracle().isBeyondBudget()) {
+        if (fault != null) {
             source.world().violated(invariant, fault);
         }
     }

@@ -154,7 +154,7 @@ public final class Simulation implements Stage, SimQuorum.Cluster {
             runFor(QUIET_MS);
             producers.forEach(SimProducer::stopWriting);
         }
-        if (!oracle.isBeyondBudget()) {
+        if (mustRest()) {
             comeToRest();
             watch();
         }
@@ -232,6 +232,11 @@ public final class Simulation implements Stage, SimQuorum.Cluster {
         return unrest == null && importer != null ? importer.missing() : unrest;
     }
 
+    /** A partition that is beyond the guarantee may stay offline, and with it every transaction that needs a marker there. */
+    private boolean mustRest() {
+        return transactions == null || !oracle.isBeyondBudget();
+    }
+
     private void comeToRest() {
         long limit = world.nowMs() + REST_LIMIT_MS;
         long operatorAt = world.nowMs() + OPERATOR_MS;
@@ -246,7 +251,7 @@ public final class Simulation implements Stage, SimQuorum.Cluster {
                 acceptLosses();
             }
             runFor(200);
-            if (oracle.isBeyondBudget()) {
+            if (!mustRest()) {
                 // The last replica has returned, and none was intact.
                 return;
             }
@@ -261,7 +266,7 @@ public final class Simulation implements Stage, SimQuorum.Cluster {
 
     /** Nothing happens any more, and nothing gets lost by it. */
     private void watch() {
-        if (config.waits() && world.violation() == null && !oracle.isBeyondBudget()) {
+        if (config.waits() && world.violation() == null && mustRest()) {
             runFor(WATCH_MS);
             String unrest = Rest.missing(this, producers, consumers);
             if (unrest != null && world.violation() == null) {

@@ -75,7 +75,7 @@ class FailbackSimulationTest {
                 .toList();
         Stage stage = Simulation.empty(seed, config, new FaultPlan(faults));
         // The oracle's own history knows no failbacks.
-        stage.oracle().beyondBudget();
+        stage.oracle().suspendLogInvariants();
         OldSource source = new OldSource(stage);
         stage.world().runUntil((config.faultsMs() + 3_000) * 1_000);
         while (!source.settled

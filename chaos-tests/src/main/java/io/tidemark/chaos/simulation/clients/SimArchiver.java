@@ -35,6 +35,8 @@ public final class SimArchiver extends SimClient {
     private long position;
     private int lastEpoch = -1;
     private long completeUntilMs;
+    /** The leader epoch of the last record before that time; -1 if there is none. */
+    private int completeEpoch = -1;
 
     public SimArchiver(Stage stage, int node, String topic, boolean checksCompleteness) {
         super(stage, node);
@@ -110,16 +112,22 @@ public final class SimArchiver extends SimClient {
 
     private void onResponse(PartitionKey of, FetchedPartition response) {
         if (response.getError() == ErrorCode.ERROR_CODE_OFFSET_OUT_OF_RANGE) {
+            if (response.getLogStartOffset() < position && position > stage().keptEndOffset(of, lastEpoch)) {
+                completeUntilMs = 0;
+            }
             seek(response.getLogStartOffset());
         } else if (response.getError() != ErrorCode.ERROR_CODE_UNSPECIFIED) {
             refresh();
         } else if (response.hasDivergingEpoch()) {
             world().reached("reader diverges");
-            violated(
-                    of,
-                    "only an unclean election makes a reader diverge",
-                    response.getDivergingEpoch().toString());
+            if (position <= stage().keptEndOffset(of, lastEpoch)) {
+                violated(
+                        of,
+                        "only an unclean election makes a reader diverge",
+                        response.getDivergingEpoch().toString());
+            }
             seek(0);
+            completeUntilMs = 0;
         } else {
             onBatches(of, Batches.split(response.getBatches().asReadOnlyByteBuffer()), response.getTransfer());
         }
@@ -129,7 +137,7 @@ public final class SimArchiver extends SimClient {
         for (int i = 0; i < batches.size(); i++) {
             ByteBuffer batch = batches.get(i);
             long arrivalMs = info.getArrivalTimesMs(i);
-            if (checksCompleteness && arrivalMs <= completeUntilMs) {
+            if (checksCompleteness && arrivalMs <= completeUntilMs && !mayLackFloor(of)) {
                 violated(of, "nothing arrives before complete_until_ms", arrivalMs + " after " + completeUntilMs);
             }
             if (topic.equals(SimImporter.TOPIC) && !ImportSource.matches(batch, arrivalMs)) {
@@ -141,7 +149,15 @@ public final class SimArchiver extends SimClient {
         if (batches.isEmpty() && info.getCompleteUntilMs() > completeUntilMs) {
             world().reached("idle partition reported complete");
         }
-        completeUntilMs = Math.max(completeUntilMs, info.getCompleteUntilMs());
+        if (info.getCompleteUntilMs() > completeUntilMs) {
+            completeUntilMs = info.getCompleteUntilMs();
+            completeEpoch = lastEpoch;
+        }
+    }
+
+    /** The winner of an unclean election does not know what its predecessor has reported as complete. */
+    private boolean mayLackFloor(PartitionKey of) {
+        return stage().keptEndOffset(of, completeEpoch) < Long.MAX_VALUE;
     }
 
     private void seek(long offset) {
@@ -151,7 +167,7 @@ public final class SimArchiver extends SimClient {
 
     private void violated(PartitionKey of, String invariant, String detail) {
         PartitionImage now = stage().quorum().image().partition(of);
-        if (now != null && now.lastUncleanLeaderEpoch() < 0 && !stage().oracle().isBeyondBudget()) {
+        if (now != null && !stage().oracle().isBeyondBudget(of)) {
             world().violated(invariant, topic + " at offset " + position + ": " + detail + ", " + now);
         }
     }

@@ -21,6 +21,7 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.Batches;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchRequest;
@@ -53,6 +54,8 @@ public final class SimConsumer extends SimClient {
     private boolean lookingUp;
     /** Whether the position was reached by reading: only then must it stay in range. */
     private boolean hasRead;
+    /** The leader epoch of the last batch that it fetched. */
+    private int lastEpoch = -1;
     /** What is read after a position was looked up is another reading. */
     private int jumps;
 
@@ -68,7 +71,7 @@ public final class SimConsumer extends SimClient {
     /** What keeps it from having read everything; null when nothing does. */
     public @Nullable String missing() {
         TopicImage now = stage().quorum().image().topic(topic);
-        if (now == null) {
+        if (now == null || stage().oracle().isBeyondBudget(new PartitionKey(now.topicId(), partition))) {
             return null;
         }
         long end = stage().oracle()
@@ -242,7 +245,10 @@ public final class SimConsumer extends SimClient {
             world().reached("consumer fetch answered " + answer.getError());
             boolean fell = hadPosition && core.wantsPosition() && hasRead;
             if (fell && answer.getLogStartOffset() <= ask.fetchOffset()) {
-                stage().oracle().onReaderOutOfRange(key, ask.fetchOffset(), answer);
+                stage().oracle().onReaderOutOfRange(key, ask.fetchOffset(), lastEpoch, answer);
+            }
+            for (ByteBuffer batch : Batches.split(answer.getBatches().asReadOnlyByteBuffer())) {
+                lastEpoch = RecordBatch.leaderEpoch(batch);
             }
         }
 

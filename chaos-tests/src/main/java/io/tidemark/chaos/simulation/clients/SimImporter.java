@@ -38,6 +38,9 @@ public final class SimImporter extends SimClient {
     private static final int TIMEOUT_MS = 1_500;
 
     private final PartitionKey key;
+    /** The highest acknowledged end, by the leader epoch that the importer knew. */
+    private final Map<Integer, Long> acknowledgedByEpoch = new TreeMap<>();
+
     private long nextOffset;
     private long acknowledgedEnd;
     private long nextChangeMs = 700;
@@ -53,7 +56,8 @@ public final class SimImporter extends SimClient {
     /** What has not converged yet; null for nothing. */
     public @Nullable String missing() {
         PartitionImage now = stage().quorum().image().partition(key);
-        return now != null && now.leaderEpoch() == sealedEpoch
+        return (now != null && now.leaderEpoch() == sealedEpoch)
+                        || stage().oracle().isBeyondBudget(key)
                 ? null
                 : "the end of the imported topic is not sealed: " + now;
     }
@@ -146,15 +150,18 @@ public final class SimImporter extends SimClient {
                                         ByteString.copyFrom(request.getBatches().toByteArray()))
                                 .build(),
                         response -> reply(
-                                call, response.getError(), () -> onImported(request.getLogStartOffset(), response))));
+                                call,
+                                response.getError(),
+                                () -> onImported(known, request.getLogStartOffset(), response))));
     }
 
-    private void onImported(long logStartOffset, ImportResponse response) {
+    private void onImported(PartitionImage known, long logStartOffset, ImportResponse response) {
         if (response.getError() == ErrorCode.ERROR_CODE_UNEXPECTED_LOG_END) {
             nextOffset = response.getEndOffset();
         } else if (response.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED) {
             world().reached("import committed");
             acknowledgedEnd = Math.max(acknowledgedEnd, response.getEndOffset());
+            acknowledgedByEpoch.merge(known.leaderEpoch(), response.getEndOffset(), Math::max);
             if (response.getLogStartOffset() < logStartOffset) {
                 world().violated("an import raises the log start", logStartOffset + " but " + response);
             }
@@ -219,15 +226,14 @@ public final class SimImporter extends SimClient {
     }
 
     private void check() {
-        PartitionImage now = stage().quorum().image().partition(key);
-        if (now == null || now.lastUncleanLeaderEpoch() >= 0 || stage().oracle().isBeyondBudget()) {
-            return;
-        }
         long committed = stage().oracle().truth(key).highWatermark();
-        if (acknowledgedEnd > committed) {
-            world().violated("an acknowledged import is committed", acknowledgedEnd + " above " + committed);
-        }
-        if (sealedEpoch >= 0 && committed != sealedEnd && !wasReopened()) {
+        acknowledgedByEpoch.forEach((leaderEpoch, endOffset) -> {
+            if (endOffset > committed && endOffset <= stage().keptEndOffset(key, leaderEpoch)) {
+                world().violated("an acknowledged import is committed", endOffset + " above " + committed);
+            }
+        });
+        boolean isFinal = sealedEpoch >= 0 && stage().keptEndOffset(key, sealedEpoch) == Long.MAX_VALUE;
+        if (isFinal && committed != sealedEnd && !wasReopened()) {
             world().violated("a sealed end is final", sealedEnd + " in epoch " + sealedEpoch + ", now " + committed);
         }
     }

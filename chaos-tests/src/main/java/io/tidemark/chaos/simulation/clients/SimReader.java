@@ -5,6 +5,7 @@ import io.tidemark.chaos.simulation.cluster.SimBroker;
 import io.tidemark.chaos.simulation.cluster.SimConnection;
 import io.tidemark.chaos.simulation.cluster.SimRequests;
 import io.tidemark.chaos.simulation.cluster.Stage;
+import io.tidemark.chaos.simulation.cluster.Truth;
 import io.tidemark.chaos.simulation.cluster.World;
 import io.tidemark.chaos.workload.PollOperation;
 import io.tidemark.engine.replication.ReplicaState;
@@ -16,6 +17,7 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.Batches;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchRequest;
@@ -47,6 +49,9 @@ public final class SimReader extends SimClient {
     private final boolean readsNear;
     private int newestEpoch = -1;
     private long position;
+    /** The leader epoch of the batch before the position; -1 if it was not read. */
+    private int lastEpoch = -1;
+
     private boolean asking;
     private int jumps;
     /** The replica near it that the leader named; -1 for none. */
@@ -85,6 +90,7 @@ public final class SimReader extends SimClient {
             jumps++;
             key = wanted;
             position = 0;
+            lastEpoch = -1;
             near = -1;
             newestEpoch = -1;
         }
@@ -136,7 +142,7 @@ public final class SimReader extends SimClient {
     }
 
     private void askOffset(SimConnection call, PartitionKey wanted, boolean latest) {
-        long floor = latest ? stage().oracle().latestAnswered(wanted) : -1;
+        Truth.Floor floor = stage().oracle().truth(wanted).floor();
         ListOffsetsRequest request = ListOffsetsRequest.newBuilder()
                 .addPartitions(ListOffsetsPartition.newBuilder()
                         .setTopicId(WireIds.toWire(wanted.topicId()))
@@ -162,6 +168,7 @@ public final class SimReader extends SimClient {
         List<PollOperation.Seen> seen = new ArrayList<>();
         for (ByteBuffer batch : batches) {
             position = BatchValues.readInto(seen, batch, position);
+            lastEpoch = RecordBatch.leaderEpoch(batch);
         }
         if (!seen.isEmpty()) {
             writes.recordPoll(of, node() + jumps * JUMP, world().nowMicros() * 1000, seen);
@@ -181,9 +188,10 @@ public final class SimReader extends SimClient {
                 // The client follows this hint too. An earlier leader may never have reached the offset.
                 newestEpoch = Math.max(newestEpoch, rejection.getCurrentLeader().getLeaderEpoch());
             } else {
-                stage().oracle().onReaderOutOfRange(of, position, rejection);
+                stage().oracle().onReaderOutOfRange(of, position, lastEpoch, rejection);
                 position = 0;
             }
+            lastEpoch = -1;
         }
     }
 
@@ -253,10 +261,10 @@ public final class SimReader extends SimClient {
         private final SimConnection call;
         private final PartitionKey of;
         private final SimBroker broker;
-        private final long floor;
+        private final Truth.Floor floor;
         private final boolean latest;
 
-        Lookup(SimBroker broker, SimConnection call, PartitionKey of, long floor, boolean latest) {
+        Lookup(SimBroker broker, SimConnection call, PartitionKey of, Truth.Floor floor, boolean latest) {
             this.call = call;
             this.of = of;
             this.broker = broker;
@@ -287,7 +295,7 @@ public final class SimReader extends SimClient {
                 if (latest) {
                     stage().oracle().onLatest(of, offset, floor, leaderEpoch);
                 } else {
-                    stage().oracle().onTime(of, offset);
+                    stage().oracle().onTime(of, offset, leaderEpoch);
                 }
             });
         }
@@ -296,7 +304,10 @@ public final class SimReader extends SimClient {
             world().reached((latest ? "latest" : "time") + " rejected " + SimRequests.nameOf(rejection.getError()));
             world().reached("error " + SimRequests.nameOf(rejection.getError()));
             ReplicaState state = broker.stateOf(of);
-            if (state != null && state.role() == ReplicaState.Role.LEADER && state.highWatermark() < floor) {
+            if (state != null
+                    && state.role() == ReplicaState.Role.LEADER
+                    && latest
+                    && state.highWatermark() < floor.offset()) {
                 world().reached("an old end was kept back");
             }
             call.toClient(SimReader.this, () -> {

@@ -168,10 +168,6 @@ public final class SimTransactionalApp extends SimClient {
         }
     }
 
-    boolean hasLostNothing() {
-        return stage().quorum().image().topics().values().stream().allMatch(topic -> stage().isIntact(topic.name()));
-    }
-
     String id() {
         return id;
     }

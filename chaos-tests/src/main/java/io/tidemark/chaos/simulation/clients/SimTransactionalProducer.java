@@ -6,6 +6,7 @@ import io.tidemark.chaos.simulation.cluster.Prng;
 import io.tidemark.chaos.simulation.cluster.SimRequests;
 import io.tidemark.chaos.simulation.cluster.World;
 import io.tidemark.chaos.workload.Outcome;
+import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.EndTransactionResponse;
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimTransactionalProducer {
     private static final int ATTEMPTS = 8;
+    private static final String WRITE = "write";
+    private static final String COMMIT_OFFSET = "commit offset";
     /** Most libraries treat these as fatal, and no fault short of data loss justifies one. */
     private static final Set<ErrorCode> UNJUSTIFIED = Set.of(
             ErrorCode.ERROR_CODE_INVALID_TRANSACTION_STATE,
@@ -145,7 +148,7 @@ final class SimTransactionalProducer {
 
     private void write(TransactionJournal.Entry entry, boolean withOffset) {
         Runnable then = withOffset ? () -> add(entry, List.of(), true, () -> commitOffset(entry)) : () -> decide(entry);
-        TransactionWrites writes = new TransactionWrites(calls, api, error -> proceed(entry, "write", error, then));
+        TransactionWrites writes = new TransactionWrites(calls, api, error -> proceed(entry, WRITE, error, then));
         writes.start(entry.batches);
         if (prng.chance(0.08)) {
             after(prng.between(0, 15), () -> writes.giveUp(ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT));
@@ -160,13 +163,22 @@ final class SimTransactionalProducer {
                 prng.chance(0.2) ? 1 : ATTEMPTS,
                 result -> {
                     needsEpoch |= result.wasRepeated();
-                    proceed(entry, "commit offset", result.error(), () -> decide(entry));
+                    proceed(entry, COMMIT_OFFSET, result.error(), () -> decide(entry));
                 });
+    }
+
+    /** Only a loss in a partition that the step writes to can justify its error. */
+    private boolean isIntact(TransactionJournal.Entry entry, String step) {
+        return switch (step) {
+            case WRITE -> entry.batches.stream().allMatch(batch -> app.stage().isIntact(batch.key));
+            case COMMIT_OFFSET -> app.stage().isIntact(OffsetsTopic.NAME);
+            default -> true;
+        };
     }
 
     private void proceed(TransactionJournal.Entry entry, String step, ErrorCode error, Runnable then) {
         note(step, error);
-        if (UNJUSTIFIED.contains(error) && app.hasLostNothing()) {
+        if (UNJUSTIFIED.contains(error) && isIntact(entry, step)) {
             app.violated(name + " got " + error + " for its " + step + " in a transaction that it had not ended");
         }
         if (error == ErrorCode.ERROR_CODE_UNSPECIFIED) {

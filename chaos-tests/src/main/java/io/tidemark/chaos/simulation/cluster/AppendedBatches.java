@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Every batch of one partition as its leader first appended it, whatever compaction or deletion did to it later. */
 public final class AppendedBatches {
@@ -29,6 +30,17 @@ public final class AppendedBatches {
         TreeMap<Integer, ByteBuffer> byEpoch = Objects.requireNonNull(batches.get(baseOffset), "a batch");
         return Objects.requireNonNull(byEpoch.floorEntry(leaderEpochMax), "a batch of that epoch")
                 .getValue();
+    }
+
+    /** Every batch, in no order. */
+    public Stream<ByteBuffer> all() {
+        return batches.values().stream().flatMap(byEpoch -> byEpoch.values().stream());
+    }
+
+    /** Whether any leader appended this batch. */
+    boolean has(long baseOffset, long endOffset, int crc) {
+        return batches.getOrDefault(baseOffset, new TreeMap<>()).values().stream()
+                .anyMatch(batch -> RecordBatch.endOffset(batch) == endOffset && RecordBatch.crc(batch) == crc);
     }
 
     /** The highest offset at which any leader appended a marker of the producer; -1 if none has. */

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.IntToLongFunction;
 
 /**
  * The batches of one partition as they were before any replica compacted them. Through it the replication invariants see
@@ -25,6 +26,9 @@ public final class OriginalBatches {
     private final Map<Integer, NavigableMap<Long, ByteBuffer>> batches = new TreeMap<>();
 
     private final AppendedBatches appended = new AppendedBatches();
+    /** How far compaction got, by the leader epoch of the last batch that it used. */
+    private final Map<Integer, Long> passes = new TreeMap<>();
+
     private long compactedEndOffset;
     private long importedMarkEndOffset;
 
@@ -38,12 +42,22 @@ public final class OriginalBatches {
         });
         CompactionReport report = log.compact(policy, nowMs, upperOffset);
         compactedEndOffset = Math.max(compactedEndOffset, report.cleanedEndOffset());
+        passes.merge(Truth.epochBelow(log, report.cleanedEndOffset()), report.cleanedEndOffset(), Math::max);
         return report;
     }
 
     /** The highest offset up to which any replica has compacted; 0 if none has. */
     public long compactedEndOffset() {
         return compactedEndOffset;
+    }
+
+    /** The highest end of a pass that went beyond the given offset for its leader epoch; 0 if none did. */
+    long compactedBeyond(IntToLongFunction offsetByEpoch) {
+        return passes.entrySet().stream()
+                .filter(pass -> pass.getValue() > offsetByEpoch.applyAsLong(pass.getKey()))
+                .mapToLong(Map.Entry::getValue)
+                .max()
+                .orElse(0);
     }
 
     public AppendedBatches appended() {

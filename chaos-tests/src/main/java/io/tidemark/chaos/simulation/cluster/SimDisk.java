@@ -34,6 +34,9 @@ public final class SimDisk implements LogStore {
     private final Set<PartitionKey> flipped = new TreeSet<>();
     private final Set<PartitionKey> lost = new TreeSet<>();
     private final Set<PartitionKey> rolledBack = new TreeSet<>();
+    /** Logs whose reset a power cut has undone. All other losses remove a suffix. */
+    private final Set<PartitionKey> undone = new TreeSet<>();
+
     private final boolean defersEpochs;
     private boolean full;
     private boolean failing;
@@ -128,6 +131,7 @@ public final class SimDisk implements LogStore {
             }
             if (log instanceof MemoryLog memory && memory.hasUnflushedRestart() && prng.chance(0.5)) {
                 memory.undoRestart();
+                undone.add(entry.getKey());
                 lost.add(entry.getKey());
                 world.reached("power cut undoes a restart");
             }
@@ -145,12 +149,18 @@ public final class SimDisk implements LogStore {
         }
     }
 
-    /** Logs lose their tails silently. */
+    /** Logs lose their tails silently. A partition that loses committed records this way is beyond the guarantee. */
     public void forget() {
         try {
-            for (SimLog log : logs.values()) {
-                boolean forgot = !log.isClosed() && cutAnywhere(log.stored());
+            for (Map.Entry<PartitionKey, SimLog> entry : logs.entrySet()) {
+                PartitionLog log = entry.getValue().stored();
+                boolean forgot = !entry.getValue().isClosed() && cutAnywhere(log);
                 world.reached(forgot ? "disk forgets" : "disk has nothing to forget");
+                Truth truth = oracle.truth(entry.getKey());
+                boolean wasCommitted = log.logEndOffset() < truth.highWatermark() || truth.mayBeBehind();
+                if (forgot && (wasCommitted || oracle.isBeyondBudget(entry.getKey()))) {
+                    oracle.beyondBudget(entry.getKey(), log.logEndOffset());
+                }
             }
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
@@ -174,6 +184,20 @@ public final class SimDisk implements LogStore {
 
     public boolean wasRolledBack(PartitionKey key) {
         return rolledBack.contains(key);
+    }
+
+    /** The replica has joined the ISR, so an earlier rollback no longer explains a missing record. */
+    public void caughtUp(PartitionKey key) {
+        if (!lost.contains(key)) {
+            rolledBack.remove(key);
+            undone.remove(key);
+        }
+    }
+
+    /** The offset from which a log that lost records may lack committed ones, or hold others. */
+    public long lossOffset(PartitionKey key) {
+        PartitionLog log = log(key);
+        return log == null || undone.contains(key) ? 0 : log.logEndOffset();
     }
 
     /** The next recovery of a log finds a flipped bit: of which; null when there is none. */

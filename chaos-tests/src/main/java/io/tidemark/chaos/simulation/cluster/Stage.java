@@ -6,6 +6,7 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** The components of a simulation run, through which they reach each other. */
 public interface Stage {
@@ -24,15 +25,28 @@ public interface Stage {
     /** Whether a partition exists and is certain to hold everything that it ever committed. */
     default boolean isIntact(PartitionKey key) {
         PartitionImage partition = quorum().image().partition(key);
-        return partition != null && partition.lastUncleanLeaderEpoch() < 0 && !oracle().isBeyondBudget();
+        return partition != null && partition.lastUncleanLeaderEpoch() < 0 && !oracle().isBeyondBudget(key);
     }
 
-    /** The same for every partition of a topic. */
+    /** The offset below which everything that was committed in a leader epoch is still committed; 0 if that is unknown. */
+    default long keptEndOffset(PartitionKey key, int leaderEpoch) {
+        PartitionImage partition = quorum().image().partition(key);
+        return partition == null || oracle().isBeyondBudget(key)
+                ? 0
+                : oracle().truth(key).keptEndOffset(partition.lastUncleanLeaderEpoch(), leaderEpoch);
+    }
+
+    /** The offset below which compaction may have removed records in favour of others that were lost later; 0 for none. */
+    default long voidCompactionEndOffset(PartitionKey key) {
+        return oracle().truth(key).originals().compactedBeyond(leaderEpoch -> keptEndOffset(key, leaderEpoch));
+    }
+
+    /** As {@link #isIntact(PartitionKey)}, for every partition of a topic. */
     default boolean isIntact(String topicName) {
         TopicImage topic = quorum().image().topic(topicName);
         return topic != null
-                && !oracle().isBeyondBudget()
-                && topic.partitions().stream().allMatch(partition -> partition.lastUncleanLeaderEpoch() < 0);
+                && IntStream.range(0, topic.partitions().size())
+                        .allMatch(number -> isIntact(new PartitionKey(topic.topicId(), number)));
     }
 
     /** Transactions promise nothing once their coordinators have lost committed state. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation.cluster;
 
+import io.tidemark.engine.log.EpochStart;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.memory.MemoryLog;
 import io.tidemark.record.RecordBatch;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * recorded unclean election takes something back.
  */
 public final class Truth {
+    /** In place of a next sequence that a loss or an unseen deletion has made unknown. */
+    private static final int ANY_SEQUENCE = -1;
+
     private final List<BatchHeader> batches = new ArrayList<>();
     private final Map<Long, Integer> nextSequences = new HashMap<>();
     /** Batches that were committed until an unclean election lost them. */
@@ -42,6 +46,11 @@ public final class Truth {
     private int lossEpoch = -1;
     private long losses;
     private long latestAnswered = -1;
+    private long uncleanStartOffset;
+    private long sparedEndOffset = Long.MAX_VALUE;
+
+    /** The highest latest offset that any client had received, and the last unclean election at that time. */
+    public record Floor(long offset, int lossEpoch) {}
 
     /** For a cluster that gives each producer epoch out once. */
     public Truth() {
@@ -106,6 +115,42 @@ public final class Truth {
         }
     }
 
+    /** The first offset that was written after the last unclean election; 0 if there was none. */
+    public long uncleanStartOffset() {
+        return uncleanStartOffset;
+    }
+
+    /**
+     * The offset below which no unclean election has taken back what was committed in a leader epoch. It is 0 until the winner
+     * of the last such election leads, because only its log shows what was lost.
+     */
+    public long keptEndOffset(int lastUncleanEpoch, int leaderEpoch) {
+        long kept = lastUncleanEpoch > lossEpoch ? 0 : Long.MAX_VALUE;
+        for (long offset : keptByUncleanEpoch.tailMap(leaderEpoch, false).values()) {
+            kept = Math.min(kept, offset);
+        }
+        return kept;
+    }
+
+    /** A disk lost the records from an offset on, beyond the guarantee. */
+    public void lostSilently(long fromOffset) {
+        sparedEndOffset = Math.min(sparedEndOffset, fromOffset);
+    }
+
+    /** The offset below which no disk has lost records beyond the guarantee; {@link Long#MAX_VALUE} if none has lost any. */
+    public long sparedEndOffset() {
+        return sparedEndOffset;
+    }
+
+    /** The leader epoch of a log's last record below an offset; -1 if it has none. */
+    public static int epochBelow(PartitionLog log, long offset) {
+        int leaderEpoch = -1;
+        for (EpochStart start : log.epochs()) {
+            leaderEpoch = start.startOffset() < offset ? start.leaderEpoch() : leaderEpoch;
+        }
+        return leaderEpoch;
+    }
+
     /**
      * The offset up to which a reopened log must match the committed records. A leader that is deposed by an unclean
      * election may continue to commit on its own. A log that ends in an earlier epoch than such an election therefore
@@ -119,8 +164,8 @@ public final class Truth {
         return election == null ? Long.MAX_VALUE : election.getValue();
     }
 
-    public long latestAnswered() {
-        return latestAnswered;
+    public Floor floor() {
+        return new Floor(latestAnswered, lossEpoch);
     }
 
     public void answeredLatest(long offset) {
@@ -165,7 +210,7 @@ public final class Truth {
             // Committed and deleted within one step: nobody can say any more what it was.
             unseenFrom = from;
             unseenTo = Math.min(to, log.logStartOffset());
-            nextSequences.clear();
+            forgetSequences(unseenFrom, unseenTo);
         }
         scan(log, from, batch -> {
             long base = RecordBatch.baseOffset(batch);
@@ -191,16 +236,29 @@ public final class Truth {
         if (producerId < 0 || RecordBatch.isControl(batch)) {
             return null;
         }
-        long producer = producerId << 16 | RecordBatch.producerEpoch(batch);
+        long producer = producerOf(batch);
         int first = RecordBatch.baseSequence(batch);
         Integer expected = nextSequences.put(producer, first + RecordBatch.lastOffsetDelta(batch) + 1);
         int wanted = expected == null ? 0 : expected;
         boolean isNewProducer = first == 0 && RecordBatch.isTransactional(batch) && epochsMayRepeat.getAsBoolean();
-        return wanted == first || isNewProducer || (expected == null && (losses > 0 || unseenTo > 0))
+        return wanted == first || isNewProducer || wanted == ANY_SEQUENCE
                 ? null
                 : "I15 sequences are contiguous: producer " + producerId + " epoch " + RecordBatch.producerEpoch(batch)
                         + " has sequence " + first + " at offset " + RecordBatch.baseOffset(batch) + " instead of "
                         + wanted;
+    }
+
+    private static long producerOf(ByteBuffer batch) {
+        return RecordBatch.producerId(batch) << 16 | RecordBatch.producerEpoch(batch);
+    }
+
+    /** The producers that wrote in a range of offsets may continue at any sequence, once. */
+    private void forgetSequences(long fromOffset, long toOffset) {
+        originals
+                .appended()
+                .all()
+                .filter(batch -> RecordBatch.endOffset(batch) > fromOffset && RecordBatch.baseOffset(batch) < toOffset)
+                .forEach(batch -> nextSequences.put(producerOf(batch), ANY_SEQUENCE));
     }
 
     /** An unclean election lost what the new leader's log does not hold. */
@@ -225,7 +283,8 @@ public final class Truth {
                 : batches.get(batches.size() - 1).endOffset();
         // Their offsets are given out again.
         unseenTo = Math.min(unseenTo, highWatermark);
-        nextSequences.clear();
+        // The new leader may also lack the producer state below its log start.
+        forgetSequences(log.logStartOffset() > 0 ? 0 : highWatermark, Long.MAX_VALUE);
         latestAnswered = -1;
         lossSettled(uncleanEpoch);
         losses++;
@@ -236,6 +295,7 @@ public final class Truth {
      * above its own high watermark: another replica's may still cover it, and nobody joins the ISR without it.
      */
     public @Nullable String adopt(PartitionLog log, long leaderHighWatermark) {
+        uncleanStartOffset = log.logEndOffset();
         long[] end = {leaderHighWatermark};
         scan(log, highWatermark, batch -> {
             if (lost.contains(BatchHeader.of(batch))) {
@@ -245,15 +305,15 @@ public final class Truth {
         if (end[0] <= highWatermark) {
             return null;
         }
-        nextSequences.clear();
+        forgetSequences(highWatermark, Long.MAX_VALUE);
         losses++;
         return extend(log, end[0]);
     }
 
-    /** Whether the batch at the offset was committed as it is, or was deleted before it could be seen. */
+    /** Whether the batch at the offset was committed as it is, or was appended there and deleted before it was seen. */
     public boolean holds(long baseOffset, long endOffset, int crc) {
         if (isUnseen(baseOffset, endOffset)) {
-            return true;
+            return originals.appended().has(baseOffset, endOffset, crc);
         }
         int index = indexOf(batches, baseOffset);
         if (index >= batches.size()) {

@@ -192,7 +192,6 @@ public final class FaultActions {
 
     /** All are killed; one comes back with less than it had, does not know it, and is mostly the first to be back. */
     private void forget(Fault fault) {
-        stage.oracle().beyondBudget();
         for (Machine machine : stage.machines()) {
             machine.crash(false, machine.node() == fault.a() ? 50 : 50 + prng.between(0, 1_500));
         }

@@ -40,6 +40,9 @@ final class ArrivalTimesMatch implements Invariant {
         nextCheckMs = stage.world().nowMs() + CHECK_INTERVAL_MS;
         for (TopicImage topic : stage.quorum().image().topics().values()) {
             for (int number = 0; number < topic.partitions().size(); number++) {
+                if (stage.oracle().isBeyondBudget(new PartitionKey(topic.topicId(), number))) {
+                    continue;
+                }
                 Map<BatchId, Long> stamps = new HashMap<>();
                 for (Machine machine : stage.machines()) {
                     PartitionLog log = machine.disk().log(new PartitionKey(topic.topicId(), number));

@@ -49,7 +49,8 @@ final class CandidateCompleteness implements Invariant {
             PartitionImage partition = topic.partitions().get(number);
             PartitionKey key = new PartitionKey(topic.topicId(), number);
             Truth truth = stage.oracle().truth(key);
-            if (partition.lastUncleanLeaderEpoch() > truth.lossEpoch()) {
+            if (partition.lastUncleanLeaderEpoch() > truth.lossEpoch()
+                    || stage.oracle().isBeyondBudget(key)) {
                 continue;
             }
             List<Integer> candidates = new ArrayList<>(partition.isr());
@@ -58,7 +59,7 @@ final class CandidateCompleteness implements Invariant {
                 SimDisk disk = stage.machines().get(candidate).disk();
                 boolean excused = disk.hasUnreportedLoss(key)
                         || (disk.wasRolledBack(key) && partition.unverifiedElr().contains(candidate));
-                String fault = excused ? null : faultOf(truth, disk.log(key));
+                String fault = excused ? faultBelowLoss(truth, disk, key) : faultOf(truth, disk.log(key));
                 if (fault != null) {
                     return "broker " + candidate + " of " + topic.name() + "-" + number + " " + partition + ": "
                             + fault;
@@ -66,6 +67,11 @@ final class CandidateCompleteness implements Invariant {
             }
         }
         return null;
+    }
+
+    private static @Nullable String faultBelowLoss(Truth truth, SimDisk disk, PartitionKey key) {
+        PartitionLog log = disk.log(key);
+        return log == null ? null : truth.difference(log, 0, disk.lossOffset(key));
     }
 
     static @Nullable String faultOf(Truth truth, @Nullable PartitionLog log) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replaying the committed records of a replica gives the same table of keys and values as if no replica had ever compacted:
- * no latest value is lost, and no deleted key returns. An unclean election voids this.
+ * no latest value is lost, and no deleted key returns. That is void where compaction relied on records that were lost later.
  */
 final class CompactionKeepsLatestValues implements Invariant {
     /** Replaying every record is costly, and a wrong value stays until its key is written again. */
@@ -61,13 +61,14 @@ final class CompactionKeepsLatestValues implements Invariant {
 
     private static @Nullable String check(Stage stage, PartitionKey key, PartitionImage partition) {
         Truth truth = stage.oracle().truth(key);
-        if (truth.originals().compactedEndOffset() == 0 || partition.lastUncleanLeaderEpoch() >= 0) {
+        if (truth.originals().compactedEndOffset() == 0 || stage.keptEndOffset(key, Integer.MAX_VALUE) == 0) {
             return null;
         }
+        long fromOffset = stage.voidCompactionEndOffset(key);
         for (int broker : partition.isr()) {
             SimDisk disk = stage.machines().get(broker).disk();
             PartitionLog log = disk.log(key);
-            String fault = log == null || disk.hasUnreportedLoss(key) ? null : difference(log, truth);
+            String fault = log == null || disk.hasUnreportedLoss(key) ? null : difference(log, truth, fromOffset);
             if (fault != null) {
                 return "broker " + broker + ": " + fault;
             }
@@ -75,7 +76,7 @@ final class CompactionKeepsLatestValues implements Invariant {
         return null;
     }
 
-    private static @Nullable String difference(PartitionLog log, Truth truth) {
+    private static @Nullable String difference(PartitionLog log, Truth truth, long fromOffset) {
         Table stored = new Table(truth.highWatermark());
         Table expected = new Table(truth.highWatermark());
         try {
@@ -84,7 +85,7 @@ final class CompactionKeepsLatestValues implements Invariant {
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
-        return stored.values().equals(expected.values())
+        return stored.values().tailMap(fromOffset).equals(expected.values().tailMap(fromOffset))
                 ? null
                 : "the log gives " + stored.values() + " instead of " + expected.values();
     }

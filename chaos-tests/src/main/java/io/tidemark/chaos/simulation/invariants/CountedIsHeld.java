@@ -49,7 +49,9 @@ final class CountedIsHeld implements Invariant {
 
     private static @Nullable String check(Stage stage, PartitionKey key, ReplicaState leader) {
         var metadata = stage.quorum().image().partition(key);
-        if (metadata == null || metadata.leaderEpoch() != leader.leaderEpoch()) {
+        if (metadata == null
+                || metadata.leaderEpoch() != leader.leaderEpoch()
+                || stage.oracle().isBeyondBudget(key)) {
             return null;
         }
         List<Integer> followers = leader.followers();

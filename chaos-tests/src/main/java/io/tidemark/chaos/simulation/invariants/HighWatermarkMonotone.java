@@ -3,10 +3,17 @@ package io.tidemark.chaos.simulation.invariants;
 
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.v1.PartitionTruncation;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The high watermark lies within the log and, but for an unclean election or a failback, nothing below it is ever cut. */
 final class HighWatermarkMonotone implements Invariant {
+    /** The leader epoch of each replica's last record before its step. */
+    private final Map<Integer, Map<PartitionKey, Integer>> lastEpochs = new HashMap<>();
+
     @Override
     public String name() {
         return "I4 I12 I14 nothing below the high watermark is taken back";
@@ -15,6 +22,9 @@ final class HighWatermarkMonotone implements Invariant {
     @Override
     public @Nullable String onReplica(ReplicaStep step) {
         ReplicaState now = step.now();
+        Integer lastEpoch = lastEpochs
+                .computeIfAbsent(step.broker(), unused -> new HashMap<>())
+                .put(step.key(), step.lastEpoch());
         if (now.role() == ReplicaState.Role.OFFLINE) {
             return null;
         }
@@ -22,7 +32,7 @@ final class HighWatermarkMonotone implements Invariant {
             return "log start <= high watermark <= log end: " + step;
         }
         ReplicaState before = step.before();
-        if (before == null || before.role() == ReplicaState.Role.OFFLINE) {
+        if (before == null || lastEpoch == null || before.role() == ReplicaState.Role.OFFLINE) {
             return null;
         }
         boolean fell = now.highWatermark() < before.highWatermark() || now.logStartOffset() < before.logStartOffset();
@@ -30,15 +40,29 @@ final class HighWatermarkMonotone implements Invariant {
             step.stage().world().reached("follower copies again after missed tombstones");
             return null;
         }
-        if (fell && step.metadata().lastUncleanLeaderEpoch() < 0 && !wasFailedBack(step)) {
+        if (fell && !dropsLostRecords(step, before, lastEpoch) && !wasFailedBack(step, lastEpoch)) {
             return "fell without an unclean election: " + step;
         }
         return null;
     }
 
-    private static boolean wasFailedBack(ReplicaStep step) {
-        return MirrorLinks.truncations(step.stage().quorum().image())
-                .containsKey(step.host().key());
+    /** A log from before an unclean election falls to what that election kept. Only a reset or compaction takes it lower. */
+    private static boolean dropsLostRecords(ReplicaStep step, ReplicaState before, int lastEpoch) {
+        long kept = step.keptEndOffset(lastEpoch);
+        if (step.metadata().lastUncleanLeaderEpoch() <= lastEpoch || before.logEndOffset() < kept) {
+            return false;
+        }
+        ReplicaState now = step.now();
+        boolean wasReset = now.logStartOffset() == now.logEndOffset() || now.logStartOffset() < before.logStartOffset();
+        return wasReset
+                || now.highWatermark() >= kept
+                || step.truth().originals().compactedEndOffset() > kept;
+    }
+
+    private static boolean wasFailedBack(ReplicaStep step, int lastEpoch) {
+        PartitionTruncation truncation =
+                MirrorLinks.truncations(step.stage().quorum().image()).get(step.key());
+        return truncation != null && lastEpoch < truncation.getLeaderEpoch();
     }
 
     /** A follower that lacks compacted offsets may drop its log; {@link CandidateCompleteness} checks that nobody counts on it. */

@@ -23,11 +23,15 @@ import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** What clients saw, judged by the invariants that judge real clusters too. */
 public final class Histories {
@@ -58,7 +62,7 @@ public final class Histories {
                 PartitionLog log = partition.hasLeader()
                         ? stage.machines().get(partition.leader()).disk().log(key)
                         : null;
-                if (log != null && log.logStartOffset() == 0 && partition.lastUncleanLeaderEpoch() < 0) {
+                if (log != null && stage.keptEndOffset(key, Integer.MAX_VALUE) > 0) {
                     check(stage, key, log, writes);
                 }
             }
@@ -75,22 +79,42 @@ public final class Histories {
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
-        TreeMap<Integer, List<PollOperation.Seen>> finalReads = new TreeMap<>();
-        finalReads.put(0, finalRead);
-        History history = new History(writes.operations(key), finalReads);
+        JudgedHistory history = new JudgedHistory(writes.operations(key), finalRead, lostValues(stage, key));
         stage.world().reached("history judged");
+        violations(history, log.logStartOffset(), originals.compactedEndOffset())
+                .forEach((name, found) -> stage.world()
+                        .violated(
+                                "history " + name, key + ": " + found.get(0) + " and " + (found.size() - 1) + " more"));
+    }
+
+    /** The values that a leader appended above what a later unclean election kept. */
+    private static Set<Long> lostValues(Stage stage, PartitionKey key) {
+        List<PollOperation.Seen> lost = new ArrayList<>();
+        stage.oracle()
+                .truth(key)
+                .originals()
+                .appended()
+                .all()
+                .filter(batch ->
+                        RecordBatch.endOffset(batch) > stage.keptEndOffset(key, RecordBatch.leaderEpoch(batch)))
+                .forEach(batch -> {
+                    long unused = BatchValues.readInto(lost, batch, 0);
+                });
+        return lost.stream().map(PollOperation.Seen::value).collect(Collectors.toSet());
+    }
+
+    /** By invariant. Deleted records may be missing, and a reader may also skip compacted ones. */
+    static Map<String, List<String>> violations(JudgedHistory judged, long logStartOffset, long compactedEndOffset) {
+        History stored = judged.withRecordsFrom(logStartOffset);
+        History readable = compactedEndOffset > logStartOffset ? judged.withRecordsFrom(compactedEndOffset) : stored;
+        Map<String, List<String>> found = new LinkedHashMap<>();
         for (HistoryInvariant invariant : JUDGES) {
             boolean forbidsGaps = invariant instanceof NoSkipInsideAPoll || invariant instanceof NoSkipBetweenPolls;
-            if (forbidsGaps && originals.compactedEndOffset() > 0) {
-                continue;
-            }
-            List<String> violations = invariant.violations(history);
+            List<String> violations = invariant.violations(forbidsGaps ? readable : stored);
             if (!violations.isEmpty()) {
-                stage.world()
-                        .violated(
-                                "history " + invariant.getClass().getSimpleName(),
-                                key + ": " + violations.get(0) + " and " + (violations.size() - 1) + " more");
+                found.put(invariant.getClass().getSimpleName(), violations);
             }
         }
+        return found;
     }
 }

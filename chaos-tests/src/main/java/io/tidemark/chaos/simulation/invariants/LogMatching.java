@@ -26,7 +26,8 @@ final class LogMatching implements Invariant {
     public @Nullable String onCluster(Stage stage) {
         for (TopicImage topic : stage.quorum().image().topics().values()) {
             for (int number = 0; number < topic.partitions().size(); number++) {
-                String fault = check(stage, new PartitionKey(topic.topicId(), number));
+                PartitionKey key = new PartitionKey(topic.topicId(), number);
+                String fault = stage.oracle().isBeyondBudget(key) ? null : check(stage, key);
                 if (fault != null) {
                     return topic.name() + "-" + number + ": " + fault;
                 }

@@ -99,12 +99,15 @@ public final class MirroredPartition {
                     return "lacks records from " + base + " that were neither compacted nor deleted";
                 }
             } else if (!truth.holds(base, end, RecordBatch.crc(batch))) {
+                if (end <= source.keptEndOffset(from, -1)) {
+                    return "the source never committed the batch at " + base;
+                }
                 lostAt = base;
             } else if (lostAt >= sourceStartOffset) {
                 return "has the source's new history at " + base + " after its old one at " + lostAt;
             }
         }
-        return lostAt < 0 || mayHaveLost(source, from) ? null : "the source never committed the batch at " + lostAt;
+        return null;
     }
 
     /** The latest commit time that a reader of the mirror could see; 0 if none. */
@@ -121,10 +124,10 @@ public final class MirroredPartition {
     public @Nullable String checkStatus(CopyStatus status) {
         Map.Entry<Long, Long> then = committedAt.floorEntry(status.completeUntilMs());
         boolean compacted = source.oracle().truth(from).originals().compactedEndOffset() > 0;
-        if (mayHaveLost(source, from)) {
-            return null;
-        } else if (then != null && then.getValue() > status.committedOffset()) {
+        if (then != null && Math.min(then.getValue(), source.keptEndOffset(from, -1)) > status.committedOffset()) {
             return status + ", but by then the source had committed " + then.getValue();
+        } else if (mayHaveLost(source, from)) {
+            return null;
         }
         boolean baseless = status.state() == CopyState.SOURCE_TRUNCATED
                 || (status.state() == CopyState.TOMBSTONES_EXPIRED && !compacted);
@@ -173,9 +176,9 @@ public final class MirroredPartition {
                     + original.logEndOffset();
         }
         target.world().reached("mirror compared with its source");
-        boolean same = source.config().transactions()
-                || table(copy, copy.logStartOffset()).equals(table(original, copy.logStartOffset()));
-        return same || mayHaveLost(source, from) ? null : to + " has other values than its source";
+        long fromOffset = Math.max(copy.logStartOffset(), source.voidCompactionEndOffset(from));
+        boolean same = source.config().transactions() || table(copy, fromOffset).equals(table(original, fromOffset));
+        return same ? null : to + " has other values than its source";
     }
 
     /** The offset of each key's live value. A record without a key is its own entry. */

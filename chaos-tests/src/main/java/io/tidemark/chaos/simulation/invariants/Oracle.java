@@ -44,11 +44,12 @@ public final class Oracle implements Witness {
     private final Map<SimWrite, Long> open = new LinkedHashMap<>();
     private final TransactionModel transactions;
     private final List<Invariant> invariants;
-    /** What still holds when more was lost than is promised against: nothing is lost without being noticed. */
-    private static final List<Invariant> BEYOND_BUDGET = List.of(
-            new HighWatermarkMonotone(), new MetadataRules(), new EpochsGrow(), new StaleBrokerEpochsChangeNothing());
+    private final Invariant highWatermarks = new HighWatermarkMonotone();
+    /** What still holds for a replica when its partition lost more than is promised against. */
+    private final List<Invariant> beyondBudget = List.of(highWatermarks, new LossSparesThePrefix());
 
-    private boolean beyondBudget;
+    private final Observations observations;
+    private boolean isSuspended;
 
     private record Acknowledged(PartitionKey key, long baseOffset, long endOffset, int crc, int leaderEpoch) {}
 
@@ -58,13 +59,14 @@ public final class Oracle implements Witness {
     public Oracle(Stage stage) {
         this.stage = stage;
         this.transactions = new TransactionModel(stage);
+        this.observations = new Observations(stage);
         this.invariants = all(transactions);
     }
 
-    private static List<Invariant> all(TransactionModel transactions) {
+    private List<Invariant> all(TransactionModel transactions) {
         return List.of(
                 new NoFaultOfTheCore(),
-                new HighWatermarkMonotone(),
+                highWatermarks,
                 new FrozenBelowMinimum(),
                 new NothingTakenBelowMinimum(),
                 new LeaderCompleteness(),
@@ -108,17 +110,23 @@ public final class Oracle implements Witness {
     }
 
     @Override
-    public void beyondBudget() {
-        beyondBudget = true;
+    public void beyondBudget(PartitionKey key, long fromOffset) {
+        truth(key).lostSilently(fromOffset);
+    }
+
+    @Override
+    public void suspendLogInvariants() {
+        isSuspended = true;
+    }
+
+    @Override
+    public boolean isBeyondBudget(PartitionKey key) {
+        return isSuspended || truth(key).sparedEndOffset() < Long.MAX_VALUE;
     }
 
     @Override
     public boolean isBeyondBudget() {
-        return beyondBudget;
-    }
-
-    private List<Invariant> invariants() {
-        return beyondBudget ? BEYOND_BUDGET : invariants;
+        return isSuspended || truths.keySet().stream().anyMatch(this::isBeyondBudget);
     }
 
     @Override
@@ -148,14 +156,9 @@ public final class Oracle implements Witness {
             forgetRemoved(broker, before, hosts);
         }
         told.clear();
-        if (beyondBudget) {
-            acknowledged.clear();
-            served.clear();
-        } else {
-            checkAcknowledged();
-            served.forEach(this::checkServed);
-            served.clear();
-        }
+        checkAcknowledged();
+        served.forEach(this::checkServed);
+        served.clear();
     }
 
     /** Forgets the replicas that were removed in this iteration, since they no longer report a high watermark. */
@@ -179,7 +182,7 @@ public final class Oracle implements Witness {
     private void commitLastRound(
             PartitionKey key, PartitionLog log, @Nullable ReplicaState before, PartitionImage metadata) {
         boolean wasDeposed = before != null && before.leaderEpoch() < metadata.lastUncleanLeaderEpoch();
-        if (!beyondBudget && !wasDeposed) {
+        if (!isBeyondBudget(key) && !wasDeposed) {
             if (before != null && before.role() == ReplicaState.Role.LEADER) {
                 truth(key).mayHaveCommitted(log.logEndOffset());
             }
@@ -207,7 +210,7 @@ public final class Oracle implements Witness {
             stage.world().say("replica " + broker.node() + " " + host.label() + " " + now);
         }
         StepCoverage.note(stage.world(), step);
-        for (Invariant invariant : invariants()) {
+        for (Invariant invariant : isBeyondBudget(host.key()) ? beyondBudget : invariants) {
             report(invariant, invariant.onReplica(step));
         }
     }
@@ -240,17 +243,15 @@ public final class Oracle implements Witness {
         }
         MetadataStep step = new MetadataStep(stage, before, after, command, answer);
         MetadataCoverage.note(stage.world(), step);
-        if (!beyondBudget) {
-            Rollbacks.checkElections(step);
-        }
-        for (Invariant invariant : invariants()) {
+        Rollbacks.onMetadata(step);
+        for (Invariant invariant : invariants) {
             report(invariant, invariant.onMetadata(step));
         }
     }
 
     /** Everything, the costly part too. */
     public void checkAll() {
-        for (Invariant invariant : invariants()) {
+        for (Invariant invariant : invariants) {
             report(invariant, invariant.onCluster(stage));
         }
         long nowMs = stage.world().nowMs();
@@ -339,16 +340,8 @@ public final class Oracle implements Witness {
 
     private void checkAcknowledged() {
         for (Acknowledged ack : acknowledged) {
-            Truth truth = truth(ack.key);
-            PartitionImage metadata = stage.quorum().image().partition(ack.key);
-            boolean excused = metadata == null
-                    || ack.leaderEpoch < truth.lossEpoch()
-                    || metadata.lastUncleanLeaderEpoch() > truth.lossEpoch();
-            if (!excused && !truth.holds(ack.baseOffset, ack.endOffset, ack.crc)) {
-                stage.world()
-                        .violated(
-                                "I5 what is acknowledged is committed",
-                                ack + " but committed is up to " + truth.highWatermark() + " " + metadata);
+            if (observations.isUncommitted(ack.key, ack.leaderEpoch, ack.baseOffset, ack.endOffset, ack.crc)) {
+                stage.world().violated("I5 what is acknowledged is committed", ack + committedOf(ack.key));
             }
         }
         acknowledged.clear();
@@ -368,84 +361,42 @@ public final class Oracle implements Witness {
                     RecordBatch.crc(batch)));
         }
         ReplicaState state = broker.stateOf(key);
-        if (state != null && state.role() == ReplicaState.Role.OFFLINE && !beyondBudget) {
-            commitLastRead(broker, key);
+        if (state != null && state.role() == ReplicaState.Role.OFFLINE && !isBeyondBudget(key)) {
+            commitLastRead(broker, key, leaderEpoch);
         }
     }
 
     /** A read may outlast the round in which its replica raised the high watermark and went offline. All candidates must hold it. */
-    private void commitLastRead(SimBroker broker, PartitionKey key) {
-        PartitionImage metadata = stage.quorum().image().partition(key);
+    private void commitLastRead(SimBroker broker, PartitionKey key, int leaderEpoch) {
         PartitionLog log = broker.machine().disk().log(key);
-        if (log != null && metadata != null && metadata.lastUncleanLeaderEpoch() < 0) {
+        if (log != null && stage.keptEndOffset(key, leaderEpoch) == Long.MAX_VALUE) {
             commitReported(key, log);
         }
     }
 
     private void checkServed(Served batch) {
-        PartitionImage metadata = stage.quorum().image().partition(batch.key);
-        Truth truth = truth(batch.key);
-        boolean excused = metadata == null
-                || batch.leaderEpoch < truth.lossEpoch()
-                || metadata.lastUncleanLeaderEpoch() > truth.lossEpoch();
-        if (!excused && !truth.holds(batch.baseOffset, batch.endOffset, batch.crc)) {
-            stage.world()
-                    .violated(
-                            "I6 I7 reads show committed records",
-                            batch + ", committed to " + truth.highWatermark() + " of " + metadata);
+        if (observations.isUncommitted(batch.key, batch.leaderEpoch, batch.baseOffset, batch.endOffset, batch.crc)) {
+            stage.world().violated("I6 I7 reads show committed records", batch + committedOf(batch.key));
         }
     }
 
-    @Override
-    public long latestAnswered(PartitionKey key) {
-        return truth(key).latestAnswered();
+    private String committedOf(PartitionKey key) {
+        return ", committed to " + truth(key).highWatermark() + " of "
+                + stage.quorum().image().partition(key);
     }
 
     @Override
-    public void onLatest(PartitionKey key, long offset, long floor, int leaderEpoch) {
-        Truth truth = truth(key);
-        PartitionImage metadata = stage.quorum().image().partition(key);
-        if (beyondBudget
-                || metadata == null
-                || truth.losses() > 0
-                || metadata.lastUncleanLeaderEpoch() > truth.lossEpoch()) {
-            return;
-        }
-        if (offset < floor) {
-            stage.world()
-                    .violated(
-                            "I7 the latest offset never goes back",
-                            "answered " + offset + " in leader epoch " + leaderEpoch + " after " + floor + " of "
-                                    + metadata);
-        }
-        if (offset > truth.highWatermark()) {
-            stage.world().violated("I7 the latest offset is committed", offset + " above " + truth.highWatermark());
-        }
-        truth.answeredLatest(offset);
+    public void onLatest(PartitionKey key, long offset, Truth.Floor floor, int leaderEpoch) {
+        observations.onLatest(key, offset, floor, leaderEpoch);
     }
 
     @Override
-    public void onTime(PartitionKey key, long offset) {
-        Truth truth = truth(key);
-        PartitionImage metadata = stage.quorum().image().partition(key);
-        boolean excused = beyondBudget
-                || metadata == null
-                || truth.losses() > 0
-                || metadata.lastUncleanLeaderEpoch() > truth.lossEpoch();
-        if (!excused && offset >= truth.highWatermark()) {
-            stage.world()
-                    .violated("I7 the offset of a time is committed", offset + " not below " + truth.highWatermark());
-        }
+    public void onTime(PartitionKey key, long offset, int leaderEpoch) {
+        observations.onTime(key, offset, leaderEpoch);
     }
 
     @Override
-    public void onReaderOutOfRange(PartitionKey key, long position, Object answer) {
-        PartitionImage metadata = stage.quorum().image().partition(key);
-        if (!beyondBudget && metadata != null && metadata.lastUncleanLeaderEpoch() < 0) {
-            stage.world()
-                    .violated(
-                            "I7 a reader's position stays in range",
-                            "position " + position + " of " + metadata + " was answered " + answer);
-        }
+    public void onReaderOutOfRange(PartitionKey key, long position, int lastEpoch, Object answer) {
+        observations.onReaderOutOfRange(key, position, lastEpoch, answer);
     }
 }

@@ -52,6 +52,7 @@ final class ProducersFollowTheLog implements Invariant {
                 PartitionLog log = machine.disk().log(host.key());
                 ReplicaState state = host.state();
                 boolean isAsked = log != null
+                        && !stage.oracle().isBeyondBudget(host.key())
                         && state.role() != ReplicaState.Role.OFFLINE
                         && state.logEndOffset() == log.logEndOffset();
                 if (!isAsked || log == null) {
@@ -67,12 +68,14 @@ final class ProducersFollowTheLog implements Invariant {
                             + ", its log says " + said;
                 }
                 if (state.highWatermark() < compactedEnd
+                        || isFromBeforeALoss(stage, host.key(), log)
                         || awaitsProducerState(stage, machine.node(), host.key(), log)) {
                     continue;
                 }
                 Held held = new Held(machine.node(), state.highWatermark(), scanned);
                 Held other = first.putIfAbsent(host.key(), held);
-                if (other != null && !mayHaveLost(stage, host.key()) && !agree(held, other, exempt)) {
+                long fromOffset = stage.oracle().truth(host.key()).uncleanStartOffset();
+                if (other != null && !agree(held, other, exempt, fromOffset)) {
                     return host.label() + ": broker " + held.broker + " knows " + committed(held) + ", broker "
                             + other.broker + " " + committed(other);
                 }
@@ -86,7 +89,7 @@ final class ProducersFollowTheLog implements Invariant {
         Truth truth = stage.oracle().truth(key);
         return stage.config().transactions()
                 && truth.originals().compactedEndOffset() > 0
-                && (state.logEndOffset() < truth.highWatermark() || mayHaveLost(stage, key));
+                && (state.logEndOffset() < truth.highWatermark() || stage.voidCompactionEndOffset(key) > 0);
     }
 
     /** A coordinator that has lost state writes markers with lower epochs, and compaction keeps only the last marker. */
@@ -100,9 +103,8 @@ final class ProducersFollowTheLog implements Invariant {
                 .collect(Collectors.toSet());
     }
 
-    private static boolean mayHaveLost(Stage stage, PartitionKey key) {
-        PartitionImage partition = partition(stage, key);
-        return partition == null || partition.lastUncleanLeaderEpoch() >= 0;
+    private static boolean isFromBeforeALoss(Stage stage, PartitionKey key, PartitionLog log) {
+        return stage.keptEndOffset(key, Truth.epochBelow(log, log.logEndOffset())) < Long.MAX_VALUE;
     }
 
     /**
@@ -124,8 +126,23 @@ final class ProducersFollowTheLog implements Invariant {
         return null;
     }
 
-    private static boolean agree(Held one, Held other, Set<Long> exempt) {
-        return one.highWatermark != other.highWatermark || same(committed(one), committed(other), exempt);
+    private static boolean agree(Held one, Held other, Set<Long> exempt, long fromOffset) {
+        return one.highWatermark != other.highWatermark
+                || same(since(fromOffset, committed(one)), since(fromOffset, committed(other)), exempt);
+    }
+
+    /** The winner of an unclean election may lack earlier producer state, so only the batches written since then must agree. */
+    private static Map<Long, Window> since(long fromOffset, Map<Long, Window> windows) {
+        if (fromOffset > 0) {
+            windows.replaceAll((producerId, window) -> new Window(
+                    window.producerEpoch(),
+                    window.batches().stream()
+                            .filter(batch -> batch.baseOffset() >= fromOffset)
+                            .toList(),
+                    -1));
+            windows.values().removeIf(window -> window.batches().isEmpty());
+        }
+        return windows;
     }
 
     /** Removes the exempt producers from both maps. */

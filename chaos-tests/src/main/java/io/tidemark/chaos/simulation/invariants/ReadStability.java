@@ -28,13 +28,17 @@ final class ReadStability implements Invariant {
             // them.
             known = Math.min(known, step.truth().highWatermark());
         }
-        if (isOffline || now.highWatermark() <= known || step.isGivenUp()) {
+        if (isOffline || now.highWatermark() <= known) {
             return null;
         }
         Truth truth = step.truth();
-        if (before == null && !step.isLeader() && truth.losses() > 0) {
-            // A hint of before the loss; the leader has it cut.
-            return null;
+        int oldestEpoch = Math.min(step.lastEpoch(), before == null ? Integer.MAX_VALUE : before.leaderEpoch());
+        long kept = step.keptEndOffset(Math.min(oldestEpoch, now.leaderEpoch()));
+        // A checkpoint may be from before the loss; the leader has it cut.
+        boolean reopensLoss = before == null && !step.isLeader() && truth.losses() > 0 && now.highWatermark() > kept;
+        if (step.isGivenUp() || reopensLoss) {
+            String belowLoss = truth.difference(step.log(), known, Math.min(now.highWatermark(), kept));
+            return belowLoss == null ? null : step + ": " + belowLoss;
         }
         String difference = truth.difference(step.log(), known, now.highWatermark());
         if (difference != null && !step.mayHaveLost()) {

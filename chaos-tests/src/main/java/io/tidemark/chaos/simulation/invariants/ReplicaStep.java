@@ -65,6 +65,16 @@ record ReplicaStep(
                 || (earlier != null && !isLeader() && earlier.leaderEpoch() < truth.lossEpoch());
     }
 
+    /** The leader epoch of the log's last record; -1 if it has none. */
+    int lastEpoch() {
+        return Truth.epochBelow(log, log.logEndOffset());
+    }
+
+    /** See {@link Truth#keptEndOffset}. */
+    long keptEndOffset(int leaderEpoch) {
+        return truth.keptEndOffset(metadata.lastUncleanLeaderEpoch(), leaderEpoch);
+    }
+
     /** Whether an unclean election was recorded whose loss is not accounted for yet. */
     boolean mayHaveLost() {
         return metadata.lastUncleanLeaderEpoch() > truth.lossEpoch();

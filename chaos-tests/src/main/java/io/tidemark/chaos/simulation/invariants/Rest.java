@@ -12,6 +12,7 @@ import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;
 import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import java.util.List;
 import java.util.TreeSet;
@@ -41,7 +42,11 @@ public final class Rest {
             }
         }
         for (TopicImage topic : stage.quorum().image().topics().values()) {
-            for (PartitionImage partition : topic.partitions()) {
+            for (int number = 0; number < topic.partitions().size(); number++) {
+                PartitionImage partition = topic.partitions().get(number);
+                if (stage.oracle().isBeyondBudget(new PartitionKey(topic.topicId(), number))) {
+                    continue;
+                }
                 if (!partition.hasLeader()) {
                     return "L7 " + topic.name() + " has no leader: " + partition;
                 }
@@ -83,6 +88,9 @@ public final class Rest {
                 return "L1 broker " + machine.node() + " is down";
             }
             for (PartitionHost host : broker.hosts()) {
+                if (stage.oracle().isBeyondBudget(host.key())) {
+                    continue;
+                }
                 ReplicaState state = host.state();
                 if (state.highWatermark() != state.logEndOffset()) {
                     return "L8 " + host.label() + " on broker " + machine.node() + " " + state;

@@ -4,13 +4,14 @@ package io.tidemark.chaos.simulation.invariants;
 import io.tidemark.chaos.simulation.cluster.Machine;
 import io.tidemark.chaos.simulation.cluster.SimVoter;
 import io.tidemark.chaos.simulation.cluster.Stage;
+import io.tidemark.metadata.command.ClusterCommand.AlterPartitions;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 
 /**
  * Volumes that roll back without a reboot. A replica that lost committed records this way may be elected only when no intact
- * eligible replica is left, or none returned within the wait; the run is then beyond the guarantee.
+ * eligible replica is left, or none returned within the wait; its partition is then beyond the guarantee.
  */
 public final class Rollbacks {
     public static final String PASSED_OVER = "election passes over a rolled-back replica";
@@ -18,13 +19,20 @@ public final class Rollbacks {
 
     private Rollbacks() {}
 
-    static void checkElections(MetadataStep step) {
+    static void onMetadata(MetadataStep step) {
         for (TopicImage topic : step.after().topics().values()) {
             for (int number = 0; number < topic.partitions().size(); number++) {
                 PartitionKey key = new PartitionKey(topic.topicId(), number);
                 PartitionImage before = step.before().partition(key);
                 PartitionImage after = topic.partitions().get(number);
+                if (before != null && step.command() instanceof AlterPartitions) {
+                    after.isr().stream()
+                            .filter(member -> !before.isr().contains(member))
+                            .forEach(member ->
+                                    step.stage().machines().get(member).disk().caughtUp(key));
+                }
                 if (before != null
+                        && !step.stage().oracle().isBeyondBudget(key)
                         && before.unverifiedElr().contains(after.leader())
                         && after.lastUncleanLeaderEpoch()
                                 <= step.stage().oracle().truth(key).lossEpoch()) {
@@ -48,7 +56,7 @@ public final class Rollbacks {
                 stage.world().violated("I26 an intact eligible replica wins the election", before + " -> " + after);
             }
             stage.world().reached(BEYOND_GUARANTEE);
-            stage.oracle().beyondBudget();
+            stage.oracle().beyondBudget(key, winner.disk().lossOffset(key));
         }
     }
 

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.chaos.simulation.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.engine.log.CompactionPolicy;
+import io.tidemark.engine.log.LogConfig;
+import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.memory.MemoryLogStore;
+import io.tidemark.record.BatchBuilder;
+import io.tidemark.record.Compression;
+import io.tidemark.record.RecordBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** A loss or a deletion excuses only the producers and offsets that it concerns. Each batch has its own segment. */
+class TruthExcusesTest {
+    private final Truth truth = new Truth();
+    private final PartitionLog log = new MemoryLogStore()
+            .open("orders", new UUID(1, 1), 0, new LogConfig(1, 60_000, 1 << 20))
+            .log();
+
+    TruthExcusesTest() throws IOException {}
+
+    @Test
+    void aLossExcusesASequenceGapOnlyForAProducerThatLostABatch() throws IOException {
+        append(1, 0, 0);
+        append(2, 0, 0);
+        assertThat(truth.extend(log, 2)).isNull();
+        log.truncateTo(1, 1);
+        truth.cutTo(log, 1);
+
+        append(2, 7, 1);
+        assertThat(truth.extend(log, 2)).isNull();
+        append(1, 7, 1);
+        assertThat(truth.extend(log, 3)).contains("I15", "producer 1");
+        append(3, 7, 1);
+        assertThat(truth.extend(log, 4)).contains("I15", "producer 3");
+    }
+
+    @Test
+    void aDeletionBeforeTheCommitWasSeenExcusesOnlyWhatWasAppended() throws IOException {
+        int crc = RecordBatch.crc(append(1, 0, 0));
+        append(2, 7, 0);
+        log.trimTo(1);
+
+        assertThat(truth.extend(log, 2)).contains("I15", "producer 2");
+        assertThat(truth.holds(0, 1, crc)).isTrue();
+        assertThat(truth.holds(0, 1, crc + 1)).isFalse();
+    }
+
+    @Test
+    void onlyCompactionThatUsedLostRecordsIsVoid() throws IOException {
+        for (int sequence = 0; sequence < 4; sequence++) {
+            append(1, sequence, 0);
+        }
+        truth.originals().compact(log, new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE), 0, 3);
+
+        assertThat(truth.originals().compactedBeyond(leaderEpoch -> 3)).isZero();
+        assertThat(truth.originals().compactedBeyond(leaderEpoch -> 2)).isEqualTo(3);
+    }
+
+    private ByteBuffer append(long producerId, int sequence, int leaderEpoch) throws IOException {
+        BatchBuilder builder = new BatchBuilder(Compression.NONE);
+        builder.producer(producerId, (short) 0, sequence);
+        builder.append(1_000, new byte[1], new byte[1], List.of());
+        ByteBuffer batch = builder.build(log.logEndOffset(), leaderEpoch);
+        log.append(batch.duplicate(), log.logEndOffset());
+        truth.originals().appended().add(batch);
+        return batch;
+    }
+}

@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.chaos.simulation.invariants;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.chaos.simulation.Simulation;
+import io.tidemark.chaos.simulation.cluster.SimBroker;
+import io.tidemark.chaos.simulation.cluster.SimulationConfig;
+import io.tidemark.chaos.simulation.cluster.Stage;
+import io.tidemark.chaos.simulation.cluster.Truth;
+import io.tidemark.chaos.simulation.cluster.World;
+import io.tidemark.chaos.simulation.faults.FaultPlan;
+import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.replication.ReplicaState;
+import io.tidemark.engine.runtime.PartitionHost;
+import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.record.BatchBuilder;
+import io.tidemark.record.Compression;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Invents faults after an unclean election has lost records of one partition. Each must be reported, unless it concerns that
+ * partition, the lost offsets and a leader epoch before the election.
+ */
+class ExcusesTest {
+    private static final SimulationConfig CONFIG =
+            new SimulationConfig(3, 2, 1, 1, false, true, 600, 450, 5_000, -1, -1, 6_000, 0, 64, false, false, false);
+    private static final String EXCUSED = "nothing is reported";
+    private static final String READS = "I6 I7 reads show committed records";
+    private static final String IN_RANGE = "I7 a reader's position stays in range";
+    private static final String FELL = "fell without an unclean election";
+
+    record Case(String name, String report, Consumer<Loss> invention) {
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    static Stream<Case> cases() {
+        return Stream.of(
+                new Case("faults that the loss explains", EXCUSED, loss -> {
+                    loss.serve(loss.key, loss.kept, 0);
+                    loss.stage.oracle().onReaderOutOfRange(loss.key, loss.kept + 1, 0, "out of range");
+                    loss.stage.oracle().onLatest(loss.key, loss.kept, new Truth.Floor(9_999, -1), loss.epoch);
+                    loss.stage.oracle().onTime(loss.key, 9_999, 0);
+                }),
+                new Case("a read below the loss", READS, loss -> loss.serve(loss.key, loss.kept - 1, 0)),
+                new Case("a read after the loss", READS, loss -> loss.serve(loss.key, loss.kept, loss.epoch)),
+                new Case("a read of another partition", READS, loss -> loss.serve(loss.other, loss.kept, 0)),
+                new Case("a position below the loss", IN_RANGE, loss -> loss.outOfRange(loss.kept, 0)),
+                new Case("a position after the loss", IN_RANGE, loss -> loss.outOfRange(loss.kept + 1, loss.epoch)),
+                new Case("a later end that goes back", "never goes back", loss -> loss.stage
+                        .oracle()
+                        .onLatest(loss.key, loss.kept, new Truth.Floor(loss.kept + 1, loss.epoch), loss.epoch)),
+                new Case("a later time beyond the end", "offset of a time", loss -> loss.stage
+                        .oracle()
+                        .onTime(loss.key, 9_999, loss.epoch)),
+                new Case("a later high watermark that falls", FELL, Loss::lowerHighWatermark),
+                new Case("a read beside a partition beyond the guarantee", READS, loss -> {
+                    loss.stage.oracle().beyondBudget(loss.key, 0);
+                    loss.serve(loss.other, 0, 0);
+                }),
+                new Case("a record lost below a silently lost suffix", "takes no earlier record", loss -> {
+                    loss.stage.oracle().beyondBudget(loss.key, loss.kept);
+                    loss.leadWithLogUpTo(0);
+                }));
+    }
+
+    @ParameterizedTest
+    @MethodSource("cases")
+    void anInventedFaultIsReportedUnlessTheLossExplainsIt(Case invented) {
+        Simulation.Outcome outcome = Simulation.observe(1, CONFIG, new FaultPlan(List.of()), stage -> {
+            at(stage, 1_500, () -> loseRecords(stage));
+            at(stage, 4_500, () -> {
+                invented.invention().accept(new Loss(stage));
+                at(stage, 1_500, () -> stage.world().violated(EXCUSED, ""));
+            });
+        });
+
+        assertThat(String.valueOf(outcome.violation())).contains(invented.report());
+    }
+
+    /** The leader commits alone, and dies before its followers return. */
+    private static void loseRecords(Stage stage) {
+        int leader = partition(stage, key(stage, "topic0")).leader();
+        stage.machines().stream().filter(each -> each.node() != leader).forEach(each -> each.crash(false, 1_100));
+        at(stage, 1_000, () -> stage.machines().get(leader).crash(false, 1_200));
+    }
+
+    private static void at(Stage stage, long delayMs, Runnable action) {
+        stage.world().after(delayMs * 1_000, null, World.FAULT, action);
+    }
+
+    private static PartitionKey key(Stage stage, String topic) {
+        return new PartitionKey(
+                requireNonNull(stage.quorum().image().topic(topic)).topicId(), 0);
+    }
+
+    private static PartitionImage partition(Stage stage, PartitionKey key) {
+        return requireNonNull(stage.quorum().image().partition(key));
+    }
+
+    /** The cluster after the election. */
+    static final class Loss {
+        final Stage stage;
+        final PartitionKey key;
+        final PartitionKey other;
+        final int epoch;
+        final long kept;
+        private final SimBroker leader;
+
+        Loss(Stage stage) {
+            this.stage = stage;
+            this.key = key(stage, "topic0");
+            this.other = key(stage, "topic1");
+            this.epoch = partition(stage, key).lastUncleanLeaderEpoch();
+            this.kept = stage.keptEndOffset(key, 0);
+            this.leader = requireNonNull(
+                    stage.machines().get(partition(stage, key).leader()).broker());
+            assertThat(stage.oracle().truth(key).losses()).isPositive();
+            assertThat(kept).isBetween(1L, stage.oracle().truth(key).highWatermark() - 1);
+            assertThat(stage.isIntact(other)).isTrue();
+        }
+
+        /** Serves a batch that nobody wrote. */
+        void serve(PartitionKey of, long offset, int leaderEpoch) {
+            BatchBuilder batch = new BatchBuilder(Compression.NONE);
+            batch.append(1, new byte[1], new byte[1], List.of());
+            stage.oracle().onServedToReader(leader, of, leaderEpoch, List.of(batch.build(offset, leaderEpoch)));
+        }
+
+        void outOfRange(long position, int lastEpoch) {
+            stage.oracle().onReaderOutOfRange(key, position, lastEpoch, "out of range");
+        }
+
+        void leadWithLogUpTo(long endOffset) {
+            try {
+                requireNonNull(stage.machines().get(leader.node()).disk().log(key))
+                        .truncateTo(endOffset, -1);
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+            stage.oracle().forget(leader.node());
+            stage.oracle().onRound(leader);
+        }
+
+        void lowerHighWatermark() {
+            Invariant invariant = new HighWatermarkMonotone();
+            ReplicaState before = requireNonNull(leader.stateOf(key));
+            assertThat(invariant.onReplica(step(null, before))).isNull();
+            String fault = invariant.onReplica(step(before, withHighWatermark(before, kept)));
+            stage.world().violated(invariant.name(), String.valueOf(fault));
+        }
+
+        private ReplicaStep step(@Nullable ReplicaState before, ReplicaState now) {
+            PartitionHost host = leader.hosts().stream()
+                    .filter(each -> each.key().equals(key))
+                    .findFirst()
+                    .orElseThrow();
+            PartitionLog log =
+                    requireNonNull(stage.machines().get(leader.node()).disk().log(key));
+            return new ReplicaStep(
+                    stage, leader.node(), host, log, before, now, stage.oracle().truth(key), partition(stage, key));
+        }
+
+        private static ReplicaState withHighWatermark(ReplicaState of, long offset) {
+            return new ReplicaState(
+                    of.role(),
+                    of.leader(),
+                    of.leaderEpoch(),
+                    of.partitionEpoch(),
+                    of.logStartOffset(),
+                    of.logEndOffset(),
+                    of.flushedEndOffset(),
+                    offset,
+                    of.replicas(),
+                    of.committedIsr(),
+                    of.maximalIsr(),
+                    of.minIsr(),
+                    of.followers(),
+                    of.followerEndOffsets(),
+                    0,
+                    0);
+        }
+    }
+}
