@@ -25,10 +25,6 @@ final class KafkaLog {
                 .lastOffset();
     }
 
-    long endOffset() {
-        return log.logEndOffset();
-    }
-
     void flush() {
         log.flush(false);
     }
@@ -58,10 +54,5 @@ final class KafkaLog {
 
     void close() {
         log.close();
-    }
-
-    /** Closes the files without an fsync. */
-    void abandon() {
-        log.closeHandlers();
     }
 }

@@ -28,33 +28,13 @@ final class KafkaStore implements Closeable {
         scheduler.startup();
     }
 
-    /** Where a log is below a directory. */
-    static Path path(Path directory, int partition) {
-        return directory.resolve(TOPIC + "-" + partition);
-    }
-
-    /** A new log. */
-    KafkaLog create(Path directory, int partition, Map<String, String> settings) throws IOException {
-        Files.createDirectories(path(directory, partition));
-        return new KafkaLog(open(directory, partition, new LogConfig(settings), 0, true));
-    }
-
-    /**
-     * A log whose process was killed, with Kafka's default settings.
-     *
-     * @param recoveryPoint offset below which it is known to be on disk
-     */
-    KafkaLog recover(Path directory, int partition, long recoveryPoint) throws IOException {
-        return new KafkaLog(open(directory, partition, new LogConfig(Map.of()), recoveryPoint, false));
-    }
-
-    private UnifiedLog open(Path directory, int partition, LogConfig config, long recoveryPoint, boolean clean)
-            throws IOException {
-        return UnifiedLog.create(
-                path(directory, partition).toFile(),
-                config,
+    /** A new log below the directory. */
+    KafkaLog create(Path directory, Map<String, String> settings) throws IOException {
+        return new KafkaLog(UnifiedLog.create(
+                Files.createDirectories(directory.resolve(TOPIC + "-0")).toFile(),
+                new LogConfig(settings),
                 0,
-                recoveryPoint,
+                0,
                 scheduler,
                 stats,
                 Time.SYSTEM,
@@ -62,8 +42,8 @@ final class KafkaStore implements Closeable {
                 new ProducerStateManagerConfig(EXPIRY_MS, false),
                 EXPIRY_MS,
                 new LogDirFailureChannel(1),
-                clean,
-                clean ? Optional.of(Uuid.randomUuid()) : Optional.empty());
+                true,
+                Optional.of(Uuid.randomUuid())));
     }
 
     /** Ends its threads. */

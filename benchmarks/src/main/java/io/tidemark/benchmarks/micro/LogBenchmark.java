@@ -77,7 +77,7 @@ public class LogBenchmark extends NodeBenchmark {
     /** A mebibyte from anywhere. */
     @Benchmark
     public int tidemarkReadRandom(FilledState state) throws IOException {
-        return readTidemark(state, state.anyTidemark());
+        return readTidemark(state, state.any());
     }
 
     private static int readTidemark(FilledState state, long offset) throws IOException {
@@ -111,7 +111,7 @@ public class LogBenchmark extends NodeBenchmark {
     /** One batch from anywhere: the cost of finding it. */
     @Benchmark
     public int tidemarkLookUp(FilledState state) throws IOException {
-        long offset = state.first + ThreadLocalRandom.current().nextLong(state.count);
+        long offset = ThreadLocalRandom.current().nextLong(state.count);
         try (LogSlice slice = state.logs.tidemark.read(offset, 1, Long.MAX_VALUE)) {
             return slice.sizeBytes();
         }
@@ -120,7 +120,7 @@ public class LogBenchmark extends NodeBenchmark {
     /** Kafka's random read of 1 MiB, copied into a buffer. */
     @Benchmark
     public ByteBuffer kafkaReadRandom(FilledState state) throws IOException {
-        return state.readKafka(state.anyKafka(), READ_BYTES);
+        return state.readKafka(state.any(), READ_BYTES);
     }
 
     /** Kafka's lookup of one batch, without reading it. */

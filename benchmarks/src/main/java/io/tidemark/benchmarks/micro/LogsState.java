@@ -57,7 +57,6 @@ public class LogsState {
         kafkaStore = new KafkaStore();
         kafka = kafkaStore.create(
                 directory.resolve("kafka"),
-                0,
                 Map.of(
                         "segment.bytes",
                         String.valueOf(SEGMENT_BYTES),
@@ -96,10 +95,6 @@ public class LogsState {
 
     long writeToFile() throws IOException {
         return file.append(batch);
-    }
-
-    void forceFile() throws IOException {
-        file.force();
     }
 
     /** Deletes whole segments of all three down to the same number of bytes; brokers do it on threads of their own. */

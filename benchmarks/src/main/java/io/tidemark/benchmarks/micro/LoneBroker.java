@@ -15,8 +15,6 @@ import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.replication.ReplicationConfig;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.DataPath;
-import io.tidemark.engine.request.ProduceRequests;
-import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.runtime.BrokerIdentity;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.EngineThreads;
@@ -41,7 +39,6 @@ import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.Param;
@@ -71,7 +68,6 @@ public class LoneBroker {
     private @Nullable PartitionEngine engine;
     private @Nullable PartitionShard shard;
     private @Nullable ProduceService service;
-    private @Nullable Function<Authorizer, ProduceRequests> authorized;
     private ProduceRequest request = ProduceRequest.getDefaultInstance();
     private final Answer answer = new Answer();
 
@@ -115,10 +111,8 @@ public class LoneBroker {
         shard = engine.directory().shardFor(KEY);
         PartitionDirectory partitions = engine.directory();
         NodeMemory memory = NodeMemory.of(MemoryLimits.ofJvm(), INBOUND_BYTES);
-        serve(
-                authorizer -> new DataPath(partitions, metadata::image, authorizer, memory, metrics, logs),
-                topics,
-                new ProducerIds(metadata));
+        DataPath path = new DataPath(partitions, metadata::image, Authorizer.ALLOW_ALL, memory, metrics, logs);
+        service = new ProduceService(path, topics, new ProducerIds(metadata), Clock.system());
         request = ProduceRequest.newBuilder()
                 .setTopic(LoneMetadata.TOPIC)
                 .setPartition(0)
@@ -126,16 +120,6 @@ public class LoneBroker {
                 .setBatch(ByteString.copyFrom(LogsState.batch(batchBytes)))
                 .build();
         awaitLeader();
-    }
-
-    private void serve(Function<Authorizer, DataPath> paths, TopicSettings topics, ProducerIds ids) {
-        service = new ProduceService(paths.apply(Authorizer.ALLOW_ALL), topics, ids, Clock.system());
-        authorized = authorizer -> new ProduceRequests(paths.apply(authorizer), topics, ids, Clock.system());
-    }
-
-    /** Another entry to the same log, behind the given authorizer. */
-    ProduceRequests requests(Authorizer authorizer) {
-        return requireNonNull(authorized).apply(authorizer);
     }
 
     private void awaitLeader() {
@@ -156,20 +140,9 @@ public class LoneBroker {
         return response;
     }
 
-    /** Writes one batch as the given caller, and returns the response even if it is an error. */
-    ProduceResponse produce(ProduceRequests requests, RequestContext context) {
-        answer.response = null;
-        requests.produce(context, REQUESTS.parse(REQUESTS.stream(request)), answer::onNext);
-        return awaitResponse();
-    }
-
     private ProduceResponse begin() {
         answer.response = null;
         requireNonNull(service).produce(REQUESTS.parse(REQUESTS.stream(request)), answer);
-        return awaitResponse();
-    }
-
-    private ProduceResponse awaitResponse() {
         ProduceResponse response = answer.response;
         while (response == null) {
             requireNonNull(shard).runOnce();

@@ -55,10 +55,6 @@ final class PlainFile implements Closeable {
         return position;
     }
 
-    void force() throws IOException {
-        channel.force(false);
-    }
-
     /** Fsyncs full files, and deletes the oldest while the rest still holds the retained bytes, as Kafka does. */
     void retain() throws IOException {
         while (!unforced.isEmpty()) {

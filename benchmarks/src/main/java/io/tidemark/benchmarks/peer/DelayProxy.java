@@ -21,7 +21,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +34,6 @@ final class DelayProxy implements AutoCloseable {
     private final ServerSocketChannel listener = ServerSocketChannel.open();
     private final ExecutorService threads = Executors.newCachedThreadPool(new NamedThreads("delay-proxy"));
     private final Deque<ByteBuffer> spare = new ConcurrentLinkedDeque<>();
-    private final LongAdder forwarded = new LongAdder();
     private final int targetPort;
     private volatile long oneWayNanos;
 
@@ -50,11 +48,6 @@ final class DelayProxy implements AutoCloseable {
 
     String address() {
         return "127.0.0.1:" + listener.socket().getLocalPort();
-    }
-
-    /** In both directions. */
-    long forwardedBytes() {
-        return forwarded.sum();
     }
 
     void setRoundTrip(Duration roundTrip) {
@@ -105,7 +98,7 @@ final class DelayProxy implements AutoCloseable {
             for (Chunk chunk = path.take(); chunk.bytes().hasRemaining(); chunk = path.take()) {
                 TimeUnit.NANOSECONDS.sleep(chunk.dueNanos() - System.nanoTime());
                 while (chunk.bytes().hasRemaining()) {
-                    forwarded.add(to.write(chunk.bytes()));
+                    to.write(chunk.bytes());
                 }
                 spare.addFirst(chunk.bytes());
             }

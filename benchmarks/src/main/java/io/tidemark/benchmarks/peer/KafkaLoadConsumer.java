@@ -42,21 +42,6 @@ final class KafkaLoadConsumer implements LoadConsumer {
         }
     }
 
-    /** Seeking is lazy; this returns when every partition has its position. */
-    void awaitPositions() {
-        consumer.assignment().forEach(consumer::position);
-    }
-
-    /** The bytes of all requests and responses so far. */
-    double networkBytes() {
-        return consumer.metrics().entrySet().stream()
-                .filter(metric -> metric.getKey().group().equals("consumer-metrics")
-                        && List.of("incoming-byte-total", "outgoing-byte-total")
-                                .contains(metric.getKey().name()))
-                .mapToDouble(metric -> (Double) metric.getValue().metricValue())
-                .sum();
-    }
-
     @Override
     public void close() {
         consumer.close();

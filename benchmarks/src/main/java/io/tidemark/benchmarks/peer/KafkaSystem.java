@@ -184,7 +184,7 @@ final class KafkaSystem implements LogSystem {
         return OptionalDouble.of(TransactionLoad.perSecond(clientConfig(Map.of()), topic, times));
     }
 
-    Map<String, Object> clientConfig(Map<String, String> more) {
+    private Map<String, Object> clientConfig(Map<String, String> more) {
         Map<String, Object> config = new TreeMap<>(timeouts.client());
         config.putAll(more);
         config.putAll(encryption.kafkaClient());

@@ -42,8 +42,6 @@ public final class TidemarkMirrorPair implements MirrorPair {
     private final NodeProcesses processes;
     private final List<Integer> ports = FreePorts.take(6);
     private final DelayProxy proxy = new DelayProxy(ports.get(0));
-    private final DelayProxy targetProxy = new DelayProxy(ports.get(3));
-    private final boolean countsTraffic;
     private final Admin source = Admin.create(client(SOURCE));
     private final Admin target = Admin.create(client(TARGET));
     private final Consumer sourceOffsets = Consumer.create(client(SOURCE));
@@ -51,12 +49,6 @@ public final class TidemarkMirrorPair implements MirrorPair {
 
     /** A pair that does not run yet. */
     public TidemarkMirrorPair(SystemOptions options) throws IOException {
-        this(options, false);
-    }
-
-    /** With {@code countsTraffic}, the target is behind a proxy too, so that {@link #trafficBytes} covers both sides. */
-    public TidemarkMirrorPair(SystemOptions options, boolean countsTraffic) throws IOException {
-        this.countsTraffic = countsTraffic;
         this.options = options;
         this.processes = new NodeProcesses(Files.createTempDirectory(options.workDirectory(), "tidemark-"));
     }
@@ -64,7 +56,7 @@ public final class TidemarkMirrorPair implements MirrorPair {
     @Override
     public void start() throws IOException, InterruptedException {
         startNode(SOURCE, proxy.address());
-        startNode(TARGET, countsTraffic ? targetProxy.address() : address(TARGET, 0));
+        startNode(TARGET, address(TARGET, 0));
         for (Admin admin : List.of(source, target)) {
             Waiting.until("a ready broker", LIMIT, () -> admin.describeCluster().getBrokersList().stream()
                     .anyMatch(broker -> !broker.getFenced()));
@@ -186,25 +178,10 @@ public final class TidemarkMirrorPair implements MirrorPair {
     }
 
     /** Kills the source, and waits until it has exited. */
-    public void killSource() {
+    private void killSource() {
         ProcessHandle lost = processes.node(SOURCE);
         lost.destroyForcibly();
         lost.onExit().join();
-    }
-
-    /** The bytes that have passed the advertised addresses, in both directions. */
-    public long trafficBytes() {
-        return proxy.forwardedBytes() + targetProxy.forwardedBytes();
-    }
-
-    /** Settings for a client of the source. */
-    public ClientConfig sourceConfig() {
-        return client(SOURCE);
-    }
-
-    /** Settings for a client of the target. */
-    public ClientConfig targetConfig() {
-        return client(TARGET);
     }
 
     private void writeToEach(int side, String topic, int partitions) {
@@ -233,6 +210,5 @@ public final class TidemarkMirrorPair implements MirrorPair {
         target.close();
         processes.close();
         proxy.close();
-        targetProxy.close();
     }
 }

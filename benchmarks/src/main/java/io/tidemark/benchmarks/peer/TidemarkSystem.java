@@ -263,7 +263,7 @@ public final class TidemarkSystem implements LogSystem {
         return new ClientConfig(config);
     }
 
-    Map<String, Object> kafkaConfig(Map<String, String> more) {
+    private Map<String, Object> kafkaConfig(Map<String, String> more) {
         Map<String, Object> config = new TreeMap<>(more);
         config.putAll(encryption.kafkaClient());
         config.put("bootstrap.servers", addresses(KAFKA_PORT));
