@@ -98,6 +98,18 @@ public final class GrpcServer implements AutoCloseable {
     public static GrpcServer start(
             InetSocketAddress address, EventLoops loops, int maxBatchBytes, Services services, Authorizer authorizer)
             throws IOException {
+        return start(address, loops, maxBatchBytes, services, authorizer, StandInCheck.passes());
+    }
+
+    /** Unless {@code lends} is set, fetches copy their batches. */
+    static GrpcServer start(
+            InetSocketAddress address,
+            EventLoops loops,
+            int maxBatchBytes,
+            Services services,
+            Authorizer authorizer,
+            boolean lends)
+            throws IOException {
         HealthStatusManager health = new HealthStatusManager();
         health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.NOT_SERVING);
         ExecutorService pool = Executors.newFixedThreadPool(2, new NamedThreads("tidemark-admin"));
@@ -138,7 +150,10 @@ public final class GrpcServer implements AutoCloseable {
                 .forEach(service -> pooledNames.add(
                         service.bindService().getServiceDescriptor().getName()));
         services.observers().forEach(builder::intercept);
-        builder.intercept(new LendingCalls()).intercept(new PooledWrites());
+        if (lends) {
+            builder.intercept(new LendingCalls());
+        }
+        builder.intercept(new PooledWrites());
         builder.callExecutor(new ExecutorChoice(pooledNames, pool));
         try {
             return new GrpcServer(builder.build().start(), health, pool);

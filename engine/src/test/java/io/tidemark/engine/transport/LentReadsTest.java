@@ -144,12 +144,12 @@ class LentReadsTest extends ListenerFixture {
         return call;
     }
 
-    private static ReplicaFetchRequest followerFetch() {
+    static ReplicaFetchRequest followerFetch(int partitions) {
         ReplicaFetchRequest.Builder request = ReplicaFetchRequest.newBuilder()
                 .setReplicaId(2)
                 .setBrokerEpoch(12)
                 .setReplicaSecret(WireIds.toWire(new UUID(2, 3)));
-        for (int i = 0; i < 3; i++) {
+        for (int i = 0; i < partitions; i++) {
             request.addPartitionsBuilder()
                     .setTopicId(WireIds.toWire(SteppedBroker.TOPIC_ID))
                     .setPartition(i)
@@ -216,7 +216,7 @@ class LentReadsTest extends ListenerFixture {
     void aSlowFollowerKeepsItsBudgetAndGetsItsBytesAfterTheLogIsDeleted() {
         FetchResponse copied = copied(fetchOf(0, 1, 2));
         List<ReplicaFetchResponse> responses = new CopyOnWriteArrayList<>();
-        var call = start(ReplicaServiceGrpc.getReplicaFetchMethod(), followerFetch(), responses);
+        var call = start(ReplicaServiceGrpc.getReplicaFetchMethod(), followerFetch(3), responses);
         await(() -> memory.replicaSend().usedBytes() > 8 * LARGE_BYTES);
 
         deletePartition(0);
@@ -237,7 +237,7 @@ class LentReadsTest extends ListenerFixture {
     @Tag("full")
     void cancelledCallsReturnTheirBudgetAndLeaveTheConnectionUsable() {
         var consumer = start(FetchServiceGrpc.getFetchMethod(), fetchOf(0, 2).build(), new ArrayList<>());
-        var follower = start(ReplicaServiceGrpc.getReplicaFetchMethod(), followerFetch(), new ArrayList<>());
+        var follower = start(ReplicaServiceGrpc.getReplicaFetchMethod(), followerFetch(3), new ArrayList<>());
         await(() -> memory.fetch().usedBytes() > 8 * LARGE_BYTES
                 && memory.replicaSend().usedBytes() > 8 * LARGE_BYTES);
 

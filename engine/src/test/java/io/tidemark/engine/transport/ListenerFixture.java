@@ -83,8 +83,12 @@ abstract class ListenerFixture {
     }
 
     ManagedChannel connect(ConnectionKind kind) {
+        return connect(server, kind);
+    }
+
+    ManagedChannel connect(GrpcServer to, ConnectionKind kind) {
         ManagedChannel channel = loops.dialer()
-                .channelTo("127.0.0.1", server.port())
+                .channelTo("127.0.0.1", to.port())
                 .directExecutor()
                 .disableRetry()
                 .flowControlWindow(65_535)

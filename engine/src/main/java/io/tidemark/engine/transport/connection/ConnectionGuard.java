@@ -19,6 +19,7 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
+import io.tidemark.engine.transport.connection.internal.FrameReplacer;
 import io.tidemark.wire.ConnectionKind;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -115,8 +116,8 @@ final class ConnectionGuard extends ChannelDuplexHandler {
         ChannelHandlerContext http2 = Objects.requireNonNull(
                 channel.pipeline().context(Http2ConnectionHandler.class), "gRPC has not installed its HTTP/2 handler");
         channel.pipeline()
-                .addBefore(http2.name(), "tidemark-guard", new ConnectionGuard(http2, kind, memory, maxMessageBytes))
-                .addAfter(http2.name(), "tidemark-stand-ins", new StandIns.Replacer());
+                .addBefore(http2.name(), "tidemark-guard", new ConnectionGuard(http2, kind, memory, maxMessageBytes));
+        FrameReplacer.install(http2);
     }
 
     @Override
