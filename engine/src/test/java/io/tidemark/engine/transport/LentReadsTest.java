@@ -55,7 +55,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,13 +65,20 @@ class LentReadsTest extends ListenerFixture {
     private final Path directory;
     private final ManagedChannel channel;
 
-    /** Partitions 0 and 2 have large batches, 1 has small ones, and 3 has none. */
+    /** Partition 0 has large batches, and the others have none. */
     LentReadsTest(@TempDir Path directory) throws IOException {
         super(directory, new MemoryLimits(256 << 20, 256 << 20), ChronicleLogStore.open(directory.resolve("topics")));
         this.directory = directory;
         channel = connect(ConnectionKind.CLIENT);
         for (int i = 0; i < 4; i++) {
             write(0, i, LARGE_BYTES);
+        }
+        broker.dropRecentBatches();
+    }
+
+    /** Gives partition 1 small batches, and partition 2 large ones. */
+    private void fillMorePartitions() {
+        for (int i = 0; i < 4; i++) {
             write(1, i, 100);
             write(2, 10 + i, LARGE_BYTES);
         }
@@ -164,6 +170,7 @@ class LentReadsTest extends ListenerFixture {
 
     @Test
     void aLentResponseHasTheBytesOfACopiedOne() {
+        fillMorePartitions();
         FetchRequest.Builder request = fetchOf(3, 0, 1, 99, 2);
         FetchResponse copied = copied(request);
         Borrowed borrowed = borrow(request);
@@ -181,6 +188,7 @@ class LentReadsTest extends ListenerFixture {
 
     @Test
     void aResponseThatStartsAtAnotherPartitionKeepsEachPartitionsBatches() {
+        fillMorePartitions();
         List<MemoryPool.Lease> crowd = IntStream.range(0, 12)
                 .mapToObj(i -> memory.fetch().lease("peer" + i))
                 .toList();
@@ -197,7 +205,6 @@ class LentReadsTest extends ListenerFixture {
     }
 
     @Test
-    @Tag("full")
     void aSlowConsumerKeepsItsBudgetAndGetsItsBytesAfterTheLogIsDeleted() {
         FetchResponse copied = copied(fetchOf(0));
         List<FetchResponse> responses = new CopyOnWriteArrayList<>();
@@ -214,6 +221,7 @@ class LentReadsTest extends ListenerFixture {
 
     @Test
     void aSlowFollowerKeepsItsBudgetAndGetsItsBytesAfterTheLogIsDeleted() {
+        fillMorePartitions();
         FetchResponse copied = copied(fetchOf(0, 1, 2));
         List<ReplicaFetchResponse> responses = new CopyOnWriteArrayList<>();
         var call = start(ReplicaServiceGrpc.getReplicaFetchMethod(), followerFetch(3), responses);
@@ -234,8 +242,8 @@ class LentReadsTest extends ListenerFixture {
     }
 
     @Test
-    @Tag("full")
     void cancelledCallsReturnTheirBudgetAndLeaveTheConnectionUsable() {
+        fillMorePartitions();
         var consumer = start(FetchServiceGrpc.getFetchMethod(), fetchOf(0, 2).build(), new ArrayList<>());
         var follower = start(ReplicaServiceGrpc.getReplicaFetchMethod(), followerFetch(3), new ArrayList<>());
         await(() -> memory.fetch().usedBytes() > 8 * LARGE_BYTES
@@ -251,7 +259,6 @@ class LentReadsTest extends ListenerFixture {
     }
 
     @Test
-    @Tag("full")
     void aFetchThatParksPinsNothing() {
         Outcome<LentResponse<FetchResponse>> outcome = new Outcome<>();
         FetchRequest request =
@@ -265,7 +272,6 @@ class LentReadsTest extends ListenerFixture {
     }
 
     @Test
-    @Tag("full")
     void aSendBufferOutlastsItsFetchButNotADeletedLogForLong() {
         Borrowed borrowed = borrow(fetchOf(0));
         byte[] batches = copied(fetchOf(0)).getPartitions(0).getBatches().toByteArray();

@@ -10,7 +10,6 @@ import io.tidemark.v1.FetchedPartition;
 import java.nio.ByteBuffer;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Splitting changes nothing of what protobuf reads. A fetch response has fields on both sides of its batches. */
@@ -70,7 +69,6 @@ class SplitMessageTest {
     }
 
     @Test
-    @Tag("full")
     void aMessageWithAnyByteChangedIsReadOrRefusedAsProtobufDoes() {
         byte[] original = message(5, 0, 2);
         Random random = new Random(1);

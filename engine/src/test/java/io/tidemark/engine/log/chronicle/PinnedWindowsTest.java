@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,7 +73,6 @@ class PinnedWindowsTest {
     }
 
     @Test
-    @Tag("full")
     void outlastAnIdleLogWithoutBeingOrphaned() throws IOException {
         try (PinnedBatches pinned = pin(0, BATCHES)) {
             files.log().rest();
@@ -105,7 +103,6 @@ class PinnedWindowsTest {
     }
 
     @Test
-    @Tag("full")
     void outlastTheRepairOfACorruptBatchBeforeThem() throws IOException {
         try (PinnedBatches pinned = pin(6, BATCHES)) {
             files.flip(files.files().segment(1), files.records(1).get(1) + 5_000, 1);
@@ -129,7 +126,6 @@ class PinnedWindowsTest {
     }
 
     @Test
-    @Tag("full")
     void smallReadsAndSmallBatchesAreNotPinned() throws IOException {
         append(1, 30_000);
         append(100, 1_000);
