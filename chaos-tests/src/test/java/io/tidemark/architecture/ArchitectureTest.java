@@ -20,6 +20,9 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
+import io.tidemark.engine.memory.internal.Account;
+import io.tidemark.engine.memory.internal.Budget;
+import io.tidemark.engine.memory.internal.Ledger;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TableChanges;
@@ -86,17 +89,23 @@ class ArchitectureTest {
             .resideInAPackage("io.tidemark.engine.group..")
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(
-                    "io.tidemark.engine.group..",
-                    "io.tidemark.metadata.image..",
-                    GENERATED,
-                    "com.google.protobuf..",
-                    "org.pcollections..",
-                    "java.lang..",
-                    "java.util",
-                    "java.util.function",
-                    "java.util.stream",
-                    "java.nio",
-                    "org.jspecify.."));
+                            "io.tidemark.engine.group..",
+                            "io.tidemark.metadata.image..",
+                            GENERATED,
+                            "com.google.protobuf..",
+                            "org.pcollections..",
+                            "java.lang..",
+                            "java.util",
+                            "java.util.function",
+                            "java.util.stream",
+                            "java.nio",
+                            "org.jspecify..")
+                    .or(equivalentTo(Account.class))
+                    .or(equivalentTo(Budget.class)));
+
+    @ArchTest
+    static final ArchRule pureCodeNeverSeesTheLedgerOfTheProcess =
+            noClasses().that(PURE).should().dependOnClassesThat(equivalentTo(Ledger.class));
 
     @ArchTest
     static final ArchRule controllerDecisionsSeeOnlyMetadataAndPlainJava = classes()

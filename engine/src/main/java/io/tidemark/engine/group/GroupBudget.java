@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.group;
 
-import java.util.HashMap;
-import java.util.Map;
+import io.tidemark.engine.memory.internal.Account;
+import io.tidemark.engine.memory.internal.Budget;
+import java.util.function.LongFunction;
+import java.util.function.LongUnaryOperator;
 import java.util.function.ToLongFunction;
 
 /**
@@ -15,15 +17,13 @@ import java.util.function.ToLongFunction;
 public final class GroupBudget {
     private static final int SMALL_USER_FRACTION = 64;
 
-    private final long limitBytes;
     private final int coordinators;
     private final Share share;
-    private final Map<String, GroupUsage> byUser = new HashMap<>();
-    private final Map<String, Long> uncommittedByUser = new HashMap<>();
-    private GroupUsage ofUsers = GroupUsage.NONE;
+    private final Account offsets;
+    private final Account members;
+    private final Account pending;
+    private final Account backlog;
     private String caller = "";
-    private volatile GroupUsage used = GroupUsage.NONE;
-    private long uncommittedBytes;
     private boolean storesUsers;
 
     /** Decides how much of a limit one user may hold. */
@@ -40,40 +40,46 @@ public final class GroupBudget {
 
     /** Also keeps the groups of each user within a share. A group counts for the first user that changes it. */
     public GroupBudget(long limitBytes, int coordinators, Share share) {
+        this(limitBytes, coordinators, share, Account.ALONE);
+    }
+
+    /**
+     * Also shares memory with the node's other budgets.
+     *
+     * @param claims given a limit, returns the function from its usage to the part of it that is available now
+     */
+    public GroupBudget(long limitBytes, int coordinators, Share share, LongFunction<LongUnaryOperator> claims) {
         this.share = share;
-        this.limitBytes = limitBytes;
         this.coordinators = coordinators;
+        offsets = new Account(limitBytes, claims);
+        members = new Account(Budget.GROUP_MEMBERS.beside(Budget.GROUP_OFFSETS, limitBytes), claims);
+        backlog = new Account(Budget.GROUP_BACKLOG.beside(Budget.GROUP_OFFSETS, limitBytes), claims);
+        pending = new Account(Budget.PENDING_OFFSETS.beside(Budget.GROUP_OFFSETS, limitBytes));
     }
 
     /** The limit for groups and committed offsets. */
     public long offsetLimitBytes() {
-        return limitBytes;
+        return offsets.ceiling();
     }
 
     /** The limit for members and assignments. */
     public long memberLimitBytes() {
-        return limitBytes / 2;
+        return members.ceiling();
     }
 
     /** The estimated size of groups and committed offsets. */
     public long offsetBytes() {
-        return used.offsetBytes();
+        return offsets.used();
     }
 
     /** The estimated size of members and assignments. */
     public long memberBytes() {
-        GroupUsage now = used;
-        return now.memberBytes() + now.ownedBytes();
+        return members.used();
     }
 
-    /** The limit of each {@link RecentKeys} of a coordinator. */
+    /** The limit of each of a coordinator's two {@link RecentKeys}. */
     long recentKeyBytes() {
-        return limitBytes / 8 / coordinators;
-    }
-
-    boolean allows(GroupUsage growth) {
-        return (growth.offsetBytes() <= 0 || offsetBytes() + growth.offsetBytes() <= offsetLimitBytes())
-                && (growth.memberBytes() <= 0 || memberBytes() + growth.memberBytes() <= memberLimitBytes());
+        return Budget.GROUP_CALLERS.beside(Budget.GROUP_OFFSETS, offsetLimitBytes()) / 2 / coordinators;
     }
 
     /**
@@ -81,10 +87,10 @@ public final class GroupBudget {
      * quarter of the limit in addition. The empty name is subject to no share.
      */
     boolean allowsPending(String user, GroupUsage growth) {
-        long limit = limitBytes / 4;
-        long total = used.pendingBytes() + growth.pendingBytes();
-        long held = byUser.getOrDefault(user, GroupUsage.NONE).pendingBytes() + growth.pendingBytes();
-        return total <= limit && (user.isEmpty() || share.allows(held, total, limit));
+        long total = pending.used() + growth.pendingBytes();
+        return total <= pending.ceiling()
+                && (user.isEmpty()
+                        || share.allows(pending.held(user) + growth.pendingBytes(), total, pending.ceiling()));
     }
 
     /** Runs a coordinator's input on behalf of a user; the empty name is subject to no share. For the group thread only. */
@@ -110,34 +116,29 @@ public final class GroupBudget {
         return caller;
     }
 
-    /** Whether a group of this user may grow within its share. */
-    boolean allows(String user, GroupUsage growth) {
-        GroupUsage own = byUser.getOrDefault(user, GroupUsage.NONE);
-        return fits(own, growth, GroupUsage::offsetBytes, growth.offsetBytes(), offsetLimitBytes())
-                && fits(
-                        own,
-                        growth,
-                        usage -> usage.memberBytes() + usage.ownedBytes(),
-                        growth.memberBytes(),
-                        memberLimitBytes());
+    /** Whether a group of this user may grow within such limits, and within its share of them. */
+    boolean allows(String user, GroupUsage growth, ToLongFunction<Account> limit) {
+        return fits(offsets, user, growth.offsetBytes(), 0, limit.applyAsLong(offsets))
+                && fits(members, user, growth.memberBytes(), growth.ownedBytes(), limit.applyAsLong(members));
     }
 
     /**
      * Groups from before feature level 8 have no stored user. Groups without a user count for every user that is not small, or
      * each failover would grant a new share.
      */
-    private boolean fits(
-            GroupUsage own, GroupUsage growth, ToLongFunction<GroupUsage> part, long refusable, long limit) {
-        long held = part.applyAsLong(own.plus(growth));
-        long unknown = held > limit / SMALL_USER_FRACTION ? part.applyAsLong(used.minus(ofUsers)) : 0;
-        return refusable <= 0 || share.allows(held + unknown, part.applyAsLong(used.plus(growth)), limit);
+    private boolean fits(Account account, String user, long refusable, long following, long limit) {
+        long held = account.held(user) + refusable + following;
+        long unknown = held > limit / SMALL_USER_FRACTION ? account.held("") : 0;
+        long total = account.used() + refusable;
+        return refusable <= 0
+                || (total <= limit && (user.isEmpty() || share.allows(held + unknown, total + following, limit)));
     }
 
     /** Moves usage that {@link #add} has counted to a user. */
     void attribute(String user, GroupUsage growth) {
-        ofUsers = ofUsers.plus(growth);
-        byUser.merge(user, growth, GroupUsage::plus);
-        byUser.remove(user, GroupUsage.NONE);
+        offsets.attribute(user, growth.offsetBytes());
+        members.attribute(user, growth.memberBytes() + growth.ownedBytes());
+        pending.attribute(user, growth.pendingBytes());
     }
 
     boolean isHalfFull() {
@@ -149,26 +150,23 @@ public final class GroupBudget {
      * other users may exceed the limit by half.
      */
     boolean isBacklogged() {
-        long limit = limitBytes / 2;
-        return caller.isEmpty()
-                ? uncommittedBytes > limit
-                : uncommittedBytes > limit + limit / 2 || isBacklogged(caller);
+        long limit = backlog.capacity();
+        return caller.isEmpty() ? backlog.used() >= limit : backlog.used() > limit + limit / 2 || isBacklogged(caller);
     }
 
     /** Whether a user's records that wait for replication exceed its share. For the group thread only. */
     public boolean isBacklogged(String user) {
-        Long held = user.isEmpty() ? null : uncommittedByUser.get(user);
-        return held != null && !share.allows(held, uncommittedBytes, limitBytes / 2);
+        long held = user.isEmpty() ? 0 : backlog.held(user);
+        return held > 0 && !share.allows(held, backlog.used(), backlog.capacity());
     }
 
     void add(GroupUsage growth) {
-        GroupUsage before = used;
-        used = before.plus(growth);
+        offsets.add("", growth.offsetBytes());
+        members.add("", growth.memberBytes() + growth.ownedBytes());
+        pending.add("", growth.pendingBytes());
     }
 
     void addUncommitted(String user, long bytes) {
-        uncommittedByUser.merge(user, bytes, Long::sum);
-        uncommittedByUser.remove(user, 0L);
-        uncommittedBytes += bytes;
+        backlog.add(user, bytes);
     }
 }

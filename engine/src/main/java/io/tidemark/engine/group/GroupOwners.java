@@ -16,11 +16,6 @@ final class GroupOwners {
         this.budget = budget;
     }
 
-    /** Whether the draft keeps the group's user within its share. Changes that no user asked for are exempt. */
-    boolean allows(GroupDraft draft) {
-        return budget.caller().isEmpty() || budget.allows(userOf(draft), draft.growth());
-    }
-
     /** The user that a draft counts for; empty if no user asked for it. */
     String userOf(GroupDraft draft) {
         Charge charge = byGroup.get(draft.group().groupId());

@@ -4,6 +4,7 @@ package io.tidemark.engine.group;
 import io.tidemark.engine.group.GroupEffect.Answer;
 import io.tidemark.engine.group.GroupEffect.Append;
 import io.tidemark.engine.group.GroupReply.Failed;
+import io.tidemark.engine.memory.internal.Account;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -91,8 +92,9 @@ final class GroupWrites {
     private GroupError checkSize(GroupDraft draft) {
         LongStream sizes = draft.records().stream().mapToLong(GroupRecordCodec::sizeBytes);
         boolean fitsBatch = (draft.maySplit() ? sizes.max().orElse(0) : sizes.sum()) <= maxBatchBytes;
-        boolean fitsMemory = (budget.allows(draft.growth()) && owners.allows(draft))
-                || (draft.isPendingUpdate() && budget.allowsPending(owners.userOf(draft), draft.growth()));
+        String user = owners.userOf(draft);
+        boolean fitsMemory = budget.allows(user, draft.growth(), Account::capacity)
+                || (draft.isPendingUpdate() && budget.allowsPending(user, draft.growth()));
         if (fitsBatch && fitsMemory) {
             return GroupError.NONE;
         }
@@ -100,8 +102,11 @@ final class GroupWrites {
         if (!fitsBatch) {
             return GroupError.INVALID_REQUEST;
         }
-        // Pending offsets leave when their transactions end, so a retry can succeed.
-        return draft.isPendingUpdate() ? GroupError.COORDINATOR_NOT_AVAILABLE : GroupError.STATE_LIMIT_REACHED;
+        // Pending offsets leave when their transactions end, and other budgets return the common pool, so a retry can
+        // succeed.
+        return draft.isPendingUpdate() || budget.allows(user, draft.growth(), Account::ceiling)
+                ? GroupError.COORDINATOR_NOT_AVAILABLE
+                : GroupError.STATE_LIMIT_REACHED;
     }
 
     /** The number of drafts that were too large since the last call. */

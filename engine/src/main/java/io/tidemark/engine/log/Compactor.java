@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log;
 
+import io.tidemark.engine.memory.internal.Budget;
+import io.tidemark.engine.memory.internal.Ledger;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.BatchSubset;
 import io.tidemark.record.CommitTimes;
@@ -34,7 +36,6 @@ public final class Compactor {
     /** One producer's state takes as much memory as this many keys. */
     private static final int KEYS_PER_PRODUCER = 4;
 
-    private final KeyOffsets keys;
     private final CompactionPolicy policy;
     private final long nowMs;
     /** Tombstones expire only where an earlier pass has removed the values that they delete. */
@@ -45,6 +46,8 @@ public final class Compactor {
     private final Map<Long, Long> lastBatches = new HashMap<>();
 
     private final List<RecordView> kept = new ArrayList<>();
+    private KeyOffsets keys;
+    private boolean hasMapped;
     private long mappedEndOffset;
     private long nextHorizonMs = Long.MAX_VALUE;
 
@@ -71,11 +74,22 @@ public final class Compactor {
      */
     public Compactor(
             CompactionPolicy policy, long dirtyOffset, long upperOffset, long nowMs, @Nullable LogFold producers) {
+        this(policy, dirtyOffset, upperOffset, nowMs, producers, Ledger.ofJvm().ceiling(Budget.COMPACTION));
+    }
+
+    /** The keys take at most {@code budgetBytes}, unless those of the first batch need more. */
+    Compactor(
+            CompactionPolicy policy,
+            long dirtyOffset,
+            long upperOffset,
+            long nowMs,
+            @Nullable LogFold producers,
+            long budgetBytes) {
         this.neededHeaders = producers == null ? null : producers.neededHeaders();
         long records = Math.min(Integer.MAX_VALUE, Math.max(0, upperOffset - dirtyOffset));
         long neededBytes = KeyOffsets.bytesFor((records + 1) * (1 + KEYS_PER_PRODUCER));
         this.policy = policy;
-        this.keys = new KeyOffsets((int) Math.min(policy.memoryBytes(), neededBytes));
+        this.keys = new KeyOffsets((int) Math.min(Math.min(policy.memoryBytes(), budgetBytes), neededBytes));
         this.expiryEndOffset = Math.min(dirtyOffset, policy.keepTombstonesFrom());
         this.nowMs = nowMs;
         this.mappedEndOffset = dirtyOffset;
@@ -84,7 +98,12 @@ public final class Compactor {
     /** Maps the keys of a new batch. Returns false if there is no memory for it; no later batch is mapped either. */
     public boolean map(ByteBuffer batch) throws IOException {
         int producerKeys = KEYS_PER_PRODUCER * (lastBatches.size() + 1);
-        if (!keys.hasRoomFor(RecordBatch.count(batch) + producerKeys)) {
+        int neededKeys = RecordBatch.count(batch) + producerKeys;
+        if (!hasMapped && !keys.hasRoomFor(neededKeys)) {
+            keys = new KeyOffsets((int) Math.min(policy.memoryBytes(), KeyOffsets.bytesFor(neededKeys)));
+        }
+        hasMapped = true;
+        if (!keys.hasRoomFor(neededKeys)) {
             return false;
         }
         if (RecordBatch.isTransactionalData(batch) && policy.aborted() == null) {

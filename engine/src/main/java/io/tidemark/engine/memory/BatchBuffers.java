@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.memory;
 
+import io.tidemark.engine.memory.internal.Budget;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,6 @@ public final class BatchBuffers {
     public static final int MIN_BYTES = 64 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(BatchBuffers.class);
-    private static final int CAPACITY_MAX_BYTES = 32 << 20;
     private static final int PAGE_BYTES = 16 << 10;
 
     private final BitSet used = new BitSet();
@@ -26,7 +26,7 @@ public final class BatchBuffers {
 
     /** Allocates its memory on first use. */
     public BatchBuffers(MemoryLimits limits) {
-        pageCount = (int) (Math.min(CAPACITY_MAX_BYTES, limits.transferBytes() / 2) / PAGE_BYTES);
+        pageCount = (int) (limits.of(Budget.POOLED_BATCHES) / PAGE_BYTES);
     }
 
     /** A buffer of this size with arbitrary content; null if the size is small, above half of the pool, or not free. */

@@ -2,11 +2,12 @@
 package io.tidemark.engine.memory;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import io.tidemark.engine.memory.internal.Budget;
 import io.tidemark.record.BatchRecords;
 import java.lang.management.ManagementFactory;
 
 /**
- * Every size that follows from the memory of a node. The budgets leave room for partition state and the garbage collector.
+ * The sizes that follow from the memory of a node. Each budget can reach its size, but a common pool bounds them together.
  *
  * @param heapBytes the maximum heap size
  * @param directBytes the maximum size of direct memory
@@ -36,39 +37,43 @@ public record MemoryLimits(long heapBytes, long directBytes) {
         }
     }
 
+    long of(Budget budget) {
+        return budget.ceiling(heapBytes, directBytes);
+    }
+
     /** The unit of the budgets whose bytes pass through both the heap and direct memory. */
     public long transferBytes() {
-        return Math.min(heapBytes, directBytes) / 8;
+        return of(Budget.FETCH);
     }
 
     /** Writes that are not acknowledged yet. */
     public long produceBytes() {
-        return heapBytes / 8;
+        return of(Budget.PRODUCE);
     }
 
     /** The largest Kafka request, where that is more than the size which every node accepts. Kafka's own limit is 100 MiB. */
     public long largeRequestBytes() {
-        return Math.min(100L << 20, heapBytes / 8);
+        return of(Budget.LARGE_RECEIVE);
     }
 
     /** The state of open fetches, offset look-ups and deletions. */
     public long openRequestBytes() {
-        return heapBytes / 8;
+        return of(Budget.OPEN);
     }
 
     /** Batches that stay on the heap after their append, for followers and consumers at the log end. */
     public long recentBatchBytes() {
-        return heapBytes / 16;
+        return of(Budget.RECENT_BATCHES);
     }
 
     /** Groups and their committed offsets. Members get half as much again. */
     public long groupBytes() {
-        return heapBytes / 16;
+        return of(Budget.GROUP_OFFSETS);
     }
 
     /** Transactional ids. The participants of their open transactions get half as much again. */
     public long transactionBytes() {
-        return heapBytes / 16;
+        return of(Budget.TRANSACTION_IDS);
     }
 
     /** The objects that one request may be parsed into, or one response built from. Capped, since a larger heap has more threads that parse. */
@@ -88,7 +93,7 @@ public record MemoryLimits(long heapBytes, long directBytes) {
 
     /** Client connections. */
     public int connections() {
-        return (int) Math.min(heapBytes / (80 << 10), directBytes / (56 << 10));
+        return (int) of(Budget.CONNECTIONS);
     }
 
     /** The partitions of which users get shares. */
@@ -98,6 +103,6 @@ public record MemoryLimits(long heapBytes, long directBytes) {
 
     /** Open calls of all clients together. */
     public int calls() {
-        return (int) (heapBytes / (16 << 10));
+        return (int) of(Budget.CALLS);
     }
 }

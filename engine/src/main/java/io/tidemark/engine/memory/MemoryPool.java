@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.memory;
 
+import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.security.FairShare;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,20 +20,21 @@ import org.jspecify.annotations.Nullable;
  * <p>A user can fill the pool with requests that it sends or reads slowly. While it does, the waiting leases of all others may
  * take a quarter of the capacity, even if that overdraws the pool.
  *
+ * <p>The rules apply to the capacity that the node's common pool leaves at the moment. That is never zero, so an empty pool
+ * always grants a lease, and a waiter depends only on the holders of its own pool.
+ *
  * <p>Thread-safe.
  */
 public final class MemoryPool {
     private static final int OVERDRAFT_FRACTION = 4;
 
     private final String name;
-    private final long capacityBytes;
-    private final long shareBytes;
+    private final Account account;
+    private final int shares;
     private final Map<String, Long> heldByOwner = new HashMap<>();
-    private final Map<String, Long> heldByUser = new HashMap<>();
     /** Iterates in the order of the owners' turns. */
     private final Map<String, Map<Lease, Wait>> waiting = new LinkedHashMap<>();
 
-    private long usedBytes;
     private boolean hasUsers;
     private volatile boolean exhausted;
 
@@ -40,9 +42,13 @@ public final class MemoryPool {
 
     /** A pool of which one owner may hold one of {@code shares} equal parts. */
     public MemoryPool(String name, long capacityBytes, int shares) {
+        this(name, new Account(capacityBytes), shares);
+    }
+
+    MemoryPool(String name, Account account, int shares) {
         this.name = name;
-        this.capacityBytes = capacityBytes;
-        this.shareBytes = capacityBytes / shares;
+        this.account = account;
+        this.shares = shares;
     }
 
     /** The pool's label in metrics. */
@@ -52,17 +58,17 @@ public final class MemoryPool {
 
     /** The size of the budget. */
     public long capacityBytes() {
-        return capacityBytes;
+        return account.ceiling();
     }
 
     /** The most that one owner may hold in several leases. */
     public long shareBytes() {
-        return shareBytes;
+        return account.ceiling() / shares;
     }
 
     /** The sum of all leases. */
     public synchronized long usedBytes() {
-        return usedBytes;
+        return account.used();
     }
 
     /** Whether an owner that is within its share waits for capacity. */
@@ -72,7 +78,7 @@ public final class MemoryPool {
 
     /** An equal part of the capacity for every owner that holds or awaits memory, and for one more. */
     public synchronized long fairBytes() {
-        return Math.min(shareBytes, capacityBytes / (heldByOwner.size() + waiting.size() + 1));
+        return account.capacity() / Math.max(shares, heldByOwner.size() + waiting.size() + 1);
     }
 
     /** Whether a new lease of this owner would have to queue, whatever its size. */
@@ -93,26 +99,15 @@ public final class MemoryPool {
     /**
      * Whether the pool is filled to at most this size, and the user's leases are within its share of that. The largest other user
      * counts with at most three quarters of the size, since leases that skip this check can take it beyond.
+     * The size shrinks with the capacity while the node's common pool is short.
      */
     public synchronized boolean isWithin(long limitBytes, String user) {
-        return isWithin(limitBytes, user, usedBytes)
-                || isWithin(limitBytes, user, usedBytes - Math.max(0, largestUserBytes(user) - limitBytes / 4 * 3));
-    }
-
-    private boolean isWithin(long limitBytes, String user, long countedBytes) {
-        return user.equals(FairShare.EXEMPT)
-                ? countedBytes <= limitBytes
-                : FairShare.allows(heldByUser.getOrDefault(user, 0L), countedBytes, limitBytes);
-    }
-
-    private long largestUserBytes(String except) {
-        long largest = 0;
-        for (Map.Entry<String, Long> held : heldByUser.entrySet()) {
-            if (!held.getKey().equals(except) && !held.getKey().equals(FairShare.EXEMPT)) {
-                largest = Math.max(largest, held.getValue());
-            }
+        long limit = (long) (limitBytes * ((double) account.capacity() / account.ceiling()));
+        if (account.admits(user, 0, limit)) {
+            return true;
         }
-        return largest;
+        long counted = account.used() - Math.max(0, account.largestExcept(user) - limit / 4 * 3);
+        return user.equals(FairShare.EXEMPT) ? counted <= limit : FairShare.allows(account.held(user), counted, limit);
     }
 
     /** Grants what fits, and returns the callbacks to run outside the lock. */
@@ -143,7 +138,7 @@ public final class MemoryPool {
         long leastBytes = Long.MAX_VALUE;
         for (Map<Lease, Wait> queue : waiting.values()) {
             Map.Entry<Lease, Wait> first = queue.entrySet().iterator().next();
-            long heldBytes = heldByUser.getOrDefault(first.getKey().user, 0L);
+            long heldBytes = account.held(first.getKey().user);
             if (heldBytes < leastBytes
                     && first.getKey().fitsShare(first.getValue().bytes())) {
                 if (!hasUsers) {
@@ -172,10 +167,10 @@ public final class MemoryPool {
         public void chargeTo(String loggedIn) {
             if (!loggedIn.equals(user)) {
                 synchronized (MemoryPool.this) {
-                    long held = bytes;
-                    set(0);
+                    account.attribute(user, -bytes);
                     user = loggedIn;
-                    set(held);
+                    account.attribute(user, bytes);
+                    hasUsers |= bytes > 0 && !user.equals(FairShare.EXEMPT);
                 }
             }
         }
@@ -246,7 +241,7 @@ public final class MemoryPool {
 
         private boolean fitsShare(long totalBytes) {
             long others = heldByOwner.getOrDefault(owner, 0L) - bytes;
-            return others == 0 || others + totalBytes <= shareBytes;
+            return others == 0 || others + totalBytes <= account.capacity() / shares;
         }
 
         /** The user whose share made the last {@link #tryHold} fail; null if none did. */
@@ -255,11 +250,7 @@ public final class MemoryPool {
         }
 
         private boolean fitsUserShare(long totalBytes) {
-            if (user.equals(FairShare.EXEMPT)) {
-                return true;
-            }
-            long others = heldByUser.getOrDefault(user, 0L) - bytes;
-            return others == 0 || FairShare.allows(others + totalBytes, usedBytes - bytes + totalBytes, capacityBytes);
+            return account.held(user) == bytes || account.isWithinShare(user, totalBytes - bytes, account.capacity());
         }
 
         private boolean mayBeGranted(long totalBytes) {
@@ -267,21 +258,22 @@ public final class MemoryPool {
         }
 
         private boolean fitsOverdraft(long totalBytes) {
-            return usedBytes - largestUserBytes(user) - bytes + totalBytes <= capacityBytes / OVERDRAFT_FRACTION;
+            return account.used() - account.largestExcept(user) - bytes + totalBytes
+                    <= account.capacity() / OVERDRAFT_FRACTION;
         }
 
         private boolean fitsCapacity(long totalBytes) {
-            return usedBytes - bytes + Math.min(totalBytes, capacityBytes - capacityBytes / 2) <= capacityBytes;
+            long capacity = account.capacity();
+            return account.used() - bytes + Math.min(totalBytes, capacity - capacity / 2) <= capacity;
         }
 
         private void set(long totalBytes) {
             long change = totalBytes - bytes;
             if (change != 0) {
                 bytes = totalBytes;
-                usedBytes += change;
+                account.add(user, change);
                 heldByOwner.merge(owner, change, (held, more) -> held + more == 0 ? null : held + more);
                 hasUsers |= !user.equals(FairShare.EXEMPT);
-                heldByUser.merge(user, change, (held, more) -> held + more == 0 ? null : held + more);
             }
         }
     }

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.memory;
 
+import io.tidemark.engine.memory.internal.Budget;
+import io.tidemark.engine.memory.internal.Ledger;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /**
  * The memory pools of one node. Replication has pools of its own, so it never waits for a client.
@@ -63,18 +66,26 @@ public record NodeMemory(
 
     /** Empty pools, with an explicit size for unacknowledged writes. */
     public static NodeMemory of(MemoryLimits limits, long produceBytes) {
-        long unit = limits.transferBytes();
+        return of(limits, produceBytes, Ledger.of(limits.heapBytes()));
+    }
+
+    static NodeMemory of(MemoryLimits limits, long produceBytes, Ledger ledger) {
+        BiFunction<Budget, Integer, MemoryPool> pool = (budget, shares) -> new MemoryPool(
+                budget.label(),
+                ledger.account(budget, budget == Budget.PRODUCE ? produceBytes : limits.of(budget)),
+                shares);
         return new NodeMemory(
                 limits,
-                new MemoryPool("fetch", unit, 2),
-                new MemoryPool("replica_send", unit, 4),
-                new MemoryPool("replica_receive", unit / 2, 2),
-                new MemoryPool("produce", produceBytes, 2),
-                new MemoryPool("open", limits.openRequestBytes(), 2),
-                new MemoryPool("receive", unit, 2),
-                new MemoryPool("paused", unit / 2, 2),
-                new MemoryPool("node_receive", unit / 2, 2),
-                new MemoryPool("responses", unit / 2, 2));
+                pool.apply(Budget.FETCH, 2),
+                pool.apply(Budget.REPLICA_SEND, 4),
+                pool.apply(Budget.REPLICA_RECEIVE, 2),
+                pool.apply(Budget.PRODUCE, 2),
+                pool.apply(Budget.OPEN, 2),
+                pool.apply(Budget.RECEIVE, 2),
+                pool.apply(Budget.PAUSED, 2),
+                pool.apply(Budget.NODE_RECEIVE, 2),
+                pool.apply(Budget.RESPONSES, 2),
+                pool.apply(Budget.LARGE_RECEIVE, 1));
     }
 
     /** Every pool. */

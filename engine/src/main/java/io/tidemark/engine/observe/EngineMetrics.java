@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.Timer;
 import io.tidemark.engine.group.GroupBudget;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
+import io.tidemark.engine.memory.internal.Ledger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -91,7 +92,10 @@ public final class EngineMetrics {
     }
 
     private void watchPools(NodeMemory memory, List<Row<?>> used, List<Row<?>> capacities) {
-
+        Ledger ledger = Ledger.of(memory.limits().heapBytes());
+        Tags common = Tags.of("pool", "common");
+        used.add(Row.of(common, ledger, Ledger::usedBytes));
+        capacities.add(Row.of(common, ledger.capacityBytes()));
         for (MemoryPool pool : memory.pools()) {
             Tags tags = Tags.of("pool", pool.name());
             used.add(Row.of(tags, pool, MemoryPool::usedBytes));

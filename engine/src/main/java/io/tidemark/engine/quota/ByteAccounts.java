@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.quota;
 
+import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.rate.TokenBucket;
 import io.tidemark.security.FairShare;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A token bucket per user that may go into debt, so that a batch of any size passes and is paid for afterwards. An idle user
@@ -14,25 +14,23 @@ import org.jspecify.annotations.Nullable;
 public final class ByteAccounts {
     private static final long SWEEP_INTERVAL_MS = 1_000;
 
-    private final int capacity;
-    private final Map<String, Account> accounts = new HashMap<>();
-    private final Map<String, Integer> openedBy = new HashMap<>();
+    private final Account slots;
+    private final Map<String, Allowance> accounts = new HashMap<>();
     /** Shared by the users that do not fit. Evicting an account instead would forgive its debt. */
-    private final Account overflow = new Account();
+    private final Allowance overflow = new Allowance();
 
     private long nextSweepMs = Long.MIN_VALUE;
 
-    private static final class Account {
+    private static final class Allowance {
         /** Has no capacity, so its balance is minus the bytes in use, and 0 for an idle user. */
         final TokenBucket bucket = new TokenBucket();
 
-        @Nullable
-        String opener;
+        String opener = FairShare.EXEMPT;
     }
 
     /** Keeps separate accounts for at most this many users at a time. */
     public ByteAccounts(int capacity) {
-        this.capacity = capacity;
+        this.slots = new Account(capacity);
     }
 
     /**
@@ -42,7 +40,7 @@ public final class ByteAccounts {
      * @param bytes 0 to query, negative to refund
      */
     public int charge(String user, long rate, long bytes, long nowMs) {
-        return charge(accountOf(user, null, nowMs), rate, bytes, nowMs);
+        return charge(accountOf(user, FairShare.EXEMPT, nowMs), rate, bytes, nowMs);
     }
 
     /**
@@ -53,14 +51,14 @@ public final class ByteAccounts {
         return charge(accountOf(name, opener, nowMs), rate, bytes, nowMs);
     }
 
-    private static int charge(Account account, long rate, long bytes, long nowMs) {
+    private static int charge(Allowance account, long rate, long bytes, long nowMs) {
         account.bucket.setRate(rate, 0, nowMs);
         account.bucket.take(bytes, nowMs);
         return (int) Math.ceil(account.bucket.msUntil((double) -rate, nowMs));
     }
 
-    private Account accountOf(String name, @Nullable String opener, long nowMs) {
-        Account known = accounts.get(name);
+    private Allowance accountOf(String name, String opener, long nowMs) {
+        Allowance known = accounts.get(name);
         if (known != null) {
             return known;
         }
@@ -68,30 +66,23 @@ public final class ByteAccounts {
             nextSweepMs = nowMs + SWEEP_INTERVAL_MS;
             sweep(nowMs);
         }
-        if (opener != null
-                && !FairShare.allows(openedBy.getOrDefault(opener, 0) + 1L, accounts.size() + 1L, capacity)) {
+        if (!slots.isWithinShare(opener, 1, slots.ceiling())) {
             // No user name contains a control character.
-            return accountOf("\t" + opener, null, nowMs);
+            return accountOf("\t" + opener, FairShare.EXEMPT, nowMs);
         }
-        if (accounts.size() >= capacity) {
+        if (!slots.admits(opener, 1)) {
             return overflow;
         }
-        Account opened = new Account();
+        Allowance opened = new Allowance();
         opened.opener = opener;
         accounts.put(name, opened);
-        countOpener(opened);
+        slots.add(opener, 1);
         return opened;
     }
 
     private void sweep(long nowMs) {
         accounts.values().removeIf(account -> account.bucket.balance(nowMs) == 0);
-        openedBy.clear();
-        accounts.values().forEach(this::countOpener);
-    }
-
-    private void countOpener(Account account) {
-        if (account.opener != null) {
-            openedBy.merge(account.opener, 1, Integer::sum);
-        }
+        slots.reset(accounts.size());
+        accounts.values().forEach(account -> slots.attribute(account.opener, 1));
     }
 }

@@ -1,22 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.quota;
 
+import io.tidemark.engine.memory.internal.Account;
+import io.tidemark.security.FairShare;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Delayed work in one FIFO queue per user, so that acknowledgements keep their order. A user may fill a quarter of the capacity.
  * From half of either limit on, work is released early. Not thread-safe.
  */
 public final class DelayQueues<T> {
-    private final long capacityBytes;
-    private final long userBytes;
+    private final Account account;
     private final Map<String, UserQueue<T>> queues = new LinkedHashMap<>();
-    private long usedBytes;
 
     private record Entry<T>(T work, long dueMs, long bytes) {}
 
@@ -27,22 +29,30 @@ public final class DelayQueues<T> {
 
     /** With a limit on the memory that waiting work keeps alive. */
     public DelayQueues(long capacityBytes) {
-        this.capacityBytes = capacityBytes;
-        this.userBytes = capacityBytes / 4;
+        this(capacityBytes, Account.ALONE);
+    }
+
+    /**
+     * Also shares memory with the node's other budgets.
+     *
+     * @param claims given a limit, returns the function from its usage to the part of it that is available now
+     */
+    public DelayQueues(long capacityBytes, LongFunction<LongUnaryOperator> claims) {
+        this.account = new Account(capacityBytes, claims);
     }
 
     /** Returns false if the caller has to do the work now: it is due and first in line, or there is no room. */
     public boolean offer(String user, T work, long bytes, long dueMs, long nowMs) {
         UserQueue<T> queue = queues.get(user);
         if ((queue == null && dueMs <= nowMs)
-                || usedBytes + bytes > capacityBytes
-                || (queue == null ? 0 : queue.bytes) + bytes > userBytes) {
+                || !account.admits(FairShare.EXEMPT, bytes)
+                || (queue == null ? 0 : queue.bytes) + bytes > account.capacity() / 4) {
             return false;
         }
         queue = queues.computeIfAbsent(user, unused -> new UserQueue<>());
         queue.entries.add(new Entry<>(work, dueMs, bytes));
         queue.bytes += bytes;
-        usedBytes += bytes;
+        account.add(FairShare.EXEMPT, bytes);
         return true;
     }
 
@@ -52,11 +62,11 @@ public final class DelayQueues<T> {
         for (UserQueue<T> queue : queues.values()) {
             while (!queue.entries.isEmpty()
                     && (queue.entries.element().dueMs() <= nowMs
-                            || queue.bytes > userBytes / 2
-                            || usedBytes > capacityBytes / 2)) {
+                            || queue.bytes > account.capacity() / 8
+                            || account.used() > account.capacity() / 2)) {
                 Entry<T> entry = queue.entries.remove();
                 queue.bytes -= entry.bytes();
-                usedBytes -= entry.bytes();
+                account.add(FairShare.EXEMPT, -entry.bytes());
                 due.add(entry.work());
             }
         }

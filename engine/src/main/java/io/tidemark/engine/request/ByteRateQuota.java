@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
+import io.tidemark.engine.memory.internal.Budget;
+import io.tidemark.engine.memory.internal.Ledger;
 import io.tidemark.engine.quota.ByteAccounts;
 import io.tidemark.engine.quota.DelayQueues;
 import io.tidemark.engine.runtime.Clock;
@@ -50,7 +52,7 @@ public final class ByteRateQuota {
         this.clock = clock;
         this.nextTick = nextTick;
         this.throttledMs = throttledMs;
-        this.delayed = new DelayQueues<>(delayedBytes);
+        this.delayed = new DelayQueues<>(delayedBytes, Ledger.ofJvm().claims(Budget.DELAYED));
     }
 
     /** Bytes per second; 0 if unlimited, as nodes always are. */

@@ -2,6 +2,7 @@
 package io.tidemark.engine.request;
 
 import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.memory.internal.Budget;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.observe.Metric;
 import io.tidemark.engine.runtime.Clock;
@@ -33,7 +34,7 @@ public record ClientQuotas(ByteRateQuota produce, ByteRateQuota fetch, RequestTi
         BiFunction<ToLongFunction<Quota>, IntConsumer, ByteRateQuota> quota = (rate, throttledMs) -> new ByteRateQuota(
                 clock,
                 nextTick,
-                limits.openRequestBytes() / 4,
+                Budget.DELAYED.ceiling(limits.heapBytes()),
                 throttledMs,
                 caller -> QuotaAccount.find(image.get(), caller, rate));
         IntConsumer requestDelays = counter(metrics, "request");

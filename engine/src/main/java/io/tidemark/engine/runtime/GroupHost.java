@@ -9,7 +9,8 @@ import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupSettings;
 import io.tidemark.engine.group.GroupTopics;
 import io.tidemark.engine.group.Groups;
-import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.memory.internal.Budget;
+import io.tidemark.engine.memory.internal.Ledger;
 import io.tidemark.metadata.client.ImageListener;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.image.ClusterDelta;
@@ -37,13 +38,21 @@ public final class GroupHost implements ImageListener {
     public static final GroupReply TOO_MANY_PENDING =
             new GroupReply.Failed(GroupError.COORDINATOR_NOT_AVAILABLE, "too many group requests are pending");
 
+    private static final GroupReply NO_COMMON_MEMORY = new GroupReply.Failed(
+            GroupError.COORDINATOR_NOT_AVAILABLE,
+            "the broker's common memory pool is used up; retry, delete unused groups or raise the broker's heap");
+
     private final Settings settings;
     private final MetadataClient metadata;
     private final CoordinatorThread parts;
     private final CoordinatorTopic topic;
     private final SortedMap<PartitionKey, HostedGroups> hosted = new TreeMap<>();
-    private final long limitBytes = MemoryLimits.ofJvm().groupBytes();
-    private final PendingRequests pending = new PendingRequests(limitBytes);
+    private final Ledger ledger = Ledger.ofJvm();
+    private final PendingRequests pending =
+            new PendingRequests(ledger.account(Budget.GROUP_REQUESTS, ledger.ceiling(Budget.GROUP_REQUESTS)));
+    /** Counted separately, so that the requests of clients cannot keep a transaction from ending. */
+    private final PendingRequests pendingMarkers = new PendingRequests(ledger.ceiling(Budget.TRANSACTION_ENDS));
+
     private final GroupBudget budget;
     private GroupTopics topics = OffsetsTopic.readable(ClusterImage.EMPTY);
     /** The metadata index of {@link #topics}. Other threads can act on an image before its notification arrives here. */
@@ -75,7 +84,11 @@ public final class GroupHost implements ImageListener {
             ScheduledExecutorService thread,
             Clock clock) {
         this.settings = settings;
-        this.budget = new GroupBudget(limitBytes, settings.partitionCount(), FairShare::allows);
+        this.budget = new GroupBudget(
+                ledger.ceiling(Budget.GROUP_OFFSETS),
+                settings.partitionCount(),
+                FairShare::allows,
+                ledger.claims(Budget.GROUP_OFFSETS));
         this.metadata = metadata;
         this.topic = new CoordinatorTopic(OffsetsTopic.NAME, metadata, brokerId, settings.replicationFactor());
         this.parts = new CoordinatorThread(brokerId, directory, thread, clock);
@@ -167,11 +180,13 @@ public final class GroupHost implements ImageListener {
     }
 
     private GroupReply explained(String user, GroupReply reply) {
-        return reply instanceof GroupReply.Failed failed
-                        && failed.error() == GroupError.COORDINATOR_NOT_AVAILABLE
-                        && budget.isBacklogged(user)
-                ? TOO_MANY_PENDING
-                : reply;
+        if (!(reply instanceof GroupReply.Failed failed && failed.error() == GroupError.COORDINATOR_NOT_AVAILABLE)) {
+            return reply;
+        }
+        if (budget.isBacklogged(user)) {
+            return TOO_MANY_PENDING;
+        }
+        return ledger.isShort(Budget.GROUP_OFFSETS) ? NO_COMMON_MEMORY : reply;
     }
 
     /** Describes all groups that are coordinated here: one answer for each coordinator, all at once. */
@@ -214,7 +229,8 @@ public final class GroupHost implements ImageListener {
 
     private void submit(
             String user, GroupRequest request, Consumer<GroupReply> reply, Consumer<Consumer<GroupReply>> work) {
-        PendingRequests.Charge charge = pending.admit(user, request);
+        PendingRequests.Charge charge =
+                (request instanceof GroupRequest.EndTransaction ? pendingMarkers : pending).admit(user, request);
         if (charge == null) {
             reply.accept(TOO_MANY_PENDING);
             return;

@@ -3,9 +3,13 @@ package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.health.Progress;
 import io.tidemark.engine.health.StepCounter;
+import io.tidemark.engine.memory.internal.Account;
+import io.tidemark.engine.memory.internal.Budget;
+import io.tidemark.engine.memory.internal.Ledger;
 import io.tidemark.engine.observe.PartitionSnapshot;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.security.FairShare;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -55,8 +59,7 @@ public final class PartitionShard implements Rounds {
     /** By due time. Only these hosts are ticked then, so a deadline costs the same however many partitions there are. */
     private final TreeMap<Long, Set<PartitionHost>> askedTicks = new TreeMap<>();
 
-    private long recentLimitBytes = Long.MAX_VALUE;
-    private long recentBytes;
+    private Account recentBytes = new Account(Long.MAX_VALUE);
     private final StepCounter progress = new StepCounter(this::isIdle);
     private long nextTickMs;
     private boolean isBehind;
@@ -152,14 +155,15 @@ public final class PartitionShard implements Rounds {
 
     /** Limits the appended batches that this shard's partitions keep on the heap. Call it before the shard runs. */
     void limitRecentBatches(long bytes) {
-        recentLimitBytes = bytes;
+        recentBytes = Ledger.ofJvm().account(Budget.RECENT_BATCHES, bytes);
     }
 
     /** Counts a batch that is kept until the next tick, and drops all kept batches at the limit. Owner only. */
     void onBatchKept(int sizeBytes) {
-        recentBytes += sizeBytes;
-        if (recentBytes > recentLimitBytes) {
-            recentBytes = 0;
+        if (recentBytes.admits(FairShare.EXEMPT, sizeBytes)) {
+            recentBytes.add(FairShare.EXEMPT, sizeBytes);
+        } else {
+            recentBytes.reset(0);
             hosts.values().forEach(PartitionHost::dropRecentBatches);
         }
     }
@@ -259,7 +263,8 @@ public final class PartitionShard implements Rounds {
         reached.clear();
         if (nowMs >= nextTickMs) {
             nextTickMs = nowMs + REST_MS;
-            recentBytes = 0;
+            recentBytes.reset(0);
+            producerQuota.recountIfDue(nowMs);
             hosts.values().forEach(host -> host.tick(nowMs));
         } else {
             asking.forEach(due -> due.forEach(host -> host.tick(nowMs)));

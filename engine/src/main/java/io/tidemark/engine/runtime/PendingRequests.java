@@ -4,9 +4,7 @@ package io.tidemark.engine.runtime;
 import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupSizes;
 import io.tidemark.engine.group.KafkaGroupRequest;
-import io.tidemark.security.FairShare;
-import java.util.HashMap;
-import java.util.Map;
+import io.tidemark.engine.memory.internal.Account;
 import org.jspecify.annotations.Nullable;
 
 /** Limits the number and size of the unanswered requests to a broker's coordinators, and keeps each user within its share. Thread-safe. */
@@ -14,20 +12,15 @@ final class PendingRequests {
     static final int REQUESTS_MAX = 20_000;
     private static final int SMALL_REQUEST_BYTES = 512;
 
-    private final Map<String, Held> byUser = new HashMap<>();
-    private final long limitBytes;
-    private Held all = Held.NONE;
-
-    private record Held(int requests, long bytes) {
-        static final Held NONE = new Held(0, 0);
-
-        Held plus(Held more) {
-            return new Held(requests + more.requests, bytes + more.bytes);
-        }
-    }
+    private final Account count = new Account(REQUESTS_MAX);
+    private final Account bytes;
 
     PendingRequests(long limitBytes) {
-        this.limitBytes = limitBytes;
+        this(new Account(limitBytes));
+    }
+
+    PendingRequests(Account bytes) {
+        this.bytes = bytes;
     }
 
     /** Returns null if the request is over a limit. Small requests ignore the size limit, so that heartbeats pass. */
@@ -36,36 +29,19 @@ final class PendingRequests {
         return admit(user, GroupSizes.of(request), request instanceof KafkaGroupRequest.Sync);
     }
 
-    @Nullable
-    Charge admit(String user, long sizeBytes, boolean isSync) {
-        synchronized (this) {
-            boolean isLarge = sizeBytes > SMALL_REQUEST_BYTES;
-            if (all.requests() >= REQUESTS_MAX
-                    || (isLarge && all.bytes() > limitBytes)
-                    || !fitsShare(user, isLarge ? sizeBytes : 0)) {
-                return null;
-            }
-            add(user, new Held(1, sizeBytes));
+    synchronized @Nullable Charge admit(String user, long sizeBytes, boolean isSync) {
+        if (!count.admitsOrIsFirst(user, 1) || (sizeBytes > SMALL_REQUEST_BYTES && !fits(user, sizeBytes))) {
+            return null;
         }
+        count.add(user, 1);
+        bytes.add(user, sizeBytes);
         return new Charge(user, sizeBytes, isSync);
     }
 
-    /** A user's only request passes whatever its size. */
-    private boolean fitsShare(String user, long largeBytes) {
-        Held own = byUser.get(user);
-        if (own == null || user.equals(FairShare.EXEMPT)) {
-            return true;
-        }
-        return FairShare.allows(own.requests() + 1L, all.requests() + 1L, REQUESTS_MAX)
-                && (largeBytes == 0
-                        || own.bytes() == 0
-                        || FairShare.allows(own.bytes() + largeBytes, all.bytes() + largeBytes, limitBytes));
-    }
-
-    private synchronized void add(String user, Held change) {
-        all = all.plus(change);
-        byUser.merge(user, change, Held::plus);
-        byUser.remove(user, Held.NONE);
+    /** While there is any room, a user's only request passes whatever its size. */
+    private boolean fits(String user, long sizeBytes) {
+        long capacity = bytes.capacity();
+        return bytes.used() < capacity && (bytes.held(user) == 0 || bytes.isWithinShare(user, sizeBytes, capacity));
     }
 
     /** What one request holds. Used by one thread at a time. */
@@ -95,7 +71,8 @@ final class PendingRequests {
         }
 
         private void release(int requests) {
-            add(user, new Held(-requests, -heldBytes));
+            count.add(user, -requests);
+            bytes.add(user, -heldBytes);
             heldBytes = 0;
         }
     }

@@ -2,6 +2,9 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.memory.internal.Account;
+import io.tidemark.engine.memory.internal.Budget;
+import io.tidemark.engine.memory.internal.Ledger;
 import io.tidemark.security.FairShare;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -16,16 +19,13 @@ import java.util.Map;
  * last added a producer to it. Used by the shard's owner only.
  */
 public final class ProducerQuota {
-    private static final int BYTES_PER_PRODUCER = 200;
-    private static final int HEAP_FRACTION = 4;
     private static final long RECOUNT_MS = 1_000;
 
     private final Collection<PartitionHost> hosts;
     private final Map<PartitionHost, String> users = new HashMap<>();
-    private final Map<String, Long> usedByUser = new HashMap<>();
     private int shardCount = 1;
     private long recountAtMs = Long.MIN_VALUE;
-    private long used;
+    private Account producers = accountOf(1);
 
     /** Counts the producers of a live view of the shard's partitions, followers included. */
     ProducerQuota(Collection<PartitionHost> hosts) {
@@ -35,6 +35,11 @@ public final class ProducerQuota {
     /** Divides the node's quota. Call it before the shard runs. */
     void shareAmong(int shards) {
         shardCount = shards;
+        producers = accountOf(shards);
+    }
+
+    private static Account accountOf(int shards) {
+        return Ledger.ofJvm().account(Budget.PRODUCERS, Ledger.ofJvm().ceiling(Budget.PRODUCERS) / shards);
     }
 
     /** Returns false if appending the batch would add a producer for which there is no room. */
@@ -47,63 +52,60 @@ public final class ProducerQuota {
         if (!host.replica().startsProducer(batch)) {
             return true;
         }
-        long capacity = capacity(limits, nowMs);
-        if (host.replica().producerCount() >= capacity - used) {
+        recountIfDue(nowMs);
+        long capacity = Math.min(ceiling(limits), producers.capacity());
+        if (host.replica().producerCount() >= capacity - producers.used()
+                || !(user.equals(FairShare.EXEMPT) || takeOver(user, host, capacity))) {
             return false;
         }
-        if (!user.equals(FairShare.EXEMPT) && !charge(user, host, capacity)) {
-            return false;
-        }
-        used++;
+        producers.add(user, 1);
         return true;
     }
 
     /**
      * Returns false if a marker would add a producer for which there is no room. Such a producer has written nothing and is in
-     * no user's share, so it gets only the first half of the quota.
+     * no user's share, so it gets only the first half of the quota. Other budgets never reduce that.
      */
     public boolean admitsMarker(PartitionHost host, long producerId, MemoryLimits limits, long nowMs) {
         if (host.replica().transactions().hasProducer(producerId)) {
             return true;
         }
-        long capacity = capacity(limits, nowMs);
-        if (used >= capacity / 2) {
+        recountIfDue(nowMs);
+        if (producers.used() >= ceiling(limits) / 2) {
             return false;
         }
-        used++;
+        producers.add(FairShare.EXEMPT, 1);
         return true;
     }
 
-    private long capacity(MemoryLimits limits, long nowMs) {
+    private long ceiling(MemoryLimits limits) {
+        return Budget.PRODUCERS.ceiling(limits.heapBytes()) / shardCount;
+    }
+
+    /** Moves the partition's producers to the user, if they and one more fit its share. */
+    private boolean takeOver(String user, PartitionHost host, long capacity) {
+        long inherited = user.equals(users.get(host)) ? 0 : host.replica().producerCount();
+        if (!FairShare.allows(producers.held(user) + inherited + 1, producers.used() + 1, capacity)) {
+            return false;
+        }
+        producers.attribute(users.getOrDefault(host, FairShare.EXEMPT), -inherited);
+        producers.attribute(user, inherited);
+        users.put(host, user);
+        return true;
+    }
+
+    /** Counts the producers that were copied, loaded or expired since the last time. */
+    void recountIfDue(long nowMs) {
         if (nowMs >= recountAtMs) {
             recountAtMs = nowMs + RECOUNT_MS;
-            recount();
-        }
-        return limits.heapBytes() / HEAP_FRACTION / BYTES_PER_PRODUCER / shardCount;
-    }
-
-    private boolean charge(String user, PartitionHost host, long capacity) {
-        long inherited = user.equals(users.get(host)) ? 0 : host.replica().producerCount();
-        long held = usedByUser.getOrDefault(user, 0L) + inherited + 1;
-        if (!FairShare.allows(held, used + 1, capacity)) {
-            return false;
-        }
-        String before = users.put(host, user);
-        if (before != null) {
-            usedByUser.merge(before, -inherited, Long::sum);
-        }
-        usedByUser.put(user, held);
-        return true;
-    }
-
-    private void recount() {
-        used = 0;
-        usedByUser.clear();
-        users.keySet().retainAll(new HashSet<>(hosts));
-        for (PartitionHost each : hosts) {
-            long producers = each.replica().producerCount();
-            used += producers;
-            usedByUser.merge(users.getOrDefault(each, FairShare.EXEMPT), producers, Long::sum);
+            producers.reset(hosts.stream()
+                    .mapToLong(each -> each.replica().producerCount())
+                    .sum());
+            if (!users.isEmpty()) {
+                users.keySet().retainAll(new HashSet<>(hosts));
+                users.forEach(
+                        (host, user) -> producers.attribute(user, host.replica().producerCount()));
+            }
         }
     }
 }

@@ -5,6 +5,8 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
 
+import io.tidemark.engine.memory.internal.Budget;
+import io.tidemark.engine.memory.internal.Ledger;
 import io.tidemark.engine.transaction.Results;
 import io.tidemark.engine.transaction.TransactionBudget;
 import io.tidemark.engine.transaction.TransactionCoordinator;
@@ -61,6 +63,7 @@ public final class TransactionHost implements ImageListener {
     private final Parts parts;
     private final CoordinatorThread thread;
     private final CoordinatorTopic topic;
+    private final Ledger ledger = Ledger.ofJvm();
     private final TransactionBudget budget;
     private final PendingRequests pending;
     /** Counted separately, so that other requests cannot keep a transaction from ending. */
@@ -123,8 +126,10 @@ public final class TransactionHost implements ImageListener {
         thread = new CoordinatorThread(parts.brokerId(), parts.directory(), parts.thread(), parts.clock());
         topic = new CoordinatorTopic(
                 TransactionTopic.NAME, parts.metadata(), parts.brokerId(), settings.replicationFactor());
-        budget = new TransactionBudget(settings.memoryBytes());
-        pending = new PendingRequests(settings.memoryBytes());
+        budget = new TransactionBudget(settings.memoryBytes(), ledger.claims(Budget.TRANSACTION_IDS));
+        pending = new PendingRequests(ledger.account(
+                Budget.TRANSACTION_REQUESTS,
+                Budget.TRANSACTION_REQUESTS.beside(Budget.TRANSACTION_IDS, settings.memoryBytes())));
         pendingEnds = new PendingRequests(settings.memoryBytes());
         participants = new LocalParticipants(parts.partitions(), parts.groups(), parts.metadata()::image);
         caller = new TransactionCaller(thread, this::send, parts.groups(), parts.metadata()::image);
@@ -256,12 +261,19 @@ public final class TransactionHost implements ImageListener {
                     ERROR_CODE_COORDINATOR_NOT_AVAILABLE, "the coordinator does not know the partition yet; retry"));
         } else {
             coordinator.onRequest(request, result -> {
-                if (result.equals(TransactionBudget.FULL)) {
+                if (result.equals(TransactionBudget.FULL) && mayMakeRoom()) {
                     usersWithoutRoom.add(user);
                 }
                 done.accept(result);
             });
         }
+    }
+
+    /** Without packing, idle ids expire to make room. A passing shortage in other budgets must not cause that. */
+    private boolean mayMakeRoom() {
+        return followed.featureLevel() >= FeatureLevel.PACKED_TRANSACTIONAL_IDS
+                || !ledger.isShort(Budget.TRANSACTION_IDS)
+                || budget.usedBytes() > budget.limitBytes() / 2;
     }
 
     /** Every later coordinator has a later image. It can then tell a deleted topic from one that it has yet to see. */

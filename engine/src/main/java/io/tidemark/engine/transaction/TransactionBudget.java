@@ -3,13 +3,14 @@ package io.tidemark.engine.transaction;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE;
 
-import io.tidemark.security.FairShare;
+import io.tidemark.engine.memory.internal.Account;
+import io.tidemark.engine.memory.internal.Budget;
 import io.tidemark.v1.PackedTransactionalIds;
 import io.tidemark.v1.TransactionParticipant;
 import io.tidemark.v1.TransactionRecord;
 import io.tidemark.v1.TransactionResult;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.function.LongFunction;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,62 +28,81 @@ public final class TransactionBudget {
     private static final int ID_BYTES = 400;
     private static final int PARTICIPANT_BYTES = 200;
 
-    private final long limitBytes;
-    private final Map<String, Long> byUser = new HashMap<>();
-    private volatile long usedBytes;
+    private final Account ids;
+    private final Account participants;
+    /** Both together. */
+    private final Account all;
 
     /** Ids may fill {@code limitBytes}. Participants may take half as much again, so that known ids keep working. */
     public TransactionBudget(long limitBytes) {
-        this.limitBytes = limitBytes;
+        this(limitBytes, Account.ALONE);
+    }
+
+    /**
+     * Also shares memory with the node's other budgets.
+     *
+     * @param claims given a limit, returns the function from its usage to the part of it that is available now
+     */
+    public TransactionBudget(long limitBytes, LongFunction<LongUnaryOperator> claims) {
+        ids = new Account(limitBytes, claims);
+        participants = new Account(Budget.TRANSACTION_PARTICIPANTS.beside(Budget.TRANSACTION_IDS, limitBytes), claims);
+        all = new Account(ids.ceiling() + participants.ceiling());
     }
 
     /** The limit for new ids. */
     public long limitBytes() {
-        return limitBytes;
+        return ids.ceiling();
     }
 
     /** The estimated size of all records. May be read on any thread. */
     public long usedBytes() {
-        return usedBytes;
+        return all.used();
     }
 
     /** @param isKnown whether the id has a record or is packed */
     boolean allows(String id, boolean isKnown, @Nullable TransactionRecord before, TransactionRecord after) {
         long growth = sizeOf(id, after) - (before == null ? 0 : sizeOf(id, before));
-        long limit = isKnown ? limitBytes + limitBytes / 2 : limitBytes;
         String user = after.getUser();
-        return growth <= 0
-                || (user.equals(FairShare.EXEMPT)
-                        ? usedBytes + growth <= limit
-                        : FairShare.allows(byUser.getOrDefault(user, 0L) + growth, usedBytes + growth, limit));
+        if (growth <= 0) {
+            return true;
+        }
+        if (!isKnown) {
+            return all.admits(user, growth, ids.ceiling()) && ids.admits(user, growth);
+        }
+        // Participants have their own claim, so that new ids cannot take the room that running producers need.
+        boolean joins = after.getParticipantsCount() > (before == null ? 0 : before.getParticipantsCount());
+        return all.admits(user, growth) && (!joins || participants.admits(user, growth));
     }
 
     /** Counts a record, or with a sign of -1 releases it. */
     void add(String id, @Nullable TransactionRecord record, int sign) {
         if (record != null) {
-            add(record.getUser(), sign * sizeOf(id, record));
+            add(record.getUser(), sign * idSizeOf(id, record), sign * sizeOf(id, record));
         }
     }
 
     void add(@Nullable PackedTransactionalIds pack, int sign) {
         if (pack != null) {
-            add(pack.getUser(), sign * sizeOf(pack));
+            add(pack.getUser(), sign * sizeOf(pack), sign * sizeOf(pack));
         }
     }
 
-    private void add(String user, long bytes) {
-        long before = usedBytes;
-        usedBytes = before + bytes;
-        byUser.merge(user, bytes, Long::sum);
-        byUser.remove(user, 0L);
+    private void add(String user, long idBytes, long totalBytes) {
+        ids.add(user, idBytes);
+        participants.add(user, totalBytes - idBytes);
+        all.add(user, totalBytes);
     }
 
     static long sizeOf(PackedTransactionalIds pack) {
         return ID_BYTES + 3L * pack.getUser().length() + (long) PackedIds.ID_BYTES * pack.getFingerprintsCount();
     }
 
+    private static long idSizeOf(String id, TransactionRecord record) {
+        return ID_BYTES + 2L * (id.length() + record.getUser().length());
+    }
+
     private static long sizeOf(String id, TransactionRecord record) {
-        long bytes = ID_BYTES + 2L * (id.length() + record.getUser().length());
+        long bytes = idSizeOf(id, record);
         for (TransactionParticipant participant : record.getParticipantsList()) {
             bytes += PARTICIPANT_BYTES + 2L * participant.getGroupId().length();
         }

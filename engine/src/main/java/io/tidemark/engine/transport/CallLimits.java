@@ -12,14 +12,15 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
+import io.tidemark.engine.memory.internal.Account;
+import io.tidemark.engine.memory.internal.Budget;
+import io.tidemark.engine.memory.internal.Ledger;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.ShareRefusals;
 import io.tidemark.security.FairShare;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,17 +34,26 @@ final class CallLimits implements ServerInterceptor {
     /** A load balancer's check and watch. */
     private static final int HEALTH_CALLS_GUARANTEED = 2;
 
+    /** These free memory, so only the ceiling of calls applies to them, and not the common pool. */
+    private static final Set<String> RELEASING =
+            Set.of("EndTransaction", "AbortTransaction", "LeaveGroup", "DeleteGroup", "DeleteOffsets", "DeleteTopic");
+
     private final NodeMemory memory;
     private final Authorizer authorizer;
-    private final Map<String, Integer> userCalls = new ConcurrentHashMap<>();
     private final OpenCalls health;
     private final OpenCalls reflection;
-    private final AtomicInteger clientCalls = new AtomicInteger();
-    private final AtomicInteger nodeCalls = new AtomicInteger();
+    private final Account clientCalls;
+    private final Account nodeCalls;
 
     CallLimits(NodeMemory memory, Authorizer authorizer) {
+        this(memory, authorizer, Ledger.of(memory.limits().heapBytes()));
+    }
+
+    CallLimits(NodeMemory memory, Authorizer authorizer, Ledger ledger) {
         this.authorizer = authorizer;
         this.memory = memory;
+        this.clientCalls = ledger.account(Budget.CALLS, ledger.ceiling(Budget.CALLS));
+        this.nodeCalls = ledger.account(Budget.NODE_CALLS, ledger.ceiling(Budget.NODE_CALLS));
         this.health =
                 new OpenCalls("health", HEALTH_CALLS_GUARANTEED, memory.limits().calls() / 8);
         this.reflection = new OpenCalls("reflection", 0, memory.limits().calls() / 64);
@@ -61,10 +71,10 @@ final class CallLimits implements ServerInterceptor {
         }
         Permission permission = RpcPermissions.of(method.getFullMethodName());
         boolean ofNode = permission == Permission.CLUSTER_ACTION;
-        AtomicInteger open = ofNode ? nodeCalls : clientCalls;
+        Account open = ofNode ? nodeCalls : clientCalls;
         RequestContext caller = CallContext.current();
         String user = ofNode ? FairShare.EXEMPT : authorizer.shareOf(caller);
-        String refusal = refusal(user, open.get(), memory.limits().calls() / (ofNode ? 4 : 1));
+        String refusal = refusal(user, open, method);
         if (refusal != null) {
             call.close(exhausted(refusal), new Metadata());
             return new ServerCall.Listener<>() {};
@@ -74,38 +84,36 @@ final class CallLimits implements ServerInterceptor {
                 && method.getType().serverSendsOneMessage();
         Charged<Q, R> limited = new Charged<>(call, memory.responses().lease(caller.peer(), user));
         ServerCall.Listener<Q> listener = next.startCall(charged ? limited : announced(call), headers);
-        count(open, user, 1);
+        open.add(user, 1);
         return new SimpleForwardingServerCallListener<>(listener) {
             @Override
             public void onComplete() {
-                count(open, user, -1);
+                open.add(user, -1);
                 limited.end();
                 super.onComplete();
             }
 
             @Override
             public void onCancel() {
-                count(open, user, -1);
+                open.add(user, -1);
                 limited.end();
                 super.onCancel();
             }
         };
     }
 
-    private @Nullable String refusal(String user, int open, int limit) {
-        if (!user.equals(FairShare.EXEMPT)
-                && !FairShare.allows(userCalls.getOrDefault(user, 0) + 1L, open + 1L, limit)) {
+    private @Nullable String refusal(String user, Account open, MethodDescriptor<?, ?> method) {
+        long limit = open.capacity();
+        if (limit < open.ceiling() && RELEASING.contains(String.valueOf(method.getBareMethodName()))) {
+            limit = open.ceiling();
+        }
+        if (!open.isWithinShare(user, 1, limit)) {
             authorizer.refusals().add("open calls", user);
             return ShareRefusals.message(user, "open calls");
         }
-        return open < limit ? null : "the node has " + limit + " open calls, which is its limit";
-    }
-
-    private void count(AtomicInteger open, String user, int change) {
-        open.addAndGet(change);
-        if (!user.equals(FairShare.EXEMPT)) {
-            userCalls.merge(user, change, (held, more) -> held + more == 0 ? null : held + more);
-        }
+        return open.used() < limit
+                ? null
+                : "the node has " + limit + " open calls, which is all that its memory allows";
     }
 
     /** Sends the headers of a call with streamed requests now; the connection's guard treats a call without them as unary. */

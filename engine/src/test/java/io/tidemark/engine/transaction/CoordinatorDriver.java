@@ -64,7 +64,11 @@ final class CoordinatorDriver {
     }
 
     CoordinatorDriver(long memoryBytes) {
-        budget = new TransactionBudget(memoryBytes);
+        this(new TransactionBudget(memoryBytes));
+    }
+
+    CoordinatorDriver(TransactionBudget budget) {
+        this.budget = budget;
         coordinator = newCoordinator();
         load();
     }

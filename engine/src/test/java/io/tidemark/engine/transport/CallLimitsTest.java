@@ -15,15 +15,18 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
+import io.tidemark.engine.memory.internal.FullLedger;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.v1.FetchServiceGrpc;
+import io.tidemark.v1.GroupServiceGrpc;
 import io.tidemark.v1.ProduceResponse;
 import io.tidemark.v1.ProduceServiceGrpc;
 import io.tidemark.v1.ReplicaServiceGrpc;
 import io.tidemark.v1.SecurityServiceGrpc;
+import io.tidemark.v1.TransactionServiceGrpc;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -35,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class CallLimitsTest {
     private final NodeMemory memory = NodeMemory.of(new MemoryLimits(1 << 20, 1 << 20));
-    private final CallLimits limits = new CallLimits(memory, Authorizer.ALLOW_ALL);
+    private CallLimits limits = new CallLimits(memory, Authorizer.ALLOW_ALL);
 
     /** The transport's end of a call, which stays open until the test notifies its listener. */
     private final class Call<Q, R> extends ServerCall<Q, R> {
@@ -125,6 +128,22 @@ class CallLimitsTest {
         open.get(1).listener.onCancel();
 
         assertThat(fill(FetchServiceGrpc.getFetchMethod())).hasSize(2);
+    }
+
+    @Test
+    void aFullCommonPoolKeepsOutNeitherNodesNorCallsThatFreeMemory() {
+        FullLedger common = new FullLedger();
+        limits = new CallLimits(memory, Authorizer.ALLOW_ALL, common.ledger);
+        common.fill();
+
+        assertThat(fill(FetchServiceGrpc.getFetchMethod())).hasSize(384);
+
+        assertThat(new Call<>(TransactionServiceGrpc.getEndTransactionMethod()).status)
+                .isNull();
+        assertThat(new Call<>(GroupServiceGrpc.getDeleteGroupMethod()).status).isNull();
+        assertThat(new Call<>(ControllerServiceGrpc.getBrokerHeartbeatsMethod()).status)
+                .isNull();
+        assertThat(fill(FetchServiceGrpc.getFetchMethod())).isEmpty();
     }
 
     static Stream<MethodDescriptor<?, ?>> callsWithoutPermission() {

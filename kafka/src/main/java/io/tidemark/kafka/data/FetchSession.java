@@ -4,6 +4,7 @@ package io.tidemark.kafka.data;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.request.FetchRequests;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.security.FairShare;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -140,7 +141,10 @@ final class FetchSession {
         if (growth < 0) {
             lease.shrinkTo(totalBytes);
         }
-        return growth <= 0 || (pool.usedBytes() + growth <= pool.capacityBytes() / 2 && lease.tryHold(totalBytes));
+        return growth <= 0
+                || (pool.usedBytes() + growth <= pool.capacityBytes() / 2
+                        && pool.isWithin(pool.capacityBytes() / 2, FairShare.EXEMPT)
+                        && lease.tryHold(totalBytes));
     }
 
     private void put(Key key, FetchPartition wanted) {

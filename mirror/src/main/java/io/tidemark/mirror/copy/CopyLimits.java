@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.copy;
 
+import io.tidemark.engine.memory.internal.Budget;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.ImportedBatches;
 
@@ -24,7 +25,7 @@ public record CopyLimits(long bufferBytes, int batchMaxBytes, int chunkBytes) {
 
     /** The same for a node with this {@code message.max.bytes}. However small its heap, it copies what it would accept. */
     public static CopyLimits of(long heapBytes, long directBytes, int nodeMaxMessageBytes) {
-        long bufferBytes = Math.min(heapBytes / 8, directBytes / 4);
+        long bufferBytes = Budget.MIRROR.ceiling(heapBytes, directBytes);
         int affordableBytes = (int) Math.min(BatchRecords.DECOMPRESSED_MAX_BYTES, bufferBytes / 2);
         return new CopyLimits(
                 bufferBytes,

@@ -3,6 +3,9 @@ package io.tidemark.mirror.runtime;
 
 import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.memory.internal.Account;
+import io.tidemark.engine.memory.internal.Budget;
+import io.tidemark.engine.memory.internal.Ledger;
 import io.tidemark.engine.request.FetchRequests;
 import io.tidemark.engine.request.ImportRequests;
 import io.tidemark.engine.runtime.NamedThreads;
@@ -34,6 +37,8 @@ public final class Copiers implements AutoCloseable {
 
     private final BrokerContext broker;
     private final CopyMetrics metrics;
+    /** The copy never waits for the common pool. Counting it there makes the clients give way. */
+    private final Account buffered;
 
     /** Holds at most one entry for each fetch, import and checkpoint in flight, one for images, and the status requests. */
     private final BlockingQueue<Runnable> inbox = new LinkedBlockingQueue<>();
@@ -52,6 +57,9 @@ public final class Copiers implements AutoCloseable {
         this.broker = broker;
         this.metrics = new CopyMetrics(
                 broker.metrics().registry(), broker.clock(), broker.config().metricsDetailLimit());
+        MemoryLimits memory = broker.dataPath().memory().limits();
+        this.buffered =
+                Ledger.ofJvm().account(Budget.MIRROR, Budget.MIRROR.ceiling(memory.heapBytes(), memory.directBytes()));
         this.loop = newLoop();
         this.thread = new NamedThreads("mirror-copy").newThread(this::run);
         thread.start();
@@ -112,6 +120,7 @@ public final class Copiers implements AutoCloseable {
             Thread.currentThread().interrupt();
         } finally {
             loop.assign(List.of());
+            buffered.reset(0);
             closer.shutdown();
         }
     }
@@ -123,6 +132,7 @@ public final class Copiers implements AutoCloseable {
         }
         applyImage();
         loop.step();
+        buffered.reset(loop.bufferedBytes());
         long nowMs = broker.clock().monotonicMs();
         if (nowMs >= metricsDueMs) {
             metricsDueMs = nowMs + METRICS_MS;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.security.audit;
 
+import io.tidemark.engine.memory.internal.Account;
+import io.tidemark.engine.memory.internal.Budget;
+import io.tidemark.engine.memory.internal.Ledger;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.security.FairShare;
@@ -13,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The audit events since the last write. Repeated denials are counted, and no user or host can crowd out the others. Not thread-safe. */
 final class PendingEvents {
-    static final int CHANGES_MAX_CHARS = 4 << 20;
     static final int DENIALS_MAX = 1_024;
     static final int DENIALS_PER_HOST_MAX = 128;
 
@@ -26,8 +28,7 @@ final class PendingEvents {
     private final Map<Denial, Long> denials = new LinkedHashMap<>();
     private final Room permissions = new Room(DENIALS_MAX, DENIALS_PER_HOST_MAX);
     private final Room logins = new Room(LOGINS_MAX, LOGINS_PER_HOST_MAX);
-    private final Map<String, Long> changeCharsByPrincipal = new HashMap<>();
-    private long changeChars;
+    private final Account changeChars = new Account(Ledger.ofJvm().ceiling(Budget.AUDIT));
     private long droppedChanges;
     private long droppedDenials;
 
@@ -43,14 +44,11 @@ final class PendingEvents {
 
     /** Returns false if the event is dropped. A principal's first change may use the reserve of the {@link FairShare}. */
     boolean addChange(String principal, String line) {
-        long held = changeCharsByPrincipal.getOrDefault(principal, 0L);
-        long used = changeChars + line.length();
-        if (held == 0 ? used > CHANGES_MAX_CHARS : !FairShare.allows(held + line.length(), used, CHANGES_MAX_CHARS)) {
+        if (!changeChars.admitsOrIsFirst(principal, line.length())) {
             droppedChanges++;
             return false;
         }
-        changeCharsByPrincipal.put(principal, held + line.length());
-        changeChars = used;
+        changeChars.add(principal, line.length());
         changes.add(line);
         return true;
     }
@@ -74,8 +72,7 @@ final class PendingEvents {
     Batch<String> takeChanges() {
         Batch<String> batch = new Batch<>(List.copyOf(changes), droppedChanges);
         changes.clear();
-        changeCharsByPrincipal.clear();
-        changeChars = 0;
+        changeChars.reset(0);
         droppedChanges = 0;
         return batch;
     }
@@ -93,34 +90,27 @@ final class PendingEvents {
 
     /** The lines that one kind of denial may have in a batch. */
     private static final class Room {
-        private final int totalMax;
+        private final Account lines;
         private final int hostMax;
-        private final Map<String, Integer> byUser = new HashMap<>();
         private final Map<List<String>, Integer> byUserAndHost = new HashMap<>();
-        private int total;
 
         Room(int totalMax, int hostMax) {
-            this.totalMax = totalMax;
+            this.lines = new Account(totalMax);
             this.hostMax = hostMax;
         }
 
         boolean take(String user, String host) {
-            if (total >= totalMax
-                    || !(user.equals(FairShare.EXEMPT)
-                            || FairShare.allows(byUser.getOrDefault(user, 0), total, totalMax))
-                    || byUserAndHost.getOrDefault(List.of(user, host), 0) >= hostMax) {
+            if (!lines.admits(user, 1) || byUserAndHost.getOrDefault(List.of(user, host), 0) >= hostMax) {
                 return false;
             }
-            byUser.merge(user, 1, Integer::sum);
+            lines.add(user, 1);
             byUserAndHost.merge(List.of(user, host), 1, Integer::sum);
-            total++;
             return true;
         }
 
         void clear() {
-            byUser.clear();
+            lines.reset(0);
             byUserAndHost.clear();
-            total = 0;
         }
     }
 

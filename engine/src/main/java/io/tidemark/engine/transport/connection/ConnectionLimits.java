@@ -4,7 +4,11 @@ package io.tidemark.engine.transport.connection;
 import io.netty.channel.Channel;
 import io.tidemark.disk.internal.Descriptors;
 import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.memory.internal.Account;
+import io.tidemark.engine.memory.internal.Budget;
+import io.tidemark.engine.memory.internal.Ledger;
 import io.tidemark.engine.request.Authorizer;
+import io.tidemark.security.FairShare;
 import io.tidemark.wire.ConnectionKind;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,7 +29,10 @@ public final class ConnectionLimits {
 
     private static final int CLIENTS_PER_PENDING_LOGIN = 8;
 
-    private final boolean encrypted;
+    /** What one client counts as in the budget for connections. */
+    private final int weight;
+
+    private final Account clients;
     private final MemoryLimits memory;
     private final Descriptors descriptors;
     private final Map<ConnectionKind, Integer> open = new EnumMap<>(ConnectionKind.class);
@@ -44,9 +51,15 @@ public final class ConnectionLimits {
     }
 
     ConnectionLimits(MemoryLimits memory, Descriptors descriptors, boolean encrypted) {
+        this(memory, descriptors, encrypted, Ledger.of(memory.heapBytes()));
+    }
+
+    ConnectionLimits(MemoryLimits memory, Descriptors descriptors, boolean encrypted, Ledger ledger) {
         this.descriptors = descriptors;
-        this.encrypted = encrypted;
+        this.weight = encrypted ? 2 : 1;
         this.memory = memory;
+        this.clients =
+                ledger.account(Budget.CONNECTIONS, (long) weight * withPendingLogins(memory.connections() / weight));
     }
 
     /** At the limit, a new client takes the place of a connection that {@code evict} closes, if it returns true. */
@@ -64,11 +77,25 @@ public final class ConnectionLimits {
      * has to be known to get its share.
      */
     public synchronized void shareAmongUsers(Authorizer authorizer) {
-        shares = new ConnectionShares(clientLimit(), authorizer);
+        shares = new ConnectionShares(this::loginLimit, authorizer);
     }
 
     private int clientLimit() {
-        return Math.min(memory.connections() / (encrypted ? 2 : 1), descriptors.clients());
+        return Math.min(memory.connections() / weight, descriptors.clients());
+    }
+
+    private static int withPendingLogins(int limit) {
+        return limit + 1 + limit / CLIENTS_PER_PENDING_LOGIN;
+    }
+
+    /** The clients for which the common pool has room now, those that have yet to log in included. */
+    private int clientRoom() {
+        return (int) (clients.capacity() / weight);
+    }
+
+    private int loginLimit() {
+        int room = clientRoom();
+        return Math.min(clientLimit(), room - room / (CLIENTS_PER_PENDING_LOGIN + 1));
     }
 
     /** How many connections each of so many ports may hold before it knows their kind. */
@@ -81,7 +108,7 @@ public final class ConnectionLimits {
         int limit = Math.min(memory.connections() / CLIENTS_PER_NODE_CONNECTION, descriptors.nodes());
         InetAddress address = null;
         if (kind == ConnectionKind.CLIENT) {
-            limit = clientLimit() + (shares == null ? 0 : 1 + clientLimit() / CLIENTS_PER_PENDING_LOGIN);
+            limit = Math.min(clientRoom(), shares == null ? clientLimit() : withPendingLogins(clientLimit()));
             address = connection.remoteAddress() instanceof InetSocketAddress remote ? remote.getAddress() : null;
         }
         if (address != null && !hasRoom(address)) {
@@ -135,5 +162,8 @@ public final class ConnectionLimits {
             byAddress.remove(address, 0);
         }
         open.merge(kind, change, Integer::sum);
+        if (kind == ConnectionKind.CLIENT) {
+            clients.add(FairShare.EXEMPT, (long) weight * change);
+        }
     }
 }

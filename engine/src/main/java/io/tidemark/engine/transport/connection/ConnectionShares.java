@@ -16,6 +16,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,13 +31,13 @@ public final class ConnectionShares {
 
     private static final AttributeKey<String> USER = AttributeKey.valueOf(ConnectionShares.class, "user");
 
-    private final int limit;
+    private final IntSupplier room;
     private final Authorizer authorizer;
     private final Map<String, Deque<Channel>> byUser = new HashMap<>();
     private final Map<Channel, String> users = new HashMap<>();
 
-    ConnectionShares(int limit, Authorizer authorizer) {
-        this.limit = limit;
+    ConnectionShares(IntSupplier room, Authorizer authorizer) {
+        this.room = room;
         this.authorizer = authorizer;
     }
 
@@ -81,6 +82,8 @@ public final class ConnectionShares {
                 return null;
             }
             remove(connection);
+            // The room can have shrunk. Connections that have their place keep it.
+            int limit = Math.max(room.getAsInt(), users.size());
             loser = users.size() < limit ? null : loserTo(user);
             if (loser != null && !loser.equals(user)) {
                 displaced = connectionsOf(loser).getLast();
