@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.memory.internal;
 
+import static io.tidemark.engine.Polling.await;
 import static io.tidemark.security.FairShare.EXEMPT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static io.tidemark.engine.Polling.await;
 
 import java.util.EnumMap;
 import java.util.List;
