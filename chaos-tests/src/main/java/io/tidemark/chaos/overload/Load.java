@@ -20,5 +20,6 @@ record Load(String name, int nodeCount, Consumer<Target> action) {
             new Load("parked-fetches", 1, ReadLoads::parkedFetches),
             new Load("many-writers", 1, WriteLoads::manyWriters),
             new Load("unread-acks", 1, WriteLoads::unreadAcknowledgements),
+            AllBudgets.LOAD,
             new Load("returning-follower", 3, WriteLoads::returningFollower));
 }

@@ -22,7 +22,8 @@ class OverloadTest {
     void nodesSurviveAndWellBehavedClientsFinish(int nodeCount, @TempDir Path directory) throws IOException {
         try (OverloadRun run = new OverloadRun(HOME, directory, nodeCount, OverloadRun.Profile.SMALL)) {
             for (Load load : Load.ALL) {
-                if (load.nodeCount() == nodeCount) {
+                // Filling all budgets has no small case.
+                if (load.nodeCount() == nodeCount && !load.equals(AllBudgets.LOAD)) {
                     assertThat(run.apply(load, scaleOf(load)).failures())
                             .as(load.name())
                             .isEmpty();
